@@ -19,12 +19,7 @@ package enum CertificateExplainer {
             certificate: certificate, sent: sent, view: view, now: now, looksForNamesakes: looksForNamesakes)
         walk.run()
         do throws(RejectionReason) {
-            let isListed = view.state.certificateEntry(presented: certificate.fingerprint) != nil
-            let record =
-                isListed
-                ? try CertificateVerifier.entry(of: certificate, in: view, now: now)
-                : try CertificateVerifier.vouched(certificate, sent: sent, in: view, now: now, paths: nil)
-            walk.checkRights(record)
+            walk.checkRights(try verify(certificate, sent: sent, in: view, now: now))
         } catch {
             walk.explanation.reason = error
             // If no step has failed, report the verifier's reason unchanged.
@@ -32,8 +27,18 @@ package enum CertificateExplainer {
             walk.add(.rights, .skipped, "an earlier check failed")
         }
         let order = CertificateExplanation.Check.allCases
-        walk.explanation.steps.sort { order.firstIndex(of: $0.check) ?? 0 < order.firstIndex(of: $1.check) ?? 0 }
+        func position(_ step: CertificateExplanation.Step) -> Int { order.firstIndex(of: step.check) ?? 0 }
+        walk.explanation.steps.sort { position($0) < position($1) }
         return walk.explanation
+    }
+
+    /// Trusted CAs are consulted only for a certificate that has no trust store entry.
+    private static func verify(_ certificate: Certificate, sent: [Certificate], in view: TokenView, now: Int64)
+        throws(RejectionReason) -> TrustedCertificateRecord
+    {
+        let hasEntry = view.state.certificateEntry(presented: certificate.fingerprint) != nil
+        if hasEntry { return try CertificateVerifier.entry(of: certificate, in: view, now: now) }
+        return try CertificateVerifier.vouched(certificate, sent: sent, in: view, now: now, paths: nil)
     }
 
     /// A one-line log message that says why a certificate is rejected. Unauthenticated clients can trigger this, so it

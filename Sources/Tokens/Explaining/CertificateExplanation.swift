@@ -13,6 +13,14 @@ package struct CertificateExplanation: Sendable, Equatable {
         package let detail: String
         /// The likely mistake and how to fix it, if one is recognized.
         package let hint: String?
+
+        fileprivate var json: JSON {
+            var object: JSONObject = [
+                "check": .string(check.rawValue), "outcome": .string(outcome.rawValue), "detail": .string(detail),
+            ]
+            object["hint"] = hint.map(JSON.string)
+            return .object(object)
+        }
     }
 
     /// The verifier's reason for rejection. Nil if the certificate is accepted.
@@ -22,15 +30,7 @@ package struct CertificateExplanation: Sendable, Equatable {
     package var json: JSON {
         var object: JSONObject = ["valid": .bool(reason == nil)]
         if let reason { object["reason"] = .string(reason.rawValue) }
-        object["steps"] = .array(
-            steps.map { step in
-                var object: JSONObject = [
-                    "check": .string(step.check.rawValue), "outcome": .string(step.outcome.rawValue),
-                    "detail": .string(step.detail),
-                ]
-                object["hint"] = step.hint.map(JSON.string)
-                return .object(object)
-            })
+        object["steps"] = .array(steps.map(\.json))
         return .object(object)
     }
 
@@ -48,7 +48,8 @@ package struct CertificateExplanation: Sendable, Equatable {
             Step(
                 check: .freshness, outcome: isFresh ? .pass : .fail, detail: "this member's state was \(age)",
                 hint: isFresh ? nil : "use another member; this one cannot reach the leader or has just started"))
-        if !isFresh, reason == nil || !isRejectionFinal { judged.reason = .memberStale }
+        let keepsRejection = reason != nil && isRejectionFinal
+        if !isFresh, !keepsRejection { judged.reason = .memberStale }
         return judged
     }
 }

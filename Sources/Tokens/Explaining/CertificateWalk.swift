@@ -7,9 +7,11 @@ internal import TrustStore
 /// The state of a certificate's explanation while it is being built.
 struct CertificateWalk {
     let certificate: Certificate
+    /// The intermediate certificates that the client sends.
     let sent: [Certificate]
     let view: TokenView
     let now: Int64
+    /// Whether to search the trust store for another certificate with the same name, to give a hint.
     let looksForNamesakes: Bool
     var explanation = CertificateExplanation()
 
@@ -37,10 +39,10 @@ struct CertificateWalk {
             add(
                 .list, .fail,
                 "certificate \(certificate.fingerprint.prefix(12)) is not in the trust store, and no CAs are trusted",
-                hint: namesake ?? "to trust it, run: credence trust add-certificate FILE")
+                hint: namesakeHint ?? "to trust it, run: credence trust add-certificate FILE")
             skip([.authority, .validity, .revocation, .crl])
         } else {
-            add(.list, .skipped, "not in the trust store, so the trusted CAs are checked", hint: namesake)
+            add(.list, .skipped, "not in the trust store, so the trusted CAs are checked", hint: namesakeHint)
             checkAuthority()
         }
     }
@@ -96,7 +98,7 @@ struct CertificateWalk {
 
     /// A hint if another trusted certificate has the same name. The usual cause is a renewal that was not registered
     /// with the cluster.
-    private var namesake: String? {
+    private var namesakeHint: String? {
         guard looksForNamesakes, let name = certificate.subjectCommonName,
             let record = view.state.certificates(named: name).first
         else { return nil }
@@ -126,12 +128,12 @@ struct CertificateWalk {
             skip([.revocation, .crl])
         case .isAuthority?:
             // `openssl req -x509` creates a self-signed CA certificate by default.
-            let own =
+            let selfSignedHint: String =
                 certificate.isSelfSigned
                 ? "to trust this certificate directly, run `credence trust add-certificate FILE`; " : ""
             add(
                 .authority, .fail, "this is a CA certificate, not a client certificate",
-                hint: own + "to trust the certificates that it issues, run `credence authority add FILE`")
+                hint: selfSignedHint + "to trust the certificates that it issues, run `credence authority add FILE`")
             skip([.validity, .revocation, .crl])
         case .anybodysKey(let depth)?:
             let key = depth == 0 ? "the certificate's key" : "the key of the CA at depth \(depth)"
@@ -141,7 +143,7 @@ struct CertificateWalk {
             skip([.validity, .revocation, .crl])
         case .refused(let reason, let depth)?:
             let whose = depth == 0 ? "" : " for the CA at depth \(depth)"
-            add(.authority, .fail, "OpenSSL reports\(whose): \(reason)", hint: hint(for: reason, depth: depth))
+            add(.authority, .fail, "OpenSSL reports\(whose): \(reason)", hint: hint(for: reason))
             skip([.validity, .revocation, .crl])
         case nil:
             acceptChain()
@@ -189,18 +191,21 @@ struct CertificateWalk {
     }
 
     mutating func checkRights(_ record: TrustedCertificateRecord) {
-        let rights =
-            record.type == .metrics
-            ? "can only read metrics"
-            : record.isRestricted
-                ? "restricted: has no administrative access and can use \(record.projects.isEmpty ? "no projects" : "the projects " + record.projects.joined(separator: ", "))"
-                : "cluster administrator"
-        add(.rights, .pass, rights)
+        if record.type == .metrics {
+            add(.rights, .pass, "can only read metrics")
+        } else if record.isRestricted {
+            let projects: String =
+                record.projects.isEmpty ? "no projects" : "the projects " + record.projects.joined(separator: ", ")
+            add(.rights, .pass, "restricted: has no administrative access and can use \(projects)")
+        } else {
+            add(.rights, .pass, "cluster administrator")
+        }
     }
 
     /// Translates an OpenSSL error message into advice for the person who issues the certificates.
-    private func hint(for reason: String, depth: Int) -> String? {
-        let known: [(String, String)] = [
+    private func hint(for reason: String) -> String? {
+        // The first match counts. Some fragments omit their first letter, so that they match it in either case.
+        let hints: [(fragment: String, hint: String)] = [
             (
                 "issuer certificate",
                 "\(issuer) is not a trusted CA; add it with `credence authority add FILE`. If it is an intermediate of a trusted CA, the client must send the intermediate certificate after its own, in the same file. Behind a proxy, the intermediate must be a trusted CA too"
@@ -240,6 +245,6 @@ struct CertificateWalk {
                 "the chain has more intermediate CAs than the CA allows; check pathlen in its basicConstraints"
             ),
         ]
-        return known.first { reason.contains($0.0) }?.1
+        return hints.first { reason.contains($0.fragment) }?.hint
     }
 }

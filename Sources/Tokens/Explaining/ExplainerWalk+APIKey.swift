@@ -2,11 +2,14 @@ internal import HashTreeCollections
 internal import TrustStore
 
 extension ExplainerWalk {
+    /// Says when a revocation or a hold was created, by whom, and why.
     func cause(at time: Int64, by author: String, reason: String?) -> String {
         let name: String? =
             view.state.certificateEntry(everNamed: author)?.name ?? view.state.oauthClients[author]?.name
-        return "at \(Self.instant(time)) by \(Self.shown(author))" + (name.map { " (\(Self.shown($0)))" } ?? "")
-            + (reason.map { ", reason \(Self.shown($0))" } ?? "")
+        var text = "at \(Self.instant(time)) by \(Self.shown(author))"
+        if let name { text += " (\(Self.shown(name)))" }
+        if let reason { text += ", reason \(Self.shown(reason))" }
+        return text
     }
 
     /// Adds the steps that replace the checks of a JWT's header and signature. Returns nil if the key is not found.

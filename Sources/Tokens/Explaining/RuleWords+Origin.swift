@@ -4,27 +4,30 @@ internal import TrustStore
 /// The `issuer` step: who issued the token, and whether the clients and keys that it depends on are still trusted.
 extension RuleWords {
     mutating func tellOrigin(_ fault: TokenFault?) {
-        // For a certificate-signed token, the issuer step is reported earlier, before the key step.
         if let foreign = token.foreign {
             return walk.pass(
                 .issuer, "iss \(ExplainerWalk.shown(token.issuer)) is the trusted issuer \(foreign.issuer)")
         }
-        guard token.method == .cluster else {
-            if token.method == .imported {
-                walk.skip(.issuer, "Forest and Lotus tokens are identified only by their key")
-            }
-            return
+        switch token.method {
+        case .cluster: tellClusterOrigin(fault)
+        case .imported: walk.skip(.issuer, "Forest and Lotus tokens are identified only by their key")
+        // For a certificate-signed token, the issuer step is reported earlier, before the key step.
+        case .certificate, .issuer: break
         }
-        let ours = view.state.cluster?.issuer
+    }
+
+    private mutating func tellClusterOrigin(_ fault: TokenFault?) {
+        let clusterIssuer: String? = view.state.cluster?.issuer
         let detail =
-            "iss is \(ExplainerWalk.shown(token.issuer)), and this cluster's issuer is \(ExplainerWalk.shown(ours))"
-        let again = "request a new token with a different credential"
+            "iss is \(ExplainerWalk.shown(token.issuer)), and this cluster's issuer is \(ExplainerWalk.shown(clusterIssuer))"
+        let newTokenHint = "request a new token with a different credential"
         switch fault {
         case nil: walk.pass(.issuer, detail)
         case .clientRefused(let client, let reason)?:
-            let (what, hint) = Self.words(ofClientRefusal: reason)
+            let (problem, hint) = Self.words(ofClientRefusal: reason)
             walk.fail(
-                .issuer, reason, "\(detail); the token was issued to the client \(client), which \(what)", hint: hint)
+                .issuer, reason, "\(detail); the token was issued to the client \(client), which \(problem)", hint: hint
+            )
         case .parentKeyGone(let key)? where IssuerKeyName(key) != nil:
             let name = IssuerKeyName(key)?.issuer ?? ""
             walk.fail(
@@ -35,24 +38,25 @@ extension RuleWords {
             walk.fail(
                 .issuer, .keyRetired,
                 "\(detail); the token was derived from a token signed with the key \(QuotedText.quoted(key)), which is deleted or retired",
-                hint: again)
+                hint: newTokenHint)
         case .parentClientGone(let client)?:
             walk.fail(
                 .issuer, .unknownCertificate,
                 "\(detail); the token was derived from a token of the client \(QuotedText.quoted(client)), which is no longer trusted",
-                hint: again)
+                hint: newTokenHint)
         case .parentSignerRefused(let key, let reason)?:
             walk.fail(
                 .issuer, reason,
                 "\(detail); the token was derived from a token signed with the key of certificate \(key), which is not currently valid",
-                hint: again)
+                hint: newTokenHint)
         case let fault?:
-            let differsInSlash = token.issuer.map { $0 + "/" } == ours || ours.map { $0 + "/" } == token.issuer
+            let differsInSlash =
+                token.issuer.map { $0 + "/" } == clusterIssuer || clusterIssuer.map { $0 + "/" } == token.issuer
             fail(.issuer, fault, detail, hint: differsInSlash ? "the two differ only by a trailing slash" : nil)
         }
     }
 
-    private static func words(ofClientRefusal reason: RejectionReason) -> (what: String, hint: String) {
+    private static func words(ofClientRefusal reason: RejectionReason) -> (problem: String, hint: String) {
         switch reason {
         case .unknownClient:
             ("has been deleted", "create a new client with `credence client create`, and request a new token")

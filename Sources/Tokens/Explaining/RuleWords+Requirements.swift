@@ -25,10 +25,11 @@ extension RuleWords {
         let names = ExplainerWalk.list(token.audiences)
         if let foreign = token.foreign, !foreign.isMeant {
             let wanted = ExplainerWalk.list(view.state.issuers[foreign.issuer]?.audiences)
+            let hasNoAudience: Bool = token.audiences?.isEmpty ?? true
             return walk.fail(
                 .audience, .audienceMismatch,
                 "tokens of the issuer \(foreign.issuer) must have the audience \(wanted), but this token has \(names)",
-                hint: token.audiences?.isEmpty ?? true
+                hint: hasNoAudience
                     ? "request a token with that audience from the issuer; if it uses another claim than aud, set --audience-claim"
                     : "request a token with that audience from the issuer")
         }
@@ -49,15 +50,15 @@ extension RuleWords {
                 "the token has \(names), but was created with the certificate \(maker), which is restricted and grants no scopes",
                 hint: "request a new token with a different credential")
         }
-        guard let asked = walk.expectation.scope else {
+        guard let required = walk.expectation.scope else {
             return walk.skip(.scope, "no scope is required; the token has \(names)")
         }
-        let detail = "required scope \(QuotedText.quoted(asked)); the token has \(names)"
+        let detail = "required scope \(QuotedText.quoted(required)); the token has \(names)"
         guard let fault else { return walk.pass(.scope, detail) }
-        let isCustom = !ScopeSet.ladder.contains(asked)
+        let isAdminWithoutCustomScope = !ScopeSet.ladder.contains(required) && token.scopes.permits("admin")
         fail(
             .scope, fault, detail,
-            hint: isCustom && token.scopes.permits("admin")
+            hint: isAdminWithoutCustomScope
                 ? "the admin scope does not include custom scopes; the token must list them explicitly" : nil)
     }
 
@@ -75,14 +76,18 @@ extension RuleWords {
             QuotedText.quoted("\($0.path)=\(ExplainerWalk.brief($0.values))")
         }
         let more = claims.count > shown.count ? " and \(claims.count - shown.count) more" : ""
-        let outdated = rules.first { $0.asNew(in: view.state).matches(token.claims) }
+        let problem: String = rules.isEmpty ? "no rules" : "no matching rule"
+        let hint: String
+        if let outdated = rules.first(where: { $0.asNew(in: view.state).matches(token.claims) }) {
+            hint =
+                "the rule \(outdated.name) is from an earlier version, and would match if you removed it and added it again"
+        } else {
+            hint =
+                "to grant scopes to such tokens, run `credence issuer rule add \(ShellWord.quoted(foreign.issuer)) --match CLAIM=VALUE --scope SCOPE`"
+        }
         walk.fail(
             .scope, .noRuleMet,
-            "the issuer \(foreign.issuer) has \(rules.isEmpty ? "no rules" : "no matching rule"); the token has \(shown.joined(separator: ", "))\(more)",
-            hint: outdated.map {
-                "the rule \($0.name) is from an earlier version, and would match if you removed it and added it again"
-            }
-                ?? "to grant scopes to such tokens, run `credence issuer rule add \(ShellWord.quoted(foreign.issuer)) --match CLAIM=VALUE --scope SCOPE`"
-        )
+            "the issuer \(foreign.issuer) has \(problem); the token has \(shown.joined(separator: ", "))\(more)",
+            hint: hint)
     }
 }

@@ -6,101 +6,110 @@ internal import TrustStore
 /// The `revocation` step: the revocation, suspension or CRL that rejects the token.
 extension RuleWords {
     mutating func tellRevocation(_ fault: TokenFault?) {
-        let name =
+        let idName: String =
             switch token.method {
             case .cluster: "jti"
             case .certificate, .issuer: "hash of the signed content"
             case .imported: "hash of the token"
             }
         guard token.method != .cluster || token.claims["jti"]?.stringValue != nil else {
-            return walk.skip(.revocation, "there is no \(name) to look up")
+            return walk.skip(.revocation, "there is no \(idName) to look up")
         }
         let revocations = view.state.broadRevocations
         switch fault {
         case nil:
             walk.pass(
                 .revocation,
-                "\(name) \(QuotedText.quoted(token.tokenID)) is not among the \(view.state.revokedTokens.count) revoked tokens, and the subject, key and certificate are not revoked"
+                "\(idName) \(QuotedText.quoted(token.tokenID)) is not among the \(view.state.revokedTokens.count) revoked tokens, and the subject, key and certificate are not revoked"
             )
-        case .refusedByList(let fingerprint, let reason)?:
-            let isRevoked = reason == .certificateRevoked
+        case .refusedByList(let fingerprint, .certificateRevoked)?:
             walk.fail(
-                .revocation, reason,
-                isRevoked
-                    ? "certificate \(fingerprint) is listed in its issuer's CRL"
-                    : "the CRL that covers certificate \(fingerprint) is past its nextUpdate time",
-                hint: isRevoked ? "use another certificate" : "import a newer CRL with `credence authority import-crl`")
-        case .tokenRevoked?:
-            let ids = [token.tokenID] + token.lineage.tokenIDs
-            guard let record = ids.lazy.compactMap({ [view] in view.state.revokedTokens[$0] }).first else { return }
-            let what =
-                record.tokenID == token.tokenID ? "the token was" : "the token that this one was derived from was"
-            failRevoked(.tokenRevoked, what, record.id, record.createdAt, record.createdBy, record.reason)
-        case .ancestorRevoked?:
-            guard let record = view.state.revocation(covering: token.trace) else { return }
-            let what =
-                "the token descends from \(ExplainerWalk.shown(record.name)), and everything that this credential issued was"
-            failRevoked(.tokenRevoked, what, record.id, record.createdAt, record.createdBy, record.reason)
+                .revocation, .certificateRevoked, "certificate \(fingerprint) is listed in its issuer's CRL",
+                hint: "use another certificate")
+        case .refusedByList(let fingerprint, let reason)?:
+            walk.fail(
+                .revocation, reason, "the CRL that covers certificate \(fingerprint) is past its nextUpdate time",
+                hint: "import a newer CRL with `credence authority import-crl`")
+        case .tokenRevoked?: failRevokedToken()
+        case .ancestorRevoked?: failRevokedAncestor()
         case .certificateRevoked?:
-            failBroadly(
-                .certificateRevoked,
-                token.allCertificates.lazy.compactMap { [view] in view.revocation(ofCertificate: $0) }.first)
+            let records = token.allCertificates.lazy.compactMap { [view] in view.revocation(ofCertificate: $0) }
+            failBroadly(.certificateRevoked, records.first)
         case .issuerRevoked?: failBroadly(.tokenRevoked, token.issuerRevocationName.flatMap { revocations[$0] })
         case .sessionEnded?: failBroadly(.tokenRevoked, token.sessionRevocationName.flatMap { revocations[$0] })
         case .subjectRevoked?: failBroadly(.subjectRevoked, revocations[token.subjectRevocationName])
         case .keyDisabled?:
-            failHeld(
+            failReversibly(
                 .keyDisabled, "the key was disabled", view.state.namedTokens[token.tokenID]?.apiKey?.disabled,
                 remedy: .enable(key: token.tokenID))
         case .subjectSuspended?:
-            failHeld(
+            failReversibly(
                 .subjectSuspended, "its subject was suspended", view.state.suspension(of: token.subject)?.hold,
                 remedy: .resume(subject: token.subject))
+        // The only remaining fault of this check is `everythingRevoked`.
         case .some: failBroadly(.tokenRevoked, revocations[RevocationTarget.nameOfEverything])
         }
     }
 
-    private mutating func failHeld(
-        _ reason: RejectionReason, _ what: String, _ hold: Hold?, remedy: Remedy
-    ) {
-        let cause: String = hold.map { walk.cause(at: $0.createdAt, by: $0.createdBy, reason: $0.reason) } ?? ""
-        walk.fail(
-            .revocation, reason, "\(what) \(cause)",
-            hint: "to reverse this, run `\(remedy.command)`")
+    /// The token itself is revoked by its ID, or one of its parents is.
+    private mutating func failRevokedToken() {
+        let ids: [String] = [token.tokenID] + token.lineage.tokenIDs
+        guard let record = ids.lazy.compactMap({ [view] in view.state.revokedTokens[$0] }).first else { return }
+        let opening: String =
+            record.tokenID == token.tokenID ? "the token was" : "the token that this one was derived from was"
+        let cause: String = walk.cause(at: record.createdAt, by: record.createdBy, reason: record.reason)
+        failRevoked(.tokenRevoked, opening, entry: record.id, cause: cause)
     }
 
+    private mutating func failRevokedAncestor() {
+        guard let record = view.state.revocation(covering: token.trace) else { return }
+        let opening =
+            "the token descends from \(ExplainerWalk.shown(record.name)), and everything that this credential issued was"
+        let cause: String = walk.cause(at: record.createdAt, by: record.createdBy, reason: record.reason)
+        failRevoked(.tokenRevoked, opening, entry: record.id, cause: cause)
+    }
+
+    /// Reports a disabled key or a suspended subject, with the command that lifts the hold.
+    private mutating func failReversibly(_ reason: RejectionReason, _ detail: String, _ hold: Hold?, remedy: Remedy) {
+        let cause: String = hold.map { walk.cause(at: $0.createdAt, by: $0.createdBy, reason: $0.reason) } ?? ""
+        walk.fail(.revocation, reason, "\(detail) \(cause)", hint: "to reverse this, run `\(remedy.command)`")
+    }
+
+    /// Reports a revocation that covers many tokens, such as those of one subject.
     private mutating func failBroadly(_ reason: RejectionReason, _ record: BroadRevocationRecord?) {
         guard let record else { return }
-        var what = record.target.kind == .everything ? "every token was" : "its \(record.target.kind.rawValue) was"
+        let coversEverything = record.target.kind == .everything
+        var opening: String = coversEverything ? "every token was" : "its \(record.target.kind.rawValue) was"
         if let before = record.target.before {
-            var issued =
-                token.issuedAt.map { "this token was issued at \(ExplainerWalk.instant($0))" }
-                ?? "this token has no issue time"
-            if let first = token.lineage.issuedAt {
-                issued +=
-                    first > 0
-                    ? ", its parent token at \(ExplainerWalk.instant(first))"
-                    : ", its parent token has no issue time"
-            }
-            what = "\(issued), and the revocation covers tokens issued up to \(ExplainerWalk.instant(before)): \(what)"
+            opening =
+                "\(issueTimes), and the revocation covers tokens issued up to \(ExplainerWalk.instant(before)): \(opening)"
         }
-        if record.target.kind == .everything, IssuerTimes.isWithinAllowance(token, of: record, in: view) {
-            what =
-                "the cutoff is \(IssuerClock.allowanceSeconds(in: view.state)) s later for external issuers, whose clocks may be ahead; \(what)"
+        if coversEverything, IssuerTimes.isWithinAllowance(token, of: record, in: view) {
+            opening =
+                "the cutoff is \(IssuerClock.allowanceSeconds(in: view.state)) s later for external issuers, whose clocks may be ahead; \(opening)"
         }
-        failRevoked(reason, what, record.id, record.createdAt, record.createdBy, record.reason)
+        let cause: String = walk.cause(at: record.createdAt, by: record.createdBy, reason: record.reason)
+        failRevoked(reason, opening, entry: record.id, cause: cause)
     }
 
-    private mutating func failRevoked(
-        _ reason: RejectionReason, _ what: String, _ id: String, _ createdAt: Int64, _ createdBy: String, _ why: String?
-    ) {
-        let hint =
-            reason == .certificateRevoked
-            ? "use another certificate, or undo the revocation with `credence revoke undo \(id)`"
-            : "request a new token" + (reason == .tokenRevoked ? "; a revoked token cannot be restored" : "")
-        walk.fail(
-            .revocation, reason,
-            "\(what) revoked by entry \(id) \(walk.cause(at: createdAt, by: createdBy, reason: why))",
-            hint: hint)
+    /// Says when the token and its oldest parent were issued.
+    private var issueTimes: String {
+        var text = "this token has no issue time"
+        if let issuedAt: Int64 = token.issuedAt { text = "this token was issued at \(ExplainerWalk.instant(issuedAt))" }
+        guard let parentIssuedAt: Int64 = token.lineage.issuedAt else { return text }
+        guard parentIssuedAt > 0 else { return text + ", its parent token has no issue time" }
+        return text + ", its parent token at \(ExplainerWalk.instant(parentIssuedAt))"
+    }
+
+    /// - Parameter opening: the words before "revoked", such as "the token was".
+    private mutating func failRevoked(_ reason: RejectionReason, _ opening: String, entry id: String, cause: String) {
+        let hint: String =
+            switch reason {
+            case .certificateRevoked:
+                "use another certificate, or undo the revocation with `credence revoke undo \(id)`"
+            case .tokenRevoked: "request a new token; a revoked token cannot be restored"
+            default: "request a new token"
+            }
+        walk.fail(.revocation, reason, "\(opening) revoked by entry \(id) \(cause)", hint: hint)
     }
 }

@@ -26,13 +26,21 @@ extension RuleWords {
         if token.method == .imported, token.expiresAt == nil {
             detail += ", no exp: valid until the token is revoked or its key is deleted"
         }
-        let units = millisecondsHint
+        tellTokenTimes(fault, detail: detail)
+    }
+
+    /// - Parameter detail: lists the times that were compared.
+    private mutating func tellTokenTimes(_ fault: TokenFault?, detail: String) {
+        let now = walk.now
+        let leeway = view.state.settings.nbfLeewaySeconds
+        let unitHint: String? = millisecondsHint
         switch fault {
-        case nil: walk.pass(.times, detail, hint: units)
+        case nil: walk.pass(.times, detail, hint: unitHint)
         case .expired?:
             let expiresAt = token.expiresAt ?? 0
             walk.fail(
-                .times, .expired, "\(detail): expired \(now - expiresAt) s ago", hint: units ?? slowClockHint(expiresAt)
+                .times, .expired, "\(detail): expired \(now - expiresAt) s ago",
+                hint: unitHint ?? slowClockHint(expiresAt)
             )
         case .datedAhead?:
             let allowance = IssuerClock.allowanceSeconds(in: view.state)
@@ -44,19 +52,22 @@ extension RuleWords {
             let ahead = (token.notBeforeAt ?? 0) - now
             fail(
                 .times, fault, "\(detail): becomes valid in \(ahead - leeway) s",
-                hint: units
+                hint: unitHint
                     ?? "unless the token is intended for later use, the issuer's clock is \(ahead) s ahead of this member's clock"
             )
         }
     }
 
     private var millisecondsHint: String? {
-        let named = [("exp", token.expiresAt), ("nbf", token.notBeforeAt), ("iat", token.issuedAt)]
-        let wrong = named.filter { ($0.1 ?? 0) > Self.secondsPlausibleMax }.map(\.0)
-        guard !wrong.isEmpty else { return nil }
-        return "\(wrong.joined(separator: ", ")) looks like milliseconds; JWT times are seconds since 1970"
+        let times: [(claim: String, seconds: Int64?)] = [
+            ("exp", token.expiresAt), ("nbf", token.notBeforeAt), ("iat", token.issuedAt),
+        ]
+        let implausible: [String] = times.filter { ($0.seconds ?? 0) > Self.secondsPlausibleMax }.map(\.claim)
+        guard !implausible.isEmpty else { return nil }
+        return "\(implausible.joined(separator: ", ")) looks like milliseconds; JWT times are seconds since 1970"
     }
 
+    /// A hint if the token has expired by the cluster's time, but not yet by this member's own clock.
     private func slowClockHint(_ expiresAt: Int64) -> String? {
         guard !TokenRules.isExpired(expiresAt, at: walk.wallClock) else { return nil }
         return

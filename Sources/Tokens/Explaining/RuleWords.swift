@@ -1,4 +1,6 @@
 /// Describes each result of `TokenRules` in words, including the values that were compared.
+///
+/// `TokenRules` reports each check to `hear`, which adds one step to `walk`. The wording of each step is in an extension.
 struct RuleWords: CheckListener {
     let token: VerifiedToken
     var walk: ExplainerWalk
