@@ -1,0 +1,32 @@
+import Bodies
+import Cluster
+import EventLoop
+import HTTPTypes
+import Raft
+import Synchronization
+import TrustStore
+
+/// Keeps the responses for the newest CRL of the cluster CA. All request loops share one instance.
+final class ClusterListCache: Sendable {
+    struct Answers: Sendable {
+        let current: Answer
+        let former: Answer?
+    }
+
+    private let newest: Mutex<(list: ClusterListRecord, answers: Answers)?> = Mutex(nil)
+    /// Held while a CRL is assembled, so that concurrent requests assemble it once. No request loop takes it.
+    private let assembly: Mutex<Void> = Mutex(())
+
+    func answers(for list: ClusterListRecord) -> Answers? {
+        newest.withLock { $0?.list == list ? $0?.answers : nil }
+    }
+
+    func answers(for list: ClusterListRecord, assemble: () throws(Problem) -> Answers) throws(Problem) -> Answers {
+        try assembly.withLock { (_) throws(Problem) in
+            if let known: Answers = answers(for: list) { return known }
+            let assembled: Answers = try assemble()
+            newest.withLock { $0 = (list, assembled) }
+            return assembled
+        }
+    }
+}
