@@ -32,12 +32,19 @@ struct AnswerPageTests {
 
     @Test("the page lists every error code exactly once, and no others")
     func codes() throws {
+        let declarations = try Self.text("Sources/Bodies/Declaring/ErrorCode.swift")
+            .matches(of: /let (\w+) = ErrorCode\(rawValue: "([a-z_]+)"/)
+        let valuesByName = Dictionary(uniqueKeysWithValues: declarations.map { ($0.1, String($0.2)) })
         var codes: Set<String> = []
         for file in try FileManager.default.subpathsOfDirectory(atPath: Self.root.appending(path: "Sources/API").path)
         where file.hasSuffix(".swift") {
-            for match in try Self.text("Sources/API/\(file)").matches(
-                of: /(?:unavailable\(|badGateway, )\s*"([a-z_]+)[:\\]/)
-            { codes.insert(String(match.1)) }
+            let source = try Self.text("Sources/API/\(file)")
+            for match in source.matches(of: /unavailable\(\s*\.(\w+),/) {
+                codes.insert(try #require(valuesByName[match.1]))
+            }
+            for match in source.matches(of: /badGateway, \s*"([a-z_]+):/) {
+                codes.insert(String(match.1))
+            }
         }
         #expect(codes.count > 10, "they are still found")
         #expect(try Self.names(below: "Errors").sorted() == codes.sorted())
