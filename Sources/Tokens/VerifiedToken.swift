@@ -5,32 +5,34 @@ package import Raft
 internal import Synchronization
 internal import TrustStore
 
-/// A token whose signature was good when it was checked, with its claims in checked types. Whether it
-/// is accepted now (times, revocation, key state, scope) is asked anew each time. Immutable and
-/// shared: the signature cache and every verdict refer to the same object.
+/// A token whose signature was valid when it was checked, with its claims parsed into types.
+///
+/// It does not show that the token is accepted now. `TokenRules` checks the times, the revocations, the state of the key
+/// and the scopes at each use. The signature cache and every verdict share one object, whose claims never change.
 package final class VerifiedToken: Sendable {
-    /// Whom the token is bound to (RFC 8705 §3).
+    /// The client that may present the token (RFC 8705 §3).
     enum Binding: Sendable, Equatable {
         case none
-        /// Lower hexadecimal SHA-256 of the certificate's DER.
+        /// The SHA-256 hash of the certificate's DER, in lowercase hexadecimal.
         case certificate(String)
-        /// Bound in a way we cannot check: nobody may present it.
+        /// The token is bound in a way that Credence cannot check, so no one may present it.
         case unsatisfiable
     }
 
     package let method: VerificationMethod
     /// A `kid`, or the fingerprint of the certificate whose key signed.
     package let keyID: String
-    /// The key as it was stored when these bytes were checked.
+    /// The version of the key's record when the signature was checked.
     package let keyVersion: LogIndex
     package let issuer: String?
     package let subject: String
-    /// `jti`, or a hash of what is signed where that is the signer's own word: what it is revoked by.
+    /// The ID by which the token is revoked. It is the `jti` if the cluster issued the token. Otherwise it is a hash,
+    /// because the signer could choose any `jti`.
     package var tokenID: String { revocationKey.tokenID }
     let revocationKey: RevocationKey
     package let audiences: [String]?
     package let scopes: ScopeSet
-    /// Nil for a token that does not expire; its key and its revocation end it.
+    /// Nil for a token that does not expire. Such a token is valid until it is revoked or its key is removed.
     package let expiresAt: Int64?
     package let notBeforeAt: Int64?
     package let issuedAt: Int64?
@@ -44,33 +46,38 @@ package final class VerifiedToken: Sendable {
     let trace: IssuanceTrace
     /// Nil unless the cluster issued the token through a role or for the holder of one.
     let roles: TokenRoles?
-    /// Of a trusted issuer's token.
+    /// Nil unless a trusted issuer signed the token.
     package let foreign: ForeignOrigin?
-    /// The client that got the token at the token endpoint: a certificate's fingerprint, or the id of one with a secret. Nil for most.
+    /// The client that obtained the token at the token endpoint, as a certificate's fingerprint or an OAuth client's ID.
+    /// Nil for any other token.
     package let client: String?
-    /// The clients with a secret that got this token, or one that it was made from.
+    /// The IDs of the OAuth clients that obtained this token or one of its parents.
     let secretClients: [String]
-    /// The certificate of a client without an entry.
+    /// The certificate of `client`, if a trusted CA admitted it without a trust store entry.
     let authorityClient: AuthorityClient?
-    /// Under which a revocation of its subject is looked up.
+    /// The name under which a revocation of the token's subject is stored.
     var subjectRevocationName: String { cachedRevocationName ?? RevocationTarget.name(ofSubject: subject) }
     private let cachedRevocationName: String?
-    /// Under which revocations of a trusted issuer's tokens are looked up, and of a session there: for those, and for what was made from them.
-    let issuerRevocationName, sessionRevocationName: String?
-    /// The certificates that it speaks for or comes from: what is said of one of them is said of the token.
+    /// The name under which a revocation of the token's issuer is stored. Nil unless a trusted issuer signed this token
+    /// or its oldest parent.
+    let issuerRevocationName: String?
+    /// The name under which a revocation of the token's session (`sid`) at that issuer is stored.
+    let sessionRevocationName: String?
+    /// The fingerprints of the certificates that are the token's subject, or that signed or obtained it or a parent.
+    /// Revoking one of them also revokes the token.
     let certificates: [String]
-    /// Under which revocations of those are looked up.
+    /// The names under which revocations of those certificates are stored.
     let certificateRevocationNames: [String]
-    /// The `kid` that a token signed by a certificate's key or a trusted issuer carries, and that named no key of the cluster when it was
-    /// judged.
+    /// The `kid` of a token that a certificate or a trusted issuer signed. It identified no key of the cluster when the
+    /// signature was checked.
     let strangeKeyID: String?
-    /// Unix seconds in which the certificate that signed is valid, both ends included; nil for other methods.
+    /// The validity period of the certificate that signed the token, in Unix seconds. Nil for other signers.
     let certificateValidity: ClosedRange<Int64>?
     let apiKey: PresentedAPIKey?
     /// The day on which `UseRecorder` last handled this object, in days since 1970. It never affects a verdict.
     let recordedDay: Atomic<Int64> = Atomic(-1)
 
-    /// Lower hexadecimal SHA-256 of the certificate that alone may present the token; nil for one that is not bound, or in
+    /// The fingerprint of the only certificate that may present the token. Nil if the token is not bound, or is bound in
     /// a way that cannot be checked.
     package var boundThumbprint: String? {
         if case .certificate(let thumbprint) = binding { thumbprint } else { nil }
@@ -81,11 +88,11 @@ package final class VerifiedToken: Sendable {
     /// An edit can extend an API key, even after it has expired.
     package var isExpiryFinal: Bool { !isAPIKey }
 
-    /// Those that it speaks for or comes from, and the one that it is bound to.
+    /// The fingerprints in `certificates`, and that of the certificate to which the token is bound.
     var allCertificates: [String] { certificates + [boundThumbprint].compactMap(\.self) }
 
-    /// - Parameter faults: what is wrong with the claims is added here. With one of them it is no verified token, and only an
-    ///   explanation goes on with it, to tell what else is wrong.
+    /// - Parameter faults: receives each fault of the claims. If there is one, the token must be rejected. Only an
+    ///   explanation continues with such a token, to report what else is wrong.
     init(_ claims: borrowing JWTClaims, by signer: TokenSigner, id tokenID: String, faults: inout [TokenFault]) {
         let identity = TokenIdentity(claims, by: signer, id: tokenID, faults: &faults)
         method = identity.method
@@ -102,10 +109,8 @@ package final class VerifiedToken: Sendable {
         certificates = identity.certificates
         strangeKeyID = identity.unknownKeyID
         certificateValidity = identity.certificateValidity
-        let claimedTrace = method == .cluster || method == .imported ? claims.object[Principal.traceClaim] : nil
-        let trace = claimedTrace.map { IssuanceTrace(json: $0) } ?? IssuanceTrace()
-        if trace == nil { faults.append(.unreadableTrace) }
-        self.trace = trace ?? IssuanceTrace()
+        let canHaveTrace = method == .cluster || method == .imported
+        trace = canHaveTrace ? Self.trace(in: claims, &faults) : IssuanceTrace()
         roles = method == .cluster ? TokenRoles(claims.object) : nil
         revocationKey = RevocationKey(tokenID)
         expiresAt = claims.expiresAt
@@ -119,8 +124,9 @@ package final class VerifiedToken: Sendable {
             case .certificate(let thumbprint): .certificate(Hex.encode(thumbprint))
             case .unsupported: .unsatisfiable
             }
-        secretClients = (identity.client.map { identity.lineage.clients + [$0] } ?? identity.lineage.clients).filter(
-            OAuthClientID.isValid)
+        var clients: [String] = identity.lineage.clients
+        if let client = identity.client { clients.append(client) }
+        secretClients = clients.filter(OAuthClientID.isValid)
         cachedRevocationName = RevocationTarget.name(ofSubject: subject)
         let issuerName = identity.foreign?.issuer ?? identity.lineage.issuer
         issuerRevocationName = issuerName.map(RevocationTarget.name(ofIssuer:))
@@ -181,33 +187,48 @@ package final class VerifiedToken: Sendable {
         }
     }
 
-    /// Who speaks by such a token: whoever holds the node's secret or got a token from him.
+    /// A malformed trace is a fault.
+    private static func trace(in claims: borrowing JWTClaims, _ faults: inout [TokenFault]) -> IssuanceTrace {
+        guard let json: JSON = claims.object[Principal.traceClaim] else { return IssuanceTrace() }
+        guard let trace = IssuanceTrace(json: json) else {
+            faults.append(.unreadableTrace)
+            return IssuanceTrace()
+        }
+        return trace
+    }
+
+    /// The subject of every token that this imported key signed. It stands for anyone who has the node's secret, or who
+    /// received a token that was signed with it.
     static func importedSubject(keyID: String) -> String { "imported:" + keyID }
 
-    /// What stands for the `jti` that tokens of nodes do not have: the SHA-256 of all of the token.
+    /// The ID of a node's token, which has no `jti`. It is the SHA-256 hash of the whole token.
     ///
-    /// One token has one such id, and no two share one. base64url is read strictly, so bytes have one text; HMAC has one
-    /// valid signature for one text and key. And the signature is part of what is hashed: all tokens of the same
-    /// permissions that Lotus nodes ever made have the same header and payload, and revoking one node's must not revoke
-    /// another's. The hash tells nothing of the signature, which nobody can guess.
+    /// Each token has exactly one such ID. The parser for base64url is strict, so the same bytes have only one encoding,
+    /// and HMAC has only one valid signature for a message and a key.
+    ///
+    /// No two tokens share an ID, because the hash includes the signature. All Lotus tokens with the same permissions
+    /// have the same header and payload, and revoking one node's token must not revoke another's. The hash does not
+    /// reveal the signature, which no one can guess.
     package static func importedTokenID(_ token: Span<UInt8>) -> String {
         Base64URL.encode(SHA256.hash(token))
     }
 
-    /// Whether a `jti` is one that the log takes; what another issuer wrote may not be, and could not be revoked.
+    /// Whether a revocation can store this `jti`. Another issuer may have chosen one that is too long, or that has other
+    /// characters than visible ASCII.
     static func canBeRevoked(_ tokenID: String) -> Bool {
         let bytes = tokenID.utf8.span
         for place in bytes.indices where bytes[place] <= 0x20 || bytes[place] >= 0x7F { return false }
         return bytes.count <= StateLimits.tokenIDBytesMax
     }
 
-    /// As the log takes it. The cluster's own tokens have no other, and those of nodes have one of the cluster's making.
+    /// Whether a revocation can store this subject. It must not be too long or contain control characters. The subjects
+    /// of the cluster's tokens and of node tokens always qualify, because the cluster checks or generates them.
     static func canBeRevoked(subject: String) -> Bool {
         subject.utf8.count <= StateLimits.textBytesMax && subject.utf8.allSatisfy { $0 >= 0x20 && $0 != 0x7F }
     }
 
-    /// `scope` and `Allow` say the same in two dialects. Where both stand they must name the same
-    /// scopes: a reader of either one must not be told something else than we are.
+    /// The claims `scope` and `Allow` are two formats for the scopes. If a token has both, they must list the same scopes.
+    /// Otherwise, software that reads only one of them could grant other access than Credence does.
     static func scopes(of claims: JWTClaims, _ faults: inout [TokenFault]) -> ScopeSet {
         if let scope = claims.scope, let allow = claims.allow, Set(scope) != Set(allow) {
             faults.append(.scopesDiffer)
