@@ -48,17 +48,19 @@ package enum FinalRejection {
         guard let jws = try? JWSCompact(parsing: token), jws.header.algorithm?.isSymmetric == false else {
             return false
         }
-        return jws.header.keyID.map { view.signingKeyLife(named: $0) == nil } ?? true
+        guard let keyID: String = jws.header.keyID else { return true }
+        return view.signingKeyLife(named: keyID) == nil
     }
 }
 
 extension VerifiedToken {
     /// Whether the scopes come from the token alone. Otherwise, they come from a record that can change.
-    package var hasFixedScopes: Bool { method == .cluster && !isAPIKey || method == .imported }
+    package var hasFixedScopes: Bool { (method == .cluster && !isAPIKey) || method == .imported }
 
     /// Whether the audiences come from the token alone. Otherwise, they come from a record that can change.
     package var hasFixedAudiences: Bool { method != .issuer && !isAPIKey }
 
+    /// Whether the token lacks a required scope or audience that no later change can give it.
     fileprivate func ownClaimsFail(_ expectation: Expectation) -> Bool {
         if hasFixedScopes, let scope: String = expectation.scope, !scopes.permitsAll(of: scope) { return true }
         guard hasFixedAudiences, case .named(let wanted) = expectation.audience else { return false }

@@ -38,12 +38,14 @@ extension VerifiedToken {
     private static let claimsOfPeople = ["email", "preferred_username", "name"]
     private static let projectsClaim = "projects"
 
+    /// Whether a trusted issuer signed this token or its oldest parent.
     private var comesFromIssuer: Bool { issuerRevocationName != nil }
 
     /// The projects that the issuer's rules restrict the token to. Empty means unrestricted.
     package var projects: [String] {
         if let foreign { return foreign.grant?.projects ?? [] }
-        return comesFromIssuer ? claims[Self.projectsClaim]?.arrayValue?.compactMap(\.stringValue) ?? [] : []
+        guard comesFromIssuer else { return [] }
+        return claims[Self.projectsClaim]?.arrayValue?.compactMap(\.stringValue) ?? []
     }
 
     /// The claims about the user that are copied to a token derived from a trusted issuer's token.

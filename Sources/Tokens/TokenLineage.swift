@@ -24,15 +24,16 @@ package struct TokenLineage: Sendable {
 
     /// Malformed lineage claims are faults. If they were ignored, the token could outlive its revoked parents.
     init(_ claims: borrowing JWTClaims, faults: inout [TokenFault]) {
-        tokenIDs = Self.line("parent_jti", claims, &faults)
-        keyIDs = Self.line("parent_kid", claims, &faults)
-        clients = Self.line("parent_client", claims, &faults)
+        tokenIDs = Self.ids(in: "parent_jti", claims, &faults)
+        keyIDs = Self.ids(in: "parent_kid", claims, &faults)
+        clients = Self.ids(in: "parent_client", claims, &faults)
         guard let value = claims.object["parent_iat"] else { return }
         issuedAt = value.integerValue
         if issuedAt == nil { faults.append(.unreadableParentTime) }
     }
 
-    private static func line(_ name: String, _ claims: JWTClaims, _ faults: inout [TokenFault]) -> [String] {
+    /// Reads a claim that must be a short array of strings.
+    private static func ids(in name: String, _ claims: JWTClaims, _ faults: inout [TokenFault]) -> [String] {
         guard let value = claims.object[name] else { return [] }
         let ids = value.arrayValue?.compactMap(\.stringValue)
         guard let ids, ids.count == value.arrayValue?.count, ids.count <= MintRequest.Client.parentsMax else {

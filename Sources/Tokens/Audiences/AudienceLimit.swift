@@ -6,7 +6,7 @@ package import TrustStore
 ///
 /// The initializers return nil where any audience is allowed.
 package struct AudienceLimit: Sendable {
-    /// They have the syntax of a role's patterns.
+    /// The allowed audiences, in the syntax of a role's patterns.
     private let patterns: [String]
     /// Whether the cluster itself is allowed, although no pattern matches it.
     private let includesCluster: Bool
@@ -35,16 +35,20 @@ package struct AudienceLimit: Sendable {
 
     /// The audience for a request that names none. It is nil if the list has only patterns.
     package func defaultAudience(in state: TrustState) -> String? {
-        patterns.first { !$0.utf8.contains(UInt8(ascii: "*")) } ?? (includesCluster ? state.cluster?.issuer : nil)
+        if let literal: String = patterns.first(where: { !$0.utf8.contains(UInt8(ascii: "*")) }) { return literal }
+        return includesCluster ? state.cluster?.issuer : nil
     }
 
     /// A token without an audience counts as a token for the cluster, because the API accepts it.
     package func allows(_ audiences: [String], in view: TokenView) -> Bool {
-        (audiences.isEmpty ? [view.state.cluster?.issuer ?? ""] : audiences).allSatisfy { audience in
-            RolePattern.matches(audience, anyOf: patterns)
-                || includesCluster
-                    && (TokenRules.isIssued(by: view.state.cluster, audience) || view.isOwnAddress(audience))
-        }
+        guard !audiences.isEmpty else { return allows(audience: view.state.cluster?.issuer ?? "", in: view) }
+        return audiences.allSatisfy { allows(audience: $0, in: view) }
+    }
+
+    private func allows(audience: String, in view: TokenView) -> Bool {
+        if RolePattern.matches(audience, anyOf: patterns) { return true }
+        guard includesCluster else { return false }
+        return TokenRules.isIssued(by: view.state.cluster, audience) || view.isOwnAddress(audience)
     }
 
     /// For error messages.

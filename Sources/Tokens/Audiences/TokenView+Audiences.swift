@@ -5,9 +5,10 @@ import TrustStore
 extension TokenView {
     /// The restricted certificate that signed or obtained the token or its first parent, if a limit applies to it.
     package func limitingCertificate(of token: VerifiedToken) -> (fingerprint: String, limit: AudienceLimit)? {
-        guard !token.certificates.isEmpty,
-            let fingerprint = token.method == .certificate ? token.keyID : restrictedMaker(of: token),
-            let entry = state.certificateEntry(presented: fingerprint), let limit = AudienceLimit(of: entry, in: state)
+        guard !token.certificates.isEmpty else { return nil }
+        let fingerprint: String? = token.method == .certificate ? token.keyID : restrictedMaker(of: token)
+        guard let fingerprint, let entry = state.certificateEntry(presented: fingerprint),
+            let limit = AudienceLimit(of: entry, in: state)
         else { return nil }
         return (fingerprint, limit)
     }
@@ -22,7 +23,8 @@ extension TokenView {
         // A token that the certificate signed is valid only as long as the certificate, which has the same limit.
         guard token.method == .cluster, let secondsMax = limit.secondsMax else { return nil }
         let start: Int64 = max(0, token.issuedAt ?? 0)
-        return max(token.expiresAt ?? .max, start) - start > secondsMax ? limit : nil
+        let lifetime: Int64 = max(token.expiresAt ?? .max, start) - start
+        return lifetime > secondsMax ? limit : nil
     }
 
     /// The part of an external token's scopes that its rules grant for all of these audiences.
@@ -62,13 +64,18 @@ extension VerifiedToken {
 
     /// The audiences of the token that this client obtained, which is this token or one of its parents.
     func audiences(obtainedBy id: String) -> [String] {
-        let parent: JSON? = method == .cluster && id != client ? claims[Self.parentAudiencesClaim]?[id] : nil
-        return parent?.arrayValue?.compactMap(\.stringValue) ?? audiences ?? []
+        let mayBeClientOfParent = method == .cluster && id != client
+        if mayBeClientOfParent, let parentAudiences: [JSON] = claims[Self.parentAudiencesClaim]?[id]?.arrayValue {
+            return parentAudiences.compactMap(\.stringValue)
+        }
+        return audiences ?? []
     }
 
     /// The value of `parentAudiencesClaim` for a token that is derived from this one.
     var audiencesByClient: JSONObject {
-        (secretClients + certificates).reduce(into: JSONObject()) { $0[$1] = .strings(audiences(obtainedBy: $1)) }
+        var object = JSONObject()
+        for id in secretClients + certificates { object[id] = .strings(audiences(obtainedBy: id)) }
+        return object
     }
 }
 

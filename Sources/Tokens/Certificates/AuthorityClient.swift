@@ -18,7 +18,7 @@ package final class AuthorityClient: Sendable {
     /// client's certificate does.
     private let isOwnGrant: Bool
     /// Caches the most recent certification path and the set of CAs that it was built from.
-    private let found = Mutex<(set: AuthoritySet, path: VouchedPath)?>(nil)
+    private let cached = Mutex<(set: AuthoritySet, path: VouchedPath)?>(nil)
 
     /// Returns nil if the token has no `client_certificate` claim.
     ///
@@ -49,18 +49,20 @@ package final class AuthorityClient: Sendable {
             let record = try CertificateVerifier.vouched(
                 certificate, by: try path(in: view.keys.authorities, at: now), in: view, at: now)
             guard record.type == .client else { return .unknownCertificate }
-            return record.isRestricted && isOwnGrant && !scopes.names.isEmpty ? .insufficientScope : nil
+            // A restricted certificate grants no scopes.
+            let exceedsCertificate = record.isRestricted && isOwnGrant && !scopes.names.isEmpty
+            return exceedsCertificate ? .insufficientScope : nil
         } catch {
             return error
         }
     }
 
     private func path(in set: AuthoritySet, at now: Int64) throws(RejectionReason) -> VouchedPath {
-        if let found = found.withLock({ $0 }), found.set === set, found.path.validity.contains(now) {
-            return found.path
+        if let cached = cached.withLock({ $0 }), cached.set === set, cached.path.validity.contains(now) {
+            return cached.path
         }
         let path = try set.path(of: certificate, sent: sent, at: now)
-        found.withLock { $0 = (set, path) }
+        cached.withLock { $0 = (set, path) }
         return path
     }
 }

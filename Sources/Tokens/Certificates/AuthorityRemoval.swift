@@ -18,12 +18,9 @@ package struct AuthorityRemoval: Sendable {
 
     /// The commands that remove the CA. Certificates in `revokedEntries` are revoked first, so that they stay revoked.
     package func commands(removing authority: AuthorityRecord) -> [any Change] {
-        revokedEntries.map {
-            Revoke(
-                .certificate(fingerprint: $0),
-                reason: "listed in the CRL of CA \(authority.fingerprint.prefix(12))")
-        }
-            + [RemoveAuthority(fingerprint: authority.fingerprint, name: revokedName)]
+        let reason = "listed in the CRL of CA \(authority.fingerprint.prefix(12))"
+        let revocations: [any Change] = revokedEntries.map { Revoke(.certificate(fingerprint: $0), reason: reason) }
+        return revocations + [RemoveAuthority(fingerprint: authority.fingerprint, name: revokedName)]
     }
 }
 
@@ -32,24 +29,32 @@ extension TokenView {
     package func removal(ofAuthority fingerprint: String, at now: Int64) -> AuthorityRemoval {
         var removal = AuthorityRemoval()
         let authorities = keys.authorities
-        let above = authorities.certificates(from: fingerprint)
-        guard let own = above.first else { return removal }
+        let chain = authorities.certificates(from: fingerprint)
+        guard let removed = chain.first else { return removal }
         if revocation(ofCertificate: fingerprint) != nil {
             // Members at feature level 1 cannot store a revoked CA name.
-            removal.revokedName = state.supports(.removalRestrictions) ? own.issuerName : nil
+            removal.revokedName = state.supports(.removalRestrictions) ? removed.issuerName : nil
         } else {
             let hasList = state.revocationList(ofAuthority: fingerprint) != nil
             removal.successors = authorities.successors(of: fingerprint, includingEqual: hasList)
         }
-        let isBinding = above.contains { certificate in
-            revocation(ofCertificate: certificate.fingerprint) != nil || !certificate.isValid(at: now)
-                || certificate.constrainsIssued
-                || state.revocationList(ofAuthority: certificate.fingerprint) != nil
-        }
-        if isBinding {
+        if chain.contains(where: { restrictsIssuedCAs($0, at: now) }) {
             removal.freed = authorities.dependents(on: fingerprint).filter { revocation(ofCertificate: $0) == nil }
         }
-        guard !state.revocationLists.isEmpty else { return removal }
+        addEntriesRejectedOnlyByCRL(ofAuthority: fingerprint, to: &removal, at: now)
+        return removal
+    }
+
+    /// Whether the CAs below this one are restricted or rejected because of it.
+    private func restrictsIssuedCAs(_ authority: Certificate, at now: Int64) -> Bool {
+        revocation(ofCertificate: authority.fingerprint) != nil || !authority.isValid(at: now)
+            || authority.constrainsIssued || state.revocationList(ofAuthority: authority.fingerprint) != nil
+    }
+
+    private func addEntriesRejectedOnlyByCRL(
+        ofAuthority fingerprint: String, to removal: inout AuthorityRemoval, at now: Int64
+    ) {
+        guard !state.revocationLists.isEmpty else { return }
         let after = TokenView(state: state, keys: keys.without(authority: fingerprint, in: state))
         for record in state.certificates.values {
             guard let refusal = listRefusal(ofEntry: record, at: now),
@@ -64,6 +69,5 @@ extension TokenView {
         }
         removal.revokedEntries.sort()
         removal.overdueEntries.sort()
-        return removal
     }
 }

@@ -33,26 +33,9 @@ package struct RenewalPermit: Sendable {
         let state: TrustState = view.state
         guard let record = Self.entry(of: presented, in: state) else { throw .unknown }
         guard !view.isRevoked(record) else { throw .revoked }
-        var terms = RenewalTerms()
-        terms.isForced = isForced
-        var cause: Cause = .age
-        if record.history?.previousFingerprint == presented.fingerprint {
-            cause = .superseded
-        } else if state.supports(.renewalTerms) {
-            if record.fingerprint != presented.fingerprint {
-                cause = .restore
-            } else if !Self.isIssued(presented, by: state.cluster?.caCertificate) {
-                cause = .newAuthority
-                terms.isForNewAuthority = true
-            }
-            if cause == .restore || state.issuedCertificates[presented.fingerprint] == nil {
-                terms.unrecorded = UnrecordedCertificate(
-                    fingerprint: presented.fingerprint, certificate: presented.der, serial: presented.serial,
-                    expiresAt: presented.notAfterAt)
-            }
-        } else if record.fingerprint != presented.fingerprint {
-            throw .unknown
-        }
+        let cause: Cause = try Self.cause(ofRenewing: presented, of: record, in: state)
+        let terms: RenewalTerms = Self.terms(forRenewing: presented, cause: cause, isForced: isForced, in: state)
+
         var earliestAt: Int64?
         if cause != .superseded,
             let obstacle = CertificateRenewalRules.obstacle(to: record, on: terms, in: state, at: now)
@@ -60,10 +43,10 @@ package struct RenewalPermit: Sendable {
             guard case .tooEarly(let time) = obstacle else { throw obstacle }
             earliestAt = time
         }
-        let usual: Int64 = CertificateRenewalRules.dueAt(
+        let usualDueAt: Int64 = CertificateRenewalRules.dueAt(
             notBefore: presented.notBeforeAt, notAfter: presented.notAfterAt)
         // A certificate that was made renewable later begins years before it was issued.
-        dueAt = cause == .age ? max(usual, earliestAt ?? usual) : now
+        dueAt = cause == .age ? max(usualDueAt, earliestAt ?? usualDueAt) : now
         self.record = record
         self.cause = cause
         self.earliestAt = earliestAt
@@ -71,6 +54,34 @@ package struct RenewalPermit: Sendable {
         self.presented = presented
         lifetime = CertificateRenewalRules.lifetime(of: record, in: state) ?? 0
         serial = state.nextSerial(of: record)
+    }
+
+    private static func cause(
+        ofRenewing presented: Certificate, of record: TrustedCertificateRecord, in state: TrustState
+    ) throws(CertificateRenewalRules.Obstacle) -> Cause {
+        if record.history?.previousFingerprint == presented.fingerprint { return .superseded }
+        let isCurrentCertificate = record.fingerprint == presented.fingerprint
+        guard state.supports(.renewalTerms) else {
+            guard isCurrentCertificate else { throw .unknown }
+            return .age
+        }
+        guard isCurrentCertificate else { return .restore }
+        return isIssued(presented, by: state.cluster?.caCertificate) ? .age : .newAuthority
+    }
+
+    private static func terms(forRenewing presented: Certificate, cause: Cause, isForced: Bool, in state: TrustState)
+        -> RenewalTerms
+    {
+        var terms = RenewalTerms()
+        terms.isForced = isForced
+        guard cause != .superseded, state.supports(.renewalTerms) else { return terms }
+        if cause == .newAuthority { terms.isForNewAuthority = true }
+        if cause == .restore || state.issuedCertificates[presented.fingerprint] == nil {
+            terms.unrecorded = UnrecordedCertificate(
+                fingerprint: presented.fingerprint, certificate: presented.der, serial: presented.serial,
+                expiresAt: presented.notAfterAt)
+        }
+        return terms
     }
 
     /// Whether it is worth consulting the leader about this certificate. Other clients must not cause work for it.
@@ -88,8 +99,9 @@ package struct RenewalPermit: Sendable {
     ) throws(CryptoError) -> Certificate {
         // An entry can be renamed to a text that is too long for a common name.
         let fits: Bool = (1...Self.commonNameBytesMax).contains(record.name.utf8.count)
+        let previousName: String = presented.subjectCommonName ?? ""
         let template = CertificateTemplate(
-            commonName: fits ? record.name : presented.subjectCommonName ?? "",
+            commonName: fits ? record.name : previousName,
             serial: serial?.octets(random: Array(random.prefix(RenewalSerial.randomByteCount))) ?? random,
             notBeforeAt: now - CertificateRenewalRules.backdatedSeconds(lifetime: lifetime),
             notAfterAt: min(now + lifetime, authority.notAfterAt), usages: [.clientAuth])
@@ -125,17 +137,22 @@ package struct RenewalPermit: Sendable {
     }
 
     private static func entry(of certificate: Certificate, in state: TrustState) -> TrustedCertificateRecord? {
-        if let held = state.certificateEntry(presented: certificate.fingerprint) {
-            return held.certificate == certificate.der ? state.certificates[held.successor ?? held.fingerprint] : nil
+        if let entry = state.certificateEntry(presented: certificate.fingerprint) {
+            guard entry.certificate == certificate.der else { return nil }
+            return state.certificates[entry.successor ?? entry.fingerprint]
         }
-        // A CA that has been deleted since the rebuild may have leaked.
-        guard let serial = RenewalSerial(certificate.serial), let cluster = state.cluster,
-            let der = cluster.rebuild?.authority,
-            der == cluster.caCertificate || der == cluster.formerAuthority?.certificate,
-            let authority = try? Certificate(der: der), certificate.isIssued(by: authority),
-            canonical(certificate, issuer: authority) == certificate
+        // The serial number identifies the entry of a renewal that a restore has lost.
+        guard let serial = RenewalSerial(certificate.serial), let authority = authorityAtRebuild(in: state),
+            certificate.isIssued(by: authority), canonical(certificate, issuer: authority) == certificate
         else { return nil }
         return state.certificateEntry(renewedWith: serial)
+    }
+
+    /// The CA that the cluster had when it was rebuilt. Nil if that CA has been deleted since, because it may have leaked.
+    private static func authorityAtRebuild(in state: TrustState) -> Certificate? {
+        guard let cluster = state.cluster, let der = cluster.rebuild?.authority else { return nil }
+        guard der == cluster.caCertificate || der == cluster.formerAuthority?.certificate else { return nil }
+        return try? Certificate(der: der)
     }
 
     /// Anyone can derive a second valid form of an ECDSA signature. Only one form is issued and accepted, so the holder
@@ -148,6 +165,7 @@ package struct RenewalPermit: Sendable {
     }
 
     private static func isIssued(_ certificate: Certificate, by authority: [UInt8]?) -> Bool {
-        authority.flatMap { try? Certificate(der: $0) }.map(certificate.isIssued) ?? false
+        guard let authority, let issuer = try? Certificate(der: authority) else { return false }
+        return certificate.isIssued(by: issuer)
     }
 }

@@ -6,6 +6,7 @@ package enum ServerCertificateWarning {
 
     /// certbot, cert-manager and step renew when a third of the lifetime remains. The warning starts when half of that has passed.
     package static func seconds(before certificate: Certificate) -> Int64 {
-        min(secondsMax, (certificate.notAfterAt - certificate.notBeforeAt) / 6)
+        let lifetime: Int64 = certificate.notAfterAt - certificate.notBeforeAt
+        return min(secondsMax, lifetime / 6)
     }
 }

@@ -27,13 +27,19 @@ extension TokenMinter {
     /// The ID of the cluster's own imported key, if a revocation of all tokens or of the key's subject covers it. Its
     /// tokens have no issue time, so the age of the key is used instead. Throws while a new key would be covered too.
     package static func deadImportedKey(in view: TokenView, now: Int64) throws(MintError) -> String? {
-        let own = view.state.clusterImportedKey
-        let subject: String? = own.map { RevocationTarget.name(ofSubject: VerifiedToken.importedSubject(keyID: $0.id)) }
-        let revoked: String? = subject.flatMap { view.state.broadRevocations[$0] } == nil ? nil : own?.id
-        guard let record = view.state.broadRevocations[RevocationTarget.nameOfEverything] else { return revoked }
-        if let own, TokenRules.isYounger(importedKey: own.id, than: record, in: view) { return revoked }
-        if let end = record.target.before, end >= now { throw .dead(.tokenRevoked, until: end) }
-        return own?.id
+        let ownKeyID: String? = view.state.clusterImportedKey?.id
+        if let record = view.state.broadRevocations[RevocationTarget.nameOfEverything] {
+            let isKeyNewer: Bool =
+                ownKeyID.map { TokenRules.isYounger(importedKey: $0, than: record, in: view) } ?? false
+            if !isKeyNewer {
+                if let end = record.target.before, end >= now { throw .dead(.tokenRevoked, until: end) }
+                return ownKeyID
+            }
+        }
+        guard let ownKeyID else { return nil }
+        let subject: String = VerifiedToken.importedSubject(keyID: ownKeyID)
+        let isSubjectRevoked = view.state.broadRevocations[RevocationTarget.name(ofSubject: subject)] != nil
+        return isSubjectRevoked ? ownKeyID : nil
     }
 
     private static func check(

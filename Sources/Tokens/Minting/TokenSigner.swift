@@ -27,8 +27,8 @@ enum AskedSigner {
             }
             guard !algorithm.isSymmetric else { throw .unknownKey }
             guard CertificateToken.isMeant(by: claims, jws.header) else {
-                throw TokenRules.isForeign(claims.issuer, jws.header, view.state.cluster)
-                    ? .issuerMismatch : .unknownKey
+                let isOfUntrustedIssuer: Bool = TokenRules.isForeign(claims.issuer, jws.header, view.state.cluster)
+                throw isOfUntrustedIssuer ? .issuerMismatch : .unknownKey
             }
             self = .certificate(claims)
         }
@@ -46,7 +46,7 @@ enum AskedSigner {
 /// The owner of the key that signed a token.
 enum TokenSigner {
     case cluster(keyID: String, version: LogIndex)
-    /// - strangeKeyID: The token's `kid`, which does not identify any key of the cluster.
+    /// `strangeKeyID` is the token's `kid`, which does not identify any key of the cluster.
     indirect case certificate(TrustedCertificateRecord, validity: ClosedRange<Int64>, strangeKeyID: String?)
     case imported(keyID: String, version: LogIndex)
     indirect case issuer(IssuerRecord, IssuerKeyName, keyID: String?)

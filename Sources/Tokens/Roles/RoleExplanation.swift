@@ -5,29 +5,41 @@ internal import TrustStore
 /// The `role` step of an explanation: the role that issued a token, or the roles that it holds.
 enum RoleExplanation {
     static func addStep(for token: VerifiedToken, to walk: inout ExplainerWalk) {
-        let view: TokenView = walk.view
         if let id: String = token.roles?.issuedThrough {
-            guard let refusal: CommandRefusal = view.refusal(of: token, byRole: id) else {
-                return walk.pass(
-                    .role, "issued through the role \(view.state.roles[id]?.name ?? ""), and within its limits")
-            }
-            let isRemoved: Bool = view.state.roles[id] == nil
-            return walk.fail(
-                .role, .roleChanged,
-                isRemoved
-                    ? "issued through a role that has been removed (ID \(QuotedText.quoted(id)))"
-                    : "the token no longer fits the role through which it was issued; \(refusal.message)",
-                hint: isRemoved
-                    ? "request a new token; a new role with the same name does not restore this one"
-                    : "request a new token within the role's current limits")
+            addStep(for: token, issuedThrough: id, to: &walk)
+        } else if let limit: AudienceLimit = walk.view.exceededLimit(of: token) {
+            addStep(forExceeded: limit, to: &walk)
+        } else {
+            addStep(forRolesHeldBy: token, to: &walk)
         }
-        if let limit: AudienceLimit = view.exceededLimit(of: token) {
-            let lifetime: String = limit.secondsMax.map { ", and a lifetime of at most \($0) s" } ?? ""
+    }
+
+    private static func addStep(for token: VerifiedToken, issuedThrough id: String, to walk: inout ExplainerWalk) {
+        guard let role: RoleRecord = walk.view.state.roles[id] else {
             return walk.fail(
-                .role, limit.isOfRole ? .roleChanged : .audienceMismatch,
-                "\(limit.isOfRole ? "the role that issued the token's certificate" : "client_audiences=required") allows only these audiences: \(limit.text)\(lifetime)",
-                hint: "request a new token within these limits")
+                .role, .roleChanged, "issued through a role that has been removed (ID \(QuotedText.quoted(id)))",
+                hint: "request a new token; a new role with the same name does not restore this one")
         }
+        guard let refusal: CommandRefusal = walk.view.refusal(of: token, byRole: id) else {
+            return walk.pass(.role, "issued through the role \(role.name), and within its limits")
+        }
+        walk.fail(
+            .role, .roleChanged, "the token no longer fits the role through which it was issued; \(refusal.message)",
+            hint: "request a new token within the role's current limits")
+    }
+
+    private static func addStep(forExceeded limit: AudienceLimit, to walk: inout ExplainerWalk) {
+        let source: String =
+            limit.isOfRole ? "the role that issued the token's certificate" : "client_audiences=required"
+        let lifetime: String = limit.secondsMax.map { ", and a lifetime of at most \($0) s" } ?? ""
+        walk.fail(
+            .role, limit.isOfRole ? .roleChanged : .audienceMismatch,
+            "\(source) allows only these audiences: \(limit.text)\(lifetime)",
+            hint: "request a new token within these limits")
+    }
+
+    private static func addStep(forRolesHeldBy token: VerifiedToken, to walk: inout ExplainerWalk) {
+        let view: TokenView = walk.view
         let names: [String] = token.scopes.names.compactMap(RoleScope.name(in:))
         guard !names.isEmpty else { return walk.pass(.role, "not issued through a role, and holds no role") }
         let held: [RoleRecord] = view.roles(heldBy: token)

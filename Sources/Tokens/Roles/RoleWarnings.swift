@@ -27,9 +27,8 @@ package enum RoleWarnings {
         for issuer in state.issuers.values where issuer.rules.contains(where: { isAdmin($0.scopes) }) {
             // The subjects of an issuer's users are not known, only their prefix.
             let prefix: String = "\(issuer.name):"
-            guard matches(prefix) || limits.subjects.contains(where: { $0.utf8.starts(with: prefix.utf8) }) else {
-                continue
-            }
+            let mayMatchUsers = matches(prefix) || limits.subjects.contains { $0.utf8.starts(with: prefix.utf8) }
+            guard mayMatchUsers else { continue }
             found.insert("administrators who sign in at the issuer \(issuer.name)")
         }
         return found.sorted().prefix(countMax).map { "Holders of this role can revoke \($0)." }

@@ -6,6 +6,8 @@ extension TokenView {
     /// The role through which a token was issued, or whose certificate obtained it.
     package func originRoleID(of token: VerifiedToken) -> String? {
         guard token.method == .cluster else { return nil }
-        return token.roles?.issuedThrough ?? token.client.flatMap { state.certificateEntry(presented: $0) }?.roleID
+        if let roleID: String = token.roles?.issuedThrough { return roleID }
+        guard let client: String = token.client else { return nil }
+        return state.certificateEntry(presented: client)?.roleID
     }
 }

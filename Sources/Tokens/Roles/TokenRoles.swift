@@ -89,7 +89,10 @@ extension RoleRecord {
 extension VerifiedToken {
     /// The IDs of the only roles that this token can hold. Nil for a token of an external issuer, whose scopes come from the
     /// issuer's current rules. A rule that names a role is always newer than the role.
-    var holdableRoleIDs: [String]? { method == .issuer ? nil : roles?.held ?? [] }
+    var holdableRoleIDs: [String]? {
+        guard method != .issuer else { return nil }
+        return roles?.held ?? []
+    }
 
     /// The lifetime that a role limits. For an exchanged token, it counts from the issue time of the first token.
     fileprivate var lifetimeSeconds: Int64 {

@@ -44,6 +44,7 @@ struct SignatureDigestTable: Sendable {
 
     /// The slot that holds the digest, or the empty slot in which it belongs.
     private func place(of digest: SignatureDigest) -> Int {
+        // The high half of this product maps the hash to a slot without a division.
         var place: Int = Int(digest.first.multipliedFullWidth(by: UInt64(slots.count)).high)
         while slots[place].expiresAt != 0, slots[place].digest != digest {
             place = place + 1 == slots.count ? 0 : place + 1

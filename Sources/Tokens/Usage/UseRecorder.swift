@@ -14,6 +14,11 @@ package final class UseRecorder: Sendable {
         var unconfirmed: [(id: String, usedAt: Int64)] = []
         /// Uses from this member's previous run. Their records may not be applied here yet either.
         var restored: [UsedCredential: UTCDay] = [:]
+
+        mutating func addUseIfNews(_ credential: UsedCredential, on day: UTCDay, in state: TrustState) {
+            guard credential.isNews(on: day, in: state) else { return }
+            used[credential] = max(day, used[credential] ?? day)
+        }
     }
 
     package static let unconfirmedMax: Int = 4_096
@@ -33,11 +38,8 @@ package final class UseRecorder: Sendable {
         case .cluster, .imported:
             if let key: PresentedAPIKey = token.apiKey {
                 // `recordedDay` came from the key's record, so the state does not have this use yet.
-                let previous: APIKeyHash? = view.state.supports(.severalPreviousSecrets) ? key.previousSecret : nil
-                let used =
-                    previous.map { UsedCredential(apiKey: token.tokenID, previousSecret: $0) }
-                    ?? UsedCredential(.token, token.tokenID)
-                notes.withLock { $0.used[used] = today }
+                let credential: UsedCredential = Self.credential(of: key, id: token.tokenID, in: view)
+                notes.withLock { $0.used[credential] = today }
             } else if view.state.namedTokens.contains(token.tokenID) {
                 record(UsedCredential(.token, token.tokenID), in: view, on: today)
             } else if Self.isIssuedWithRecord(token) {
@@ -66,9 +68,8 @@ package final class UseRecorder: Sendable {
     /// Every use that has not been taken yet, including those whose records this member does not have.
     package var remaining: [UsedCredential: UTCDay] {
         let all: Notes = notes.withLock { $0 }
-        return all.used.merging(all.restored, uniquingKeysWith: max).merging(
-            all.unconfirmed.map { (UsedCredential(.token, $0.id), UTCDay(containing: $0.usedAt)) },
-            uniquingKeysWith: max)
+        let unconfirmed = all.unconfirmed.map { (UsedCredential(.token, $0.id), UTCDay(containing: $0.usedAt)) }
+        return all.used.merging(all.restored, uniquingKeysWith: max).merging(unconfirmed, uniquingKeysWith: max)
     }
 
     /// Removes and returns the collected uses.
@@ -76,22 +77,36 @@ package final class UseRecorder: Sendable {
     /// - Parameter upToDateAt: Unix seconds. The view contains every change that was committed before this second.
     ///   It is `Int64.min` while the view has not been confirmed in this run.
     package func take(in view: TokenView, upToDateAt: Int64) -> [UsedCredential: UTCDay] {
-        var taken: Notes = notes.withLock { notes in
-            let settled: Int = notes.unconfirmed.prefix { $0.usedAt < upToDateAt }.count
-            defer { notes.unconfirmed.removeFirst(settled) }
-            return Notes(
-                used: exchange(&notes.used, with: [:]), unconfirmed: Array(notes.unconfirmed[..<settled]),
-                restored: upToDateAt == .min ? [:] : exchange(&notes.restored, with: [:]))
-        }
-        for (credential, day) in taken.restored where credential.isNews(on: day, in: view.state) {
-            taken.used[credential] = max(day, taken.used[credential] ?? day)
-        }
+        var taken: Notes = takeNotes(upToDateAt: upToDateAt)
+        for (credential, day) in taken.restored { taken.addUseIfNews(credential, on: day, in: view.state) }
         for (id, usedAt) in taken.unconfirmed {
-            let token = UsedCredential(.token, id)
-            let day = UTCDay(containing: usedAt)
-            if token.isNews(on: day, in: view.state) { taken.used[token] = max(day, taken.used[token] ?? day) }
+            taken.addUseIfNews(UsedCredential(.token, id), on: UTCDay(containing: usedAt), in: view.state)
         }
         return taken.used
+    }
+
+    /// Leaves the uses whose records may still be missing from a view that was up to date at this time.
+    private func takeNotes(upToDateAt: Int64) -> Notes {
+        notes.withLock { notes in
+            var taken = Notes()
+            taken.used = exchange(&notes.used, with: [:])
+
+            let settledCount: Int = notes.unconfirmed.prefix { $0.usedAt < upToDateAt }.count
+            taken.unconfirmed = Array(notes.unconfirmed[..<settledCount])
+            notes.unconfirmed.removeFirst(settledCount)
+
+            let isViewConfirmed = upToDateAt != .min
+            if isViewConfirmed { taken.restored = exchange(&notes.restored, with: [:]) }
+            return taken
+        }
+    }
+
+    /// A previous secret has its own last use, if the cluster's feature level can store it.
+    private static func credential(of key: PresentedAPIKey, id: String, in view: TokenView) -> UsedCredential {
+        guard view.state.supports(.severalPreviousSecrets), let previous: APIKeyHash = key.previousSecret else {
+            return UsedCredential(.token, id)
+        }
+        return UsedCredential(apiKey: id, previousSecret: previous)
     }
 
     /// The certificates, parent tokens and clients that `TokenRules` checks at each verification of the token.

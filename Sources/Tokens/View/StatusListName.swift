@@ -10,6 +10,8 @@ package struct StatusListName: Sendable, Equatable {
     package let number: Int64
     private let tag: String?
 
+    private static let tagByteCount: Int = 8
+
     /// Parses the last segment of a path. Returns nil if it is not a valid status list name.
     package init?(_ text: String) {
         let parts = text.split(separator: ".", maxSplits: 1, omittingEmptySubsequences: false)
@@ -22,7 +24,8 @@ package struct StatusListName: Sendable, Equatable {
 
     init(number: Int64, at url: String, of cluster: ClusterRecord) {
         self.number = number
-        tag = url == cluster.foundingIssuer ?? cluster.issuer ? nil : Self.tag(url)
+        let firstIssuer: String = cluster.foundingIssuer ?? cluster.issuer
+        tag = url == firstIssuer ? nil : Self.tag(url)
     }
 
     var path: String { StatusList.path(number) + (tag.map { "." + $0 } ?? "") }
@@ -37,5 +40,7 @@ package struct StatusListName: Sendable, Equatable {
         return names.first { Self.tag($0) == tag }
     }
 
-    private static func tag(_ url: String) -> String { Hex.encode(Array(SHA256.hash(Array(url.utf8)).prefix(8))) }
+    private static func tag(_ url: String) -> String {
+        Hex.encode(Array(SHA256.hash(Array(url.utf8)).prefix(tagByteCount)))
+    }
 }

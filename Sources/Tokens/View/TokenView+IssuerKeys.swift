@@ -11,13 +11,15 @@ extension TokenView {
         guard let algorithm = header.algorithm else { return [] }
         let found = record.keys(named: header.keyID, for: algorithm)
         guard found.count > 1, IssuerFeatures.areEnabled(in: state) else { return found }
-        let identified = found.filter { key in
-            // AD FS uses the thumbprint as the kid. Kubernetes uses the hash of the key, which a PEM file does not
-            // state.
-            header.thumbprints.contains { key.thumbprints.contains($0) || key.keyID == $0 }
-                || key.keyID == nil && header.keyID == Base64URL.encode(SHA256.hash(key.publicKey))
-        }
+        let identified = found.filter { Self.isIdentified($0, by: header) }
         return identified.isEmpty ? found : identified
+    }
+
+    private static func isIdentified(_ key: IssuerKey, by header: JOSEHeader) -> Bool {
+        // AD FS uses the thumbprint as the kid.
+        if header.thumbprints.contains(where: { key.thumbprints.contains($0) || key.keyID == $0 }) { return true }
+        // Kubernetes uses the hash of the key, which a PEM file does not state.
+        return key.keyID == nil && header.keyID == Base64URL.encode(SHA256.hash(key.publicKey))
     }
 
     /// The candidate that signed the token. If none did, the first one, so that the caller's own check of the signature
@@ -28,18 +30,21 @@ extension TokenView {
     ) throws(RejectionReason) -> (IssuerKeyName, JWSVerificationKey) {
         let found = issuerKeyCandidates(of: record, for: jws.header)
         guard let first = found.first else {
-            let isForAnother =
-                jws.header.keyID.map { keyID in record.keys.contains { $0.keyID?.hasSameBytes(as: keyID) ?? false } }
-                ?? false
-            throw isForAnother ? .algorithmMismatch : .unknownKey
+            guard let keyID: String = jws.header.keyID else { throw .unknownKey }
+            let isKeyOfOtherAlgorithm: Bool = record.keys.contains { $0.keyID?.hasSameBytes(as: keyID) ?? false }
+            throw isKeyOfOtherAlgorithm ? .algorithmMismatch : .unknownKey
         }
         guard let set = keys.issuerKeys(of: record) else { throw .unknownKey }
         if found.count > 1 {
             guard IssuerFeatures.areEnabled(in: state) else { throw .unknownKey }
             let candidates: [(IssuerKey, JWSVerificationKey)] = found.prefix(StateLimits.issuerKeyCandidatesMax)
                 .compactMap { candidate in
-                    set[candidate].flatMap { try? JWSVerificationKey($0, algorithm: algorithm) }.map { (candidate, $0) }
+                    guard let key = set[candidate],
+                        let verification = try? JWSVerificationKey(key, algorithm: algorithm)
+                    else { return nil }
+                    return (candidate, verification)
                 }
+            // The cache is tried for every candidate first, because a signature check costs much more.
             for (candidate, verification) in candidates where cache?.contains(token, key: verification) == true {
                 return (IssuerKeyName(candidate, of: record), verification)
             }
@@ -47,6 +52,7 @@ extension TokenView {
             where verification.isValidSignature(jws.signature.span, for: token.extracting(0..<jws.signedByteCount)) {
                 return (IssuerKeyName(candidate, of: record), verification)
             }
+            // The signer may be among the candidates that were not tried.
             guard found.count <= StateLimits.issuerKeyCandidatesMax else { throw .unknownKey }
         }
         guard let key = set[first] else { throw .unknownKey }

@@ -15,7 +15,7 @@ extension TokenView {
     /// Whether an audience identifies this cluster. It may be the issuer URL, a previous issuer URL or a member's
     /// address, with or without `path`.
     func isOwnName(_ audience: String, path: String) -> Bool {
-        let place = audience.hasSuffix(path) ? String(audience.dropLast(path.count)) : audience
-        return TokenRules.isIssued(by: state.cluster, place) || isOwnAddress(place)
+        let baseURL = audience.hasSuffix(path) ? String(audience.dropLast(path.count)) : audience
+        return TokenRules.isIssued(by: state.cluster, baseURL) || isOwnAddress(baseURL)
     }
 }

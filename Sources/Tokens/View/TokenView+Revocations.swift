@@ -49,9 +49,9 @@ extension TokenView {
         if let twin = path.leafTwin, state.issuedCertificates[twin]?.isSuperseded == true { return true }
         let revocations = state.broadRevocations
         guard !revocations.isEmpty else { return false }
-        return [fingerprint, path.leafTwin].compactMap(\.self).contains {
+        let hadEntry: Bool = [fingerprint, path.leafTwin].compactMap(\.self).contains {
             revocations[RevocationTarget.name(ofFormerCertificate: $0)] != nil
         }
-            || path.strangers.contains { revocations[RevocationTarget.name(ofFormerAuthority: $0)] != nil }
+        return hadEntry || path.strangers.contains { revocations[RevocationTarget.name(ofFormerAuthority: $0)] != nil }
     }
 }

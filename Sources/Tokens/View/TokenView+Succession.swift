@@ -9,14 +9,15 @@ package import TrustStore
 /// Members at feature level 1 cannot store these restrictions. At that level, a certificate that a trusted CA could
 /// accept is revoked before its entry is removed.
 extension TokenView {
-    private var hasSuccession: Bool { state.supports(.removalRestrictions) }
+    private var storesRestrictions: Bool { state.supports(.removalRestrictions) }
 
     package func removal(of record: TrustedCertificateRecord, expecting version: LogIndex?) -> [any Change] {
         let revokes: [any Change] = revocations(ofRenewing: record, expecting: version)
-        let isOnlyRevoked: Bool = !revokes.isEmpty && state.authorities.isEmpty
+        let areRevocationsEnough: Bool = !revokes.isEmpty && state.authorities.isEmpty
+        let needsRestriction: Bool = storesRestrictions && !areRevocationsEnough
         let removal = RemoveCertificate(
             fingerprint: record.fingerprint, expectedVersion: version,
-            until: hasSuccession && !isOnlyRevoked ? admissibleUntil(record) : nil)
+            until: needsRestriction ? admissibleUntil(record) : nil)
         return precaution(for: record, expecting: version) + revokes + [removal]
     }
 
@@ -24,10 +25,10 @@ extension TokenView {
     /// certificate is revoked first, so that no renewal can follow.
     private func revocations(ofRenewing record: TrustedCertificateRecord, expecting version: LogIndex?) -> [any Change]
     {
-        guard record.isRenewable || record.history != nil, version.map({ $0 == record.version }) ?? true else {
-            return []
-        }
-        return ([record.fingerprint] + (record.history?.recentFingerprints ?? [])).map {
+        guard record.isRenewable || record.history != nil else { return [] }
+        if let version, version != record.version { return [] }
+        let fingerprints: [String] = [record.fingerprint] + (record.history?.recentFingerprints ?? [])
+        return fingerprints.map {
             Revoke(.certificate(fingerprint: $0), reason: "its renewable entry was removed from the trust store")
         }
     }
@@ -37,7 +38,7 @@ extension TokenView {
         -> ChangeCertificate.Replacement
     {
         var replacement = ChangeCertificate.Replacement(fingerprint: new.fingerprint, certificate: new.der)
-        guard hasSuccession else { return replacement }
+        guard storesRestrictions else { return replacement }
         replacement.formerUntil = admissibleUntil(record)
         replacement.allowance = isRenewal ? Self.allowance(renewing: record) : nil
         return replacement
@@ -48,9 +49,11 @@ extension TokenView {
     /// - Parameter version: The version that the entry must have. With an older version the change is rejected, so no
     ///   commands are returned.
     package func precaution(for record: TrustedCertificateRecord, expecting version: LogIndex?) -> [any Change] {
-        guard version.map({ $0 >= record.version }) ?? true, !hasSuccession, !state.authorities.isEmpty,
-            revocation(ofCertificate: record.fingerprint) == nil, admissibleUntil(record) != nil
-        else { return [] }
+        if let version, version < record.version { return [] }
+        guard !storesRestrictions, !state.authorities.isEmpty else { return [] }
+        let couldStillBeAccepted =
+            revocation(ofCertificate: record.fingerprint) == nil && admissibleUntil(record) != nil
+        guard couldStillBeAccepted else { return [] }
         return [
             Revoke(
                 .certificate(fingerprint: record.fingerprint),
@@ -60,7 +63,8 @@ extension TokenView {
 
     /// Whether the expiry of `new` allows an owner who is not an administrator to renew their certificate with it.
     package static func mayRenew(_ record: TrustedCertificateRecord, by new: Certificate, at now: Int64) -> Bool {
-        (record.renewal?.allowance ?? allowance(renewing: record))?.permits(endingAt: new.notAfterAt, now: now) ?? false
+        guard let allowance = record.renewal?.allowance ?? allowance(renewing: record) else { return false }
+        return allowance.permits(endingAt: new.notAfterAt, now: now)
     }
 
     /// Whether a CSR proves possession of the new certificate's key, and names the old certificate as the one to
@@ -74,8 +78,8 @@ extension TokenView {
     private static func allowance(renewing record: TrustedCertificateRecord) -> Renewal.Allowance? {
         guard let certificate = try? Certificate(der: record.certificate) else { return nil }
         // A role limits the lifetime, so renewing must not extend it.
-        return certificate.isSelfSigned && record.roleID == nil
-            ? .spanning(seconds: certificate.notAfterAt - certificate.notBeforeAt) : .until(certificate.notAfterAt)
+        guard certificate.isSelfSigned, record.roleID == nil else { return .until(certificate.notAfterAt) }
+        return .spanning(seconds: certificate.notAfterAt - certificate.notBeforeAt)
     }
 
     /// The time until which a trusted CA, or other software that trusts the issuer, could accept the entry's

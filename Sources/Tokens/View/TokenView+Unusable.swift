@@ -7,12 +7,8 @@ extension TokenView {
     /// The member that added them could load them, but libraries and their policies differ between machines.
     package var unusableKeys: [String] {
         var names: [String] = []
-        for record in state.signingKeys.values where record.state != .retired {
-            let key: TokenKey? = keys.key(for: record)
-            let mustSign: Bool = keys.hasSecrets && record.state != .retiring
-            if mustSign ? key?.signing == nil : key == nil && (keys.hasSecrets || record.publicKey != nil) {
-                names.append("signing key \(record.kid)")
-            }
+        for record in state.signingKeys.values where record.state != .retired && isUnusable(record) {
+            names.append("signing key \(record.kid)")
         }
         let imported: [String] = keys.importedKeys(in: state).map(\.id)
         for id in state.importedKeys.keys where keys.hasSecrets && !imported.contains(id) {
@@ -26,5 +22,14 @@ extension TokenView {
             names.append("trusted CA \(authority.name)")
         }
         return names.sorted()
+    }
+
+    private func isUnusable(_ record: SigningKeyRecord) -> Bool {
+        let key: TokenKey? = keys.key(for: record)
+        let mustSign: Bool = keys.hasSecrets && record.state != .retiring
+        if mustSign { return key?.signing == nil }
+        // A member without secrets can load only a public key.
+        let mustVerify: Bool = keys.hasSecrets || record.publicKey != nil
+        return mustVerify && key == nil
     }
 }
