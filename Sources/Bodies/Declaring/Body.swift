@@ -37,12 +37,13 @@ package struct Body<Declaration: Fields>: Sendable, Equatable {
         self.object = object
     }
 
+    /// Wraps a nested or included object, which is checked as part of the body that contains it.
     init(checked object: JSONObject, path: String = "") {
         self.object = object
         self.path = path
     }
 
-    package static func == (one: Body, other: Body) -> Bool { one.object == other.object }
+    package static func == (left: Body, right: Body) -> Bool { left.object == right.object }
 
     package var json: JSON { .object(object) }
 
@@ -60,6 +61,7 @@ package struct Body<Declaration: Fields>: Sendable, Equatable {
         JSONFieldError(field: path(of: field), rule)
     }
 
+    /// The location of a field within the request, such as `spec.token`.
     package func path(of field: KeyPath<Declaration, some NamedField>) -> String {
         (path.isEmpty ? "" : path + ".") + Self.name(of: field)
     }

@@ -86,6 +86,7 @@ struct FieldDefinition: Sendable {
         Schema.Property(name: name, schema: form.schema, isRequired: isRequired, summary: summary)
     }
 
+    /// Throws if the field is required and missing, or if its value has another form or exceeds a limit.
     func checkRequest(_ reader: inout JSONObjectReader) throws(JSONFieldError) {
         if reader.has(name) { return try form.checkRequest(name, &reader) }
         if isRequired { throw reader.error(name, "is required") }

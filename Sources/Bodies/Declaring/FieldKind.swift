@@ -15,9 +15,11 @@ struct FieldForm: Sendable {
 /// A JSON form together with the Swift type of its values.
 struct FieldKind<Value: Sendable>: Sendable {
     private(set) var form: FieldForm
+    /// Returns nil if the JSON has another form.
     let read: @Sendable (JSON) -> Value?
     let write: @Sendable (Value) -> JSON
 
+    /// - Parameter accepts: by default, a response is accepted if `read` succeeds.
     private init(
         _ schema: Schema, read: @escaping @Sendable (JSON) -> Value?, write: @escaping @Sendable (Value) -> JSON,
         accepts: (@Sendable (JSON) -> Bool)? = nil, check: @escaping FieldForm.RequestCheck
@@ -39,7 +41,8 @@ struct FieldKind<Value: Sendable>: Sendable {
         var copy: FieldKind = self
         copy.form.checkRequest = { (name, reader) throws(JSONFieldError) in
             try form.checkRequest(name, &reader)
-            if let rule = reader.optionalValue(name).flatMap(read).flatMap(flaw) { throw reader.error(name, rule) }
+            guard let json: JSON = reader.optionalValue(name), let value: Value = read(json) else { return }
+            if let rule: String = flaw(value) { throw reader.error(name, rule) }
         }
         return copy
     }
@@ -52,9 +55,16 @@ struct FieldKind<Value: Sendable>: Sendable {
             check: words.checkRequest)
     }
 
+    /// The same kind, with null as a valid value.
     var nullable: FieldKind<Value?> {
-        FieldKind<Value?>(
-            .nullable(form.schema), read: { $0 == .null ? .some(nil) : read($0).map(Optional.some) },
+        // The outer optional is nil if the JSON has another form, and the inner one is nil if the JSON is null.
+        let readNullable: @Sendable (JSON) -> Value?? = { json in
+            if json == .null { return .some(nil) }
+            guard let value: Value = read(json) else { return nil }
+            return .some(value)
+        }
+        return FieldKind<Value?>(
+            .nullable(form.schema), read: readNullable,
             write: { $0.map(write) ?? .null }, accepts: { $0 == .null || form.accepts($0) }, check: form.checkRequest)
     }
 }
@@ -73,7 +83,8 @@ extension FieldKind<String> {
     /// One of these words. A response may have other words, because a newer member can add some.
     static func values(_ words: [String], _ rule: String? = nil) -> Self {
         string.documented(as: .values(words)).checked { word in
-            words.contains(word) ? nil : rule ?? "must be one of \(words.joined(separator: ", "))"
+            if words.contains(word) { return nil }
+            return rule ?? "must be one of \(words.joined(separator: ", "))"
         }
     }
 
@@ -96,10 +107,13 @@ extension FieldKind<[String]> {
 
     /// Also accepts a single string in place of the list.
     var orOne: Self {
-        Self(
-            form.schema, read: { $0.stringValue.map { [$0] } ?? read($0) }, write: write,
-            check: {
-                (name, reader) throws(JSONFieldError) in
+        let readOneOrMany: @Sendable (JSON) -> [String]? = { json in
+            if let single: String = json.stringValue { return [single] }
+            return read(json)
+        }
+        return Self(
+            form.schema, read: readOneOrMany, write: write,
+            check: { (name, reader) throws(JSONFieldError) in
                 if reader.optionalValue(name)?.stringValue == nil { try form.checkRequest(name, &reader) }
             })
     }

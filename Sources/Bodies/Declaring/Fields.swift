@@ -50,7 +50,7 @@ final class FieldList<Declaration: Fields>: Sendable {
 
     static var shared: FieldList {
         let key = ObjectIdentifier(Declaration.self)
-        if let known = fieldLists.withLock({ $0[key] }) as? FieldList { return known }
+        if let cached = fieldLists.withLock({ $0[key] }) as? FieldList { return cached }
         // The lock is not held here, because a declaration can contain other declarations.
         let list = FieldList()
         fieldLists.withLock { $0[key] = list }
@@ -58,4 +58,5 @@ final class FieldList<Declaration: Fields>: Sendable {
     }
 }
 
+/// The `FieldList` of each declaration. A generic type cannot have a static stored property.
 private let fieldLists = Mutex<[ObjectIdentifier: any AnyObject & Sendable]>([:])

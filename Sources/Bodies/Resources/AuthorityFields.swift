@@ -56,16 +56,21 @@ package struct AuthorityChangeFields: Fields {
 
     package init() {}
 
+    // `NewAuthorityFields` has the following two fields too.
+
     fileprivate static let crlURL = OptionalField(
         "crl_url",
-        .string.checked { $0.isEmpty ? nil : RevocationListURL.flaw(in: $0).map(RefusalWording.text(forRule:)) },
+        .string.checked { url in
+            guard !url.isEmpty, let rule = RevocationListURL.flaw(in: url) else { return nil }
+            return RefusalWording.text(forRule: rule)
+        },
         "URL (http://HOST[:PORT]/PATH) from which the leader fetches the CRL, in DER or PEM. If empty (default), you import the CRL manually."
     )
 
-    fileprivate static func crlRefresh(from least: Int64) -> OptionalField<Int64> {
+    fileprivate static func crlRefresh(from secondsMin: Int64) -> OptionalField<Int64> {
         let range: ClosedRange<Int64> = AuthorityRecord.listRefreshRange
         return OptionalField(
-            "crl_refresh_seconds", .integer(least...range.upperBound),
+            "crl_refresh_seconds", .integer(secondsMin...range.upperBound),
             "Interval between CRL fetches in seconds, \(range.lowerBound) to \(range.upperBound). Default: \(AuthorityRecord.listRefreshSecondsDefault). The CRL is fetched sooner when its nextUpdate is near."
         )
     }

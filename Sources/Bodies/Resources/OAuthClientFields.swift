@@ -74,7 +74,8 @@ package struct OAuthClientSecretFields: Fields {
 /// The minter has the same rule, so a client with other scopes could never get a token.
 private func flaw(inClientScopes scopes: [String]) -> String? {
     let areValid: Bool = scopes.allSatisfy { ScopeToken.isValid($0) && $0.utf8.count <= StateLimits.scopeBytesMax }
-    guard !areValid || Set(scopes).count != scopes.count else { return nil }
+    let areUnique: Bool = Set(scopes).count == scopes.count
+    if areValid && areUnique { return nil }
     return
         "must contain unique scope names of 1 to \(StateLimits.scopeBytesMax) printable ASCII characters, without spaces, quotes or backslashes"
 }
