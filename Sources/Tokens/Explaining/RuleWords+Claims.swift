@@ -1,5 +1,4 @@
 internal import JOSE
-internal import Notation
 internal import TrustStore
 
 /// The `claims` step: whether the token has the required claims, and whether they are well formed.

@@ -1,6 +1,5 @@
 internal import HashTreeCollections
 internal import JOSE
-internal import Notation
 internal import TrustStore
 
 /// The `revocation` step: the revocation, suspension or CRL that rejects the token.

@@ -1,5 +1,4 @@
 internal import HashTreeCollections
-internal import Notation
 internal import TrustStore
 
 /// The access that a holder may have gained without issuing a credential: by changing trust, or by reading a secret.

@@ -1,5 +1,4 @@
 internal import HashTreeCollections
-internal import JOSE
 internal import Notation
 internal import TrustStore
 

@@ -1,7 +1,6 @@
 internal import Crypto
 internal import HashTreeCollections
 internal import Intake
-internal import JOSE
 internal import TrustStore
 
 /// Identifies credentials by their own text: a token, a secret, or a certificate in PEM format.
