@@ -9,12 +9,12 @@ import TrustStore
 struct ConsoleCookies {
     let exchange: Exchange
 
-    /// Without a path it is for the folder of this route, also where a proxy has that elsewhere.
+    /// The cookie has no `Path`, so it applies to the directory of this route, even if a proxy serves that under another path.
     static func cookie(_ name: String, _ value: String, seconds: Int64) -> String {
         "\(name)=\(value); Max-Age=\(max(0, seconds)); HttpOnly; Secure; SameSite=Strict"
     }
 
-    /// Nil where there are several: another host of the domain may have set one of them.
+    /// Returns nil if several cookies have this name, because another host of the domain may have set one of them.
     func cookie(named name: String) -> String? {
         let pairs = exchange.request.head.values(of: .cookie).flatMap { $0.split(separator: ";") }.map(\.trimmingSpaces)
         let values = pairs.filter { $0.hasPrefix("\(name)=") }.map { $0.dropFirst(name.count + 1) }
@@ -27,17 +27,17 @@ struct ConsoleCookies {
         cookie(named: providerCookieName).flatMap { ProviderCookie($0, member: exchange.member) }
     }
 
-    /// For the console to ask for more time.
-    var isRenewable: Bool { if case .renewable? = providerCookie { true } else { false } }
+    /// Whether the console can extend its session through the identity provider.
+    var isRenewable: Bool { providerCookie?.renewal != nil }
 
     func keeping(_ cookie: ProviderCookie, seconds: Int64, in answer: Answer) -> Answer {
         guard let text = cookie.text(member: exchange.member) else { return forgettingProvider(in: answer) }
         return answer.with(.setCookie, Self.cookie(providerCookieName, text, seconds: seconds))
     }
 
-    /// For an answer that changes who is signed in.
+    /// Deletes the provider cookie, if there is one. Use this for a response that changes who is signed in.
     func forgettingProvider(in answer: Answer) -> Answer {
-        cookie(named: providerCookieName) == nil
-            ? answer : answer.with(.setCookie, Self.cookie(providerCookieName, "", seconds: 0))
+        guard cookie(named: providerCookieName) != nil else { return answer }
+        return answer.with(.setCookie, Self.cookie(providerCookieName, "", seconds: 0))
     }
 }

@@ -36,16 +36,17 @@ enum ConsoleEndpoints {
             (exchange) throws(Problem) in
             // During a rolling upgrade, the page may come from a member with another version. This member then serves
             // its own copy of the asset, which must not be cached as immutable.
-            let isSame = exchange.parameter("version") == ConsoleFile.version
+            let isOwnVersion = exchange.parameter("version") == ConsoleFile.version
             return try answer(exchange.parameter("file"), exchange).with(
-                .cacheControl, isSame ? "public, max-age=31536000, immutable" : "no-cache")
+                .cacheControl, isOwnVersion ? "public, max-age=31536000, immutable" : "no-cache")
         },
     ]
 
     private static func answer(_ name: String, _ exchange: Exchange) throws(Problem) -> Answer {
         guard let file = ServedConsoleFile.named(name, in: exchange.settings.console) else { throw .notFound() }
-        let type = mediaTypes[name.split(separator: ".").last.map(String.init) ?? ""] ?? "text/plain"
-        let compressed = ConsoleRequest(exchange: exchange).takesGzip ? file.compressed : nil
+        let fileExtension = String(name.split(separator: ".").last ?? "")
+        let type = mediaTypes[fileExtension] ?? "text/plain"
+        let compressed = ConsoleRequest(exchange: exchange).acceptsGzip ? file.compressed : nil
         var answer = Answer(status: .ok, body: .plain(compressed ?? file.plain, contentType: "\(type); charset=utf-8"))
             .with(.vary, "Accept-Encoding")
         if compressed != nil { answer = answer.with(.contentEncoding, "gzip") }

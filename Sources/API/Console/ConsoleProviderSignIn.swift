@@ -25,13 +25,13 @@ enum ConsoleProviderSignIn {
             }
             try ConsoleRequest(exchange: exchange).requireOwnPage()
             try exchange.limitStrangers()
-            return try await ProviderSignInFlow(exchange: exchange).sendAway(body)
+            return try await ProviderSignInFlow(exchange: exchange).redirectToProvider(body)
         },
         .post(answer, answerDocument, reading: ProviderAnswerRequestFields.self) {
             (exchange, body) async throws in
             try ConsoleRequest(exchange: exchange).requireOwnPage()
             try exchange.limitStrangers()
-            return try await ProviderSignInFlow(exchange: exchange).takeBack(body.answer)
+            return try await ProviderSignInFlow(exchange: exchange).complete(body.answer)
         },
     ]
 
@@ -49,66 +49,78 @@ enum ConsoleProviderSignIn {
 private struct ProviderSignInFlow {
     let exchange: Exchange
 
-    func sendAway(_ beginning: Body<ProviderSignInRequestFields>) async throws(Problem) -> Answer {
+    private var cookies: ConsoleCookies { ConsoleCookies(exchange: exchange) }
+
+    func redirectToProvider(_ beginning: Body<ProviderSignInRequestFields>) async throws(Problem) -> Answer {
         let grant = CodeGrant.begin(redirect: beginning.redirect)
         let location = try await ProviderCalls(to: beginning.provider, for: exchange).location(for: grant)
         let cookie = ProviderCookie.away(provider: beginning.provider, grant: grant, page: beginning.page)
-        return ConsoleCookies(exchange: exchange).keeping(
-            cookie, seconds: ProviderCookie.awaySecondsMax,
-            in: Answer.json(Body<ProviderRedirectFields> { $0.location = location }.json).with(
-                .cacheControl, "no-store"))
+        let body = Body<ProviderRedirectFields> { $0.location = location }
+        let answer = Answer.json(body.json).with(.cacheControl, "no-store")
+        return cookies.keeping(cookie, seconds: ProviderCookie.awaySecondsMax, in: answer)
     }
 
     /// Signs in with the provider's authorization response. Without a response, renews the session with the refresh
     /// token.
-    func takeBack(_ text: String?) async throws -> Answer {
-        let provider: String
-        let tokens: ProviderTokens
-        var page = ""
-        var previous: ConsoleRenewal?
-        switch (ConsoleCookies(exchange: exchange).providerCookie, text) {
-        case (.away(let name, let grant, let wanted)?, let text?):
-            guard let answer = try? QueryItems(form: Array(text.utf8)) else {
-                throw Problem.badRequest("answer must be the query string of the provider's redirect")
-            }
-            provider = name
-            page = wanted
-            tokens = try await ProviderCalls(to: name, for: exchange).call {
-                (client, document) async throws(SignInError) in
-                let code = try grant.code(in: answer, from: client.provider)
-                let tokens = try await client.tokens(by: grant.form(code: code), at: document)
-                try grant.check(try tokens.requireIDToken(), from: client.provider)
-                return tokens
-            }
+    func complete(_ response: String?) async throws -> Answer {
+        switch (cookies.providerCookie, response) {
+        case (.away(let provider, let grant, let page)?, let response?):
+            let tokens = try await redeem(response, of: grant, at: provider)
+            return try await startSession(with: tokens, from: provider, page: page, after: nil)
         case (.renewable(let renewal)?, nil):
-            provider = renewal.provider
-            previous = renewal
-            tokens = try await ProviderCalls(to: provider, for: exchange).call {
-                (client, document) async throws(SignInError) in
-                let tokens = try await client.tokens(refreshing: renewal.refreshToken, at: document)
-                try IDToken.check(try tokens.requireIDToken(), from: client.provider)
-                return tokens
-            }
-        default: throw Problem.badRequest("this sign-in timed out or was started in another browser; sign in again")
+            let tokens = try await refresh(renewal)
+            return try await startSession(with: tokens, from: renewal.provider, page: "", after: renewal)
+        default:
+            throw Problem.badRequest("this sign-in timed out or was started in another browser; sign in again")
         }
-        let refreshToken = tokens.refreshToken ?? previous?.refreshToken
-        let (answer, session) = try await signedIn(
-            by: tokens.idToken ?? "", continuing: previous?.history,
-            Body {
-                $0.renewable = refreshToken != nil
-                $0.page = page
-            })
-        guard let refreshToken else { return ConsoleCookies(exchange: exchange).forgettingProvider(in: answer) }
-        let renewal = ConsoleRenewal(
-            provider: provider, refreshToken: refreshToken, session: session, after: previous,
-            now: exchange.member.time.roughSeconds)
-        return ConsoleCookies(exchange: exchange).keeping(
-            .renewable(renewal), seconds: ConsoleSession.secondsMax, in: answer)
     }
 
-    private func signedIn(by idToken: String, continuing history: SignInHistory?, _ more: Body<ConsoleSessionFields>)
-        async throws -> (answer: Answer, session: VerifiedToken)
+    /// Exchanges the authorization code in the provider's response for tokens.
+    private func redeem(_ response: String, of grant: CodeGrant, at provider: String) async throws(Problem)
+        -> ProviderTokens
     {
+        guard let query = try? QueryItems(form: Array(response.utf8)) else {
+            throw .badRequest("answer must be the query string of the provider's redirect")
+        }
+        return try await ProviderCalls(to: provider, for: exchange).call {
+            (client, document) async throws(SignInError) in
+            let code = try grant.code(in: query, from: client.provider)
+            let tokens = try await client.tokens(by: grant.form(code: code), at: document)
+            try grant.check(try tokens.requireIDToken(), from: client.provider)
+            return tokens
+        }
+    }
+
+    private func refresh(_ renewal: ConsoleRenewal) async throws(Problem) -> ProviderTokens {
+        try await ProviderCalls(to: renewal.provider, for: exchange).call {
+            (client, document) async throws(SignInError) in
+            let tokens = try await client.tokens(refreshing: renewal.refreshToken, at: document)
+            try IDToken.check(try tokens.requireIDToken(), from: client.provider)
+            return tokens
+        }
+    }
+
+    /// - Parameter previous: The renewal that led to these tokens, or nil for a new sign-in.
+    private func startSession(
+        with tokens: ProviderTokens, from provider: String, page: String, after previous: ConsoleRenewal?
+    ) async throws -> Answer {
+        let refreshToken = tokens.refreshToken ?? previous?.refreshToken
+        let extraFields = Body<ConsoleSessionFields> {
+            $0.renewable = refreshToken != nil
+            $0.page = page
+        }
+        let signedIn = try await authenticated(by: tokens.idToken ?? "", continuing: previous?.history)
+        let started = try await ConsoleSessions(exchange: signedIn).beginSession(
+            extraFields, continuing: previous?.history)
+        guard let refreshToken else { return cookies.forgettingProvider(in: started.answer) }
+        let renewal = ConsoleRenewal(
+            provider: provider, refreshToken: refreshToken, session: started.session, after: previous,
+            now: exchange.member.time.roughSeconds)
+        return cookies.keeping(.renewable(renewal), seconds: ConsoleSession.secondsMax, in: started.answer)
+    }
+
+    /// Returns this request with the ID token as its caller.
+    private func authenticated(by idToken: String, continuing history: SignInHistory?) async throws -> Exchange {
         var later = exchange
         // The state may have changed during the request to the provider.
         later.view = exchange.member.view
@@ -142,6 +154,6 @@ private struct ProviderSignInFlow {
             problem.detail = reason.rawValue
             throw problem
         }
-        return try await ConsoleSessions(exchange: later).beginSession(more, continuing: history)
+        return later
     }
 }

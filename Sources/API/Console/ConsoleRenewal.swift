@@ -38,13 +38,17 @@ struct ConsoleRenewal: Equatable {
     init?(cookie: String, member: Member) {
         guard cookie.hasPrefix(Self.prefix),
             let ciphertext = Base64URL.decode(String(cookie.dropFirst(Self.prefix.count))),
-            let plaintext = CookieCipher(of: member)?.decrypt(ciphertext), let json = try? JSON(parsing: plaintext),
-            let provider = json["provider"]?.stringValue, let refreshToken = json["refresh_token"]?.stringValue,
-            let id = json["id"]?.stringValue, let sessionID = json["session"]?.stringValue,
-            let subject = json["sub"]?.stringValue,
-            let startedAt = json["started_at"]?.integerValue, let expiresAt = json["exp"]?.integerValue,
-            member.time.roughSeconds < expiresAt
+            let plaintext = CookieCipher(of: member)?.decrypt(ciphertext), let json = try? JSON(parsing: plaintext)
         else { return nil }
+        guard let provider = json["provider"]?.stringValue,
+            let refreshToken = json["refresh_token"]?.stringValue,
+            let id = json["id"]?.stringValue,
+            let sessionID = json["session"]?.stringValue,
+            let subject = json["sub"]?.stringValue,
+            let startedAt = json["started_at"]?.integerValue,
+            let expiresAt = json["exp"]?.integerValue
+        else { return nil }
+        guard member.time.roughSeconds < expiresAt else { return nil }
         self.provider = provider
         self.refreshToken = refreshToken
         self.id = id

@@ -21,12 +21,13 @@ struct ConsoleRequest {
         if case .off = exchange.settings.console { throw .notFound() }
     }
 
-    var takesGzip: Bool {
-        let encodings = exchange.request.head.values(of: .acceptEncoding).joined(separator: ",").lowercased().split(
-            separator: ",")
+    var acceptsGzip: Bool {
+        let header = exchange.request.head.values(of: .acceptEncoding).joined(separator: ",")
+        let encodings = header.lowercased().split(separator: ",")
         return encodings.contains { encoding in
             let parts = encoding.split(separator: ";").map(\.trimmingSpaces)
-            return parts.first == "gzip" && !["q=0", "q=0.0", "q=0.00", "q=0.000"].contains(parts.last)
+            let isExcluded = ["q=0", "q=0.0", "q=0.00", "q=0.000"].contains(parts.last)
+            return parts.first == "gzip" && !isExcluded
         }
     }
 }

@@ -11,6 +11,7 @@ import SignIn
 import Tokens
 import TrustStore
 
+/// The names, limits and scopes of a console session.
 enum ConsoleSession {
     /// The audience of the session token. No other service or route accepts it.
     /// It is a URN so that it cannot be the audience of an application that is also named "console".

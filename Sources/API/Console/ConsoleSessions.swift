@@ -15,28 +15,24 @@ import TrustStore
 struct ConsoleSessions {
     let exchange: Exchange
 
+    private var cookies: ConsoleCookies { ConsoleCookies(exchange: exchange) }
+
     // MARK: Starting a session
 
-    /// - Parameter more: Additional fields for the response.
-    func beginSession(_ more: Body<ConsoleSessionFields> = Body(), continuing history: SignInHistory? = nil)
-        async throws -> (
-            answer: Answer, session: VerifiedToken
-        )
+    /// A new session, and the response that stores it in the browser.
+    struct Started {
+        let answer: Answer
+        let session: VerifiedToken
+    }
+
+    /// - Parameter extraFields: The values of `renewable` and `page` for the response.
+    func beginSession(_ extraFields: Body<ConsoleSessionFields> = Body(), continuing history: SignInHistory? = nil)
+        async throws -> Started
     {
         var mint = try sessionRequest()
         history?.backdate(&mint)
         mint.audiences = [ConsoleSession.audience]
-        let text: String
-        if exchange.member.freshness(of: exchange.view).isFresh, exchange.member.time.seconds != nil {
-            // Admin sessions are named so that they appear in the token list, which is checked when a user leaves.
-            if mint.scopes == [StandardScope.admin.rawValue] { mint.name = ConsoleSession.client }
-            text = try await exchange.member.mint(mint, by: exchange.actor).token
-        } else {
-            // Without a quorum, a standard scope is reduced to read: no change can be committed, and an admin token could
-            // not be stored.
-            mint.scopes = mint.scopes.map { RoleScope.isRole($0) ? $0 : StandardScope.read.rawValue }
-            text = try mintAsLastKnown(mint).token
-        }
+        let text = try await sessionToken(for: mint)
         guard text.utf8.count <= ConsoleSession.cookieBytesMax else {
             throw Problem.badRequest(
                 "the session for this credential is too large for a browser cookie; create a separate token for the console"
@@ -46,12 +42,23 @@ struct ConsoleSessions {
             throw Problem.unavailable(
                 withoutCode: "the session became invalid as soon as it was created; sign in again")
         }
-        let answer = try page(of: session, in: exchange.member.view, more)
-            .with(
-                .setCookie,
-                ConsoleCookies.cookie(
-                    cookieName, text, seconds: (session.expiresAt ?? 0) - exchange.member.time.roughSeconds))
-        return (answer, session)
+        let answer = try page(of: session, in: exchange.member.view, extraFields)
+        let seconds = (session.expiresAt ?? 0) - exchange.member.time.roughSeconds
+        let cookie = ConsoleCookies.cookie(cookieName, text, seconds: seconds)
+        return Started(answer: answer.with(.setCookie, cookie), session: session)
+    }
+
+    private func sessionToken(for request: MintRequest) async throws -> String {
+        var mint = request
+        guard exchange.member.freshness(of: exchange.view).isFresh, exchange.member.time.seconds != nil else {
+            // Without a quorum, a standard scope is reduced to read: no change can be committed, and an admin token could
+            // not be stored.
+            mint.scopes = mint.scopes.map { RoleScope.isRole($0) ? $0 : StandardScope.read.rawValue }
+            return try mintAsLastKnown(mint).token
+        }
+        // Admin sessions are named so that they appear in the token list, which is checked when a user leaves.
+        if mint.scopes == [StandardScope.admin.rawValue] { mint.name = ConsoleSession.client }
+        return try await exchange.member.mint(mint, by: exchange.actor).token
     }
 
     /// The session never has more scopes or a longer lifetime than the caller's credential, and is revoked with it.
@@ -64,16 +71,14 @@ struct ConsoleSessions {
         switch exchange.caller {
         case .token(let token), .certificate(_, let token?):
             mint = MintRequest(subject: token.subject, scopes: scopes)
-            guard let line = MintRequest.Client(id: ConsoleSession.client, narrowing: token, at: now),
-                line.parentClients.allSatisfy({
-                    OAuthClientID.isValid($0) || exchange.state.certificateEntry(presented: $0) != nil
-                })
+            guard let client = MintRequest.Client(id: ConsoleSession.client, narrowing: token, at: now),
+                client.hasOnlyRegisteredParents(in: exchange.state)
             else {
                 throw .badRequest(
                     "this token was derived from other tokens and cannot start a console session; sign in with another token"
                 )
             }
-            mint.client = line
+            mint.client = client
             mint.claims = token.claimsKept
             mint.certificateFingerprint = token.boundThumbprint
             mint.expiresAtMax = token.expiresAt
@@ -112,10 +117,10 @@ struct ConsoleSessions {
         switch judge(session: text, in: exchange.view) {
         case .accepted(let session):
             return try page(
-                of: session, in: exchange.view, Body { $0.renewable = ConsoleCookies(exchange: exchange).isRenewable })
+                of: session, in: exchange.view, Body { $0.renewable = cookies.isRenewable })
         case .rejected(let reason, _) where reason.isOfMember: throw Problem(ofMember: reason)
         case .rejected(let reason, _):
-            return signedOut(refused: reason).with(.setCookie, ConsoleCookies.cookie(cookieName, "", seconds: 0))
+            return signedOut(refused: reason).with(.setCookie, cookieDeletion)
         }
     }
 
@@ -134,7 +139,7 @@ struct ConsoleSessions {
     }
 
     /// Returns the short-lived access token and the session details that the page uses.
-    private func page(of session: VerifiedToken, in view: MemberView, _ more: Body<ConsoleSessionFields>)
+    private func page(of session: VerifiedToken, in view: MemberView, _ extraFields: Body<ConsoleSessionFields>)
         throws -> Answer
     {
         var mint = MintRequest(subject: session.subject, scopes: session.scopes.names)
@@ -159,8 +164,8 @@ struct ConsoleSessions {
         answer.scopes = session.scopes.names
         answer.roles = view.tokens.roles(heldBy: session).map(RoleEndpoints.describe)
         answer.cluster = view.state.cluster?.name ?? ""
-        answer.renewable = more.renewable
-        answer.page = more.page
+        answer.renewable = extraFields.renewable
+        answer.page = extraFields.page
         return exchange.markingAge(Answer.json(answer.json).with(.cacheControl, "no-store"))
     }
 
@@ -177,16 +182,16 @@ struct ConsoleSessions {
             }
         }
         // A session that was rejected for any reason other than expiry must not be renewed automatically.
-        let isOver = reason.map { $0 != .expired } ?? false
+        let forbidsRenewal = reason != nil && reason != .expired
         var session = Body<ConsoleSessionFields>()
         session.token = nil
         session.refused = reason?.disclosed
         session.certificate = certificate
-        session.renewable = ConsoleCookies(exchange: exchange).isRenewable && !isOver
+        session.renewable = cookies.isRenewable && !forbidsRenewal
         session.providers = SignInProviderList(exchange: exchange).signInProviders.map(\.name)
         session.cluster = exchange.state.cluster?.name ?? ""
         let answer = Answer.json(session.json).with(.cacheControl, "no-store")
-        return exchange.markingAge(isOver ? ConsoleCookies(exchange: exchange).forgettingProvider(in: answer) : answer)
+        return exchange.markingAge(forbidsRenewal ? cookies.forgettingProvider(in: answer) : answer)
     }
 
     // MARK: Ending a session
@@ -196,15 +201,11 @@ struct ConsoleSessions {
         if let text = sessionCookie, case .accepted(let token) = judge(session: text, in: exchange.view) {
             session = token
         }
-        let isRevoked = try await ConsoleSignOut(
-            exchange: exchange, session: session, renewal: ConsoleCookies(exchange: exchange).providerCookie?.renewal
-        )
-        .perform()
-        return ConsoleCookies(exchange: exchange).forgettingProvider(
-            in: Answer.json(Body<ConsoleSignOutFields> { $0.revoked = isRevoked }.json).with(
-                .setCookie, ConsoleCookies.cookie(cookieName, "", seconds: 0)
-            )
-            .with(.cacheControl, "no-store"))
+        let signOut = ConsoleSignOut(exchange: exchange, session: session, renewal: cookies.providerCookie?.renewal)
+        let isRevoked = try await signOut.perform()
+        let body = Body<ConsoleSignOutFields> { $0.revoked = isRevoked }
+        let answer = Answer.json(body.json).with(.setCookie, cookieDeletion).with(.cacheControl, "no-store")
+        return cookies.forgettingProvider(in: answer)
     }
 
     // MARK: Session cookie
@@ -212,5 +213,7 @@ struct ConsoleSessions {
     /// Includes the cluster ID, because clusters on the same host share cookies.
     private var cookieName: String { "__Secure-credence-\(exchange.state.cluster?.id ?? "")" }
 
-    private var sessionCookie: String? { ConsoleCookies(exchange: exchange).cookie(named: cookieName) }
+    private var cookieDeletion: String { ConsoleCookies.cookie(cookieName, "", seconds: 0) }
+
+    private var sessionCookie: String? { cookies.cookie(named: cookieName) }
 }

@@ -44,8 +44,8 @@ enum ConsoleSignIn {
         ) {
             (exchange, _) async throws in
             try ConsoleRequest(exchange: exchange).requireOwnPage()
-            return ConsoleCookies(exchange: exchange).forgettingProvider(
-                in: try await ConsoleSessions(exchange: exchange).beginSession().answer)
+            let started = try await ConsoleSessions(exchange: exchange).beginSession()
+            return ConsoleCookies(exchange: exchange).forgettingProvider(in: started.answer)
         },
         .delete(
             path,

@@ -18,7 +18,7 @@ struct ConsoleSignOut {
         guard let subject = session?.subject ?? renewal?.subject else { throw .notAuthorized(.missing) }
         let actor = Actor(id: subject, method: "token", address: exchange.actor.address)
         let requestID = try exchange.requestID
-        let openRenewal = renewal.flatMap { exchange.state.revokedTokens.contains($0.id) ? nil : $0 }
+        let openRenewal = unrevokedRenewal
         var isRevoked = true
         do throws(ProposeError) {
             let member = exchange.member
@@ -37,10 +37,15 @@ struct ConsoleSignOut {
         return isRevoked
     }
 
+    private var unrevokedRenewal: ConsoleRenewal? {
+        guard let renewal, !exchange.state.revokedTokens.contains(renewal.id) else { return nil }
+        return renewal
+    }
+
     private func revocation(of session: VerifiedToken) -> any Change {
-        exchange.state.namedTokens[session.tokenID] == nil
-            ? RevokeToken(tokenID: session.tokenID, expiresAt: session.expiresAt, reason: nil)
-            : RemoveNamedToken(id: session.tokenID, reason: nil)
+        let isStored = exchange.state.namedTokens[session.tokenID] != nil
+        if isStored { return RemoveNamedToken(id: session.tokenID, reason: nil) }
+        return RevokeToken(tokenID: session.tokenID, expiresAt: session.expiresAt, reason: nil)
     }
 
     /// A failure is ignored. Only members can decrypt the refresh token, and they no longer use it.

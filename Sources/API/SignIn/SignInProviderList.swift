@@ -6,19 +6,24 @@ import TrustStore
 struct SignInProviderList {
     let exchange: Exchange
 
-    /// What a token of a person is to say, and that it can be had anew without him.
-    private static let scopes = ["openid", "profile", "email", "offline_access"]
+    /// They request the user's profile and a refresh token.
+    private static let defaultScopes = ["openid", "profile", "email", "offline_access"]
 
-    /// Where people can sign in: the issuers that the cluster trusts and that have a client id.
+    /// The trusted issuers that have a client ID, sorted by name.
     var signInProviders: [SignInProvider] {
-        exchange.state.issuers.values.sorted { $0.name < $1.name }.compactMap { issuer in
-            issuer.clientID.map {
-                SignInProvider(
-                    name: issuer.name, issuer: issuer.issuer, clientID: $0,
-                    scopes: issuer.loginScopes.map { ["openid"] + $0.filter { $0 != "openid" } } ?? Self.scopes,
-                    authorities: issuer.authoritiesText, discoveryURL: issuer.discoveryURL,
-                    hasExactScopes: issuer.loginScopes != nil)
-            }
+        let issuers = exchange.state.issuers.values.sorted { $0.name < $1.name }
+        return issuers.compactMap { issuer in
+            guard let clientID = issuer.clientID else { return nil }
+            return SignInProvider(
+                name: issuer.name, issuer: issuer.issuer, clientID: clientID, scopes: Self.scopes(of: issuer),
+                authorities: issuer.authoritiesText, discoveryURL: issuer.discoveryURL,
+                hasExactScopes: issuer.loginScopes != nil)
         }
+    }
+
+    /// `openid` always comes first.
+    private static func scopes(of issuer: IssuerRecord) -> [String] {
+        guard let configured = issuer.loginScopes else { return defaultScopes }
+        return ["openid"] + configured.filter { $0 != "openid" }
     }
 }

@@ -29,6 +29,7 @@ struct SignInRejection {
             return [step?.detail ?? reason.rawValue, withHint ? step?.hint : nil].compactMap(\.self).joined(
                 separator: "; ")
         }
+        // The token is present only if the signature of this provider is valid.
         let genuine = token?.foreign?.issuer == issuer.name ? token : nil
         message =
             switch (reason, genuine) {
@@ -76,7 +77,8 @@ struct SignInRejection {
         ]
         let tested = Set(issuer.rules.flatMap(\.match).map(\.claim))
         var missing = profileClaims.filter { tested.contains($0) && claims[$0] == nil }
-        if missing.contains("groups"), claims["_claim_names"]?["groups"] != nil || claims["hasgroups"] != nil {
+        let hasTooManyGroups = claims["_claim_names"]?["groups"] != nil || claims["hasgroups"] != nil
+        if missing.contains("groups"), hasTooManyGroups {
             missing.removeAll { $0 == "groups" }
             sentences.append(
                 "The provider left out groups because the user has too many. In Entra, emit only the groups assigned to the application, or use app roles"

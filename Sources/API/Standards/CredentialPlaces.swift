@@ -6,6 +6,9 @@ import Notation
 ///
 /// They are opt-in, because a browser sends a Basic password again by itself, also when another site causes the request.
 struct CredentialPlaces: Sendable {
+    /// The bytes that contain a credential, and its position in them.
+    typealias Located = (bytes: [UInt8], range: Range<Int>)
+
     private static let keyHeader = HTTPField.Name("X-API-Key")!
 
     private var readsBasic: Bool = false
@@ -29,16 +32,14 @@ struct CredentialPlaces: Sendable {
         }
     }
 
-    /// The bytes that contain the request's only credential, and its place in them.
-    func credential(in head: HTTPHead) throws(Problem) -> (bytes: [UInt8], range: Range<Int>) {
-        let authorized: (bytes: [UInt8], range: Range<Int>)? = head.authorizationRange.flatMap {
-            credential(at: $0, in: head)
-        }
+    /// Finds the request's credential. Throws if there is none, or if `X-API-Key` conflicts with another one.
+    func credential(in head: HTTPHead) throws(Problem) -> Located {
+        let authorized: Located? = head.authorizationRange.flatMap { credential(at: $0, in: head) }
         if readsKeyHeader, let range: Range<Int> = head.range(of: Self.keyHeader) {
-            // The application might read the other one, and act for a caller that was never verified.
-            guard head.count(of: Self.keyHeader) == 1,
-                head.authorizationRange == nil || authorized.map({ $0.bytes[$0.range] }) == head.bytes[range]
-            else {
+            let agreesWithAuthorization =
+                head.authorizationRange == nil || authorized.map { $0.bytes[$0.range] } == head.bytes[range]
+            // The application might read the other credential, and act for a caller that was never verified.
+            guard head.count(of: Self.keyHeader) == 1, agreesWithAuthorization else {
                 throw challenging(.notAuthorized(.invalidToken(hint: nil), message: "the request has two credentials"))
             }
             return (head.bytes, range)
@@ -57,7 +58,7 @@ struct CredentialPlaces: Sendable {
     }
 
     /// The user name of a Basic credential is ignored (RFC 7617).
-    private func credential(at authorization: Range<Int>, in head: HTTPHead) -> (bytes: [UInt8], range: Range<Int>)? {
+    private func credential(at authorization: Range<Int>, in head: HTTPHead) -> Located? {
         if let range: Range<Int> = BearerToken.range(in: authorization, of: head.bytes.span) {
             return (head.bytes, range)
         }

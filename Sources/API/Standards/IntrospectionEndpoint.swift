@@ -48,7 +48,8 @@ struct IntrospectionEndpoint {
             // RFC 7662 §4 forbids caching a response beyond its `exp`.
             let end: Int64? = isBounded ? validity.endsAt : token.expiresAt
             body.exp = end
-            body.expiresIn = end.map { max(0, $0 - (validity.start + 999) / 1_000) }
+            let startRoundedUp = (validity.start + 999) / 1_000
+            body.expiresIn = end.map { max(0, $0 - startRoundedUp) }
             return exchange.markingAge(.json(body.json)).valid(for: validity)
         // `active: false` would make the caller discard a valid token.
         case .rejected(let reason, _) where reason.isOfMember: throw Problem(ofMember: reason)

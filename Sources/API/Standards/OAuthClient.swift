@@ -8,6 +8,7 @@ struct OAuthClient {
     let id: String
     /// The scopes that the client's own tokens may have. Nil for a client that may issue any token.
     let scopes: ScopeSet?
+    /// The scopes of a token whose request names none.
     let scopesUnasked: [String]
     /// The scopes that the client may keep when it exchanges a token. Nil for all of that token's scopes.
     let scopesOfExchange: ScopeSet?

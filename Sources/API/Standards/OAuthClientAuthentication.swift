@@ -12,7 +12,7 @@ import TrustStore
 struct OAuthClientAuthentication {
     let exchange: Exchange
 
-    /// The client, by its secret or an assertion if there is one, else by the certificate of its connection.
+    /// Authenticates the client by its secret or its assertion. If it sent neither, the certificate of the connection counts.
     func oauthClient(_ request: OAuthTokenRequest) async throws(OAuthError) -> OAuthClient {
         if case .client(let record) = exchange.caller { return OAuthClient(record) }
         let client: OAuthClient
@@ -24,15 +24,9 @@ struct OAuthClientAuthentication {
             assertion = try clientAssertion(request)
             client = if let assertion { OAuthClient(assertion.client) } else { try presentedClient() }
         } catch {
-            guard !error.isOfMember else { throw OAuthError(.temporarilyUnavailable, Problem(ofMember: error).message) }
-            guard error != .tokenRevoked else { throw .assertionUsed }
-            guard error != .unknownClient else { throw .wrongSecret }
-            throw OAuthError(
-                .invalidClient,
-                "client authentication failed: use a trusted TLS client certificate, a client_assertion signed with its key, or client_id and client_secret (\(error.disclosed)\(Self.limit(error)))"
-            )
+            throw Self.failure(error)
         }
-        guard request.clientID.map({ $0.lowercased() == client.id }) ?? true else {
+        if let clientID = request.clientID, clientID.lowercased() != client.id {
             throw OAuthError(
                 .invalidClient,
                 "client_id must be the fingerprint of the trusted client certificate that authenticates this request")
@@ -41,11 +35,21 @@ struct OAuthClientAuthentication {
         return client
     }
 
-    /// What libraries' assertions miss, and whoever reads `expired` would not guess.
-    private static func limit(_ reason: RejectionReason) -> String {
-        reason == .expired || reason == .notYetValid
-            ? "; an assertion is valid for \(ClientAssertion.usableSecondsMax) s after its iat, and one without iat must expire within that time"
-            : ""
+    /// Converts the rejection of a client's credential.
+    private static func failure(_ reason: RejectionReason) -> OAuthError {
+        if reason.isOfMember { return OAuthError(.temporarilyUnavailable, Problem(ofMember: reason).message) }
+        if reason == .tokenRevoked { return .assertionUsed }
+        if reason == .unknownClient { return .wrongSecret }
+        var cause = "\(reason.disclosed)"
+        if reason == .expired || reason == .notYetValid {
+            // The assertions of libraries can exceed this limit, and the reason alone does not reveal it.
+            cause +=
+                "; an assertion is valid for \(ClientAssertion.usableSecondsMax) s after its iat, and one without iat must expire within that time"
+        }
+        return OAuthError(
+            .invalidClient,
+            "client authentication failed: use a trusted TLS client certificate, a client_assertion signed with its key, or client_id and client_secret (\(cause))"
+        )
     }
 
     private func clientAssertion(_ request: OAuthTokenRequest) throws(RejectionReason) -> ClientAssertion? {
@@ -54,8 +58,8 @@ struct OAuthClientAuthentication {
             assertion: Array(text.utf8).span, path: OAuthTokenEndpoint.path, in: exchange.view)
     }
 
-    /// Before anything is granted: of two requests with one assertion, at whatever members, one is answered. Where that cannot
-    /// be found out, none is.
+    /// Marks the assertion as used before anything is granted. If two requests have the same assertion, only one succeeds,
+    /// even on different members. If the cluster cannot determine which is first, neither succeeds.
     private func useUp(_ assertion: ClientAssertion) async throws(OAuthError) {
         let isFirst: Bool
         do throws(ProposeError) {
@@ -68,7 +72,8 @@ struct OAuthClientAuthentication {
         guard isFirst else { throw .assertionUsed }
     }
 
-    /// By an entry, or by an authority: then its tokens carry the certificate, which members of the first version do not understand.
+    /// Authenticates the certificate of the connection by its trust store entry or by a trusted CA. In the second case, the
+    /// client's tokens carry the certificate, which members of the first version do not understand.
     private func presentedClient() throws(RejectionReason) -> OAuthClient {
         guard let certificate = exchange.request.connection.clientCertificate else { throw .unknownCertificate }
         let sent = exchange.request.connection.intermediates
@@ -84,14 +89,19 @@ struct OAuthClientAuthentication {
         return OAuthClient(record, certificates: claim)
     }
 
-    /// Whoever brings a trusted issuer's token asks for himself, and needs no other proof. Nil for who has one, and for other tokens.
+    /// A caller that exchanges a trusted issuer's token acts for itself, and needs no other credential.
+    ///
+    /// Returns nil if the caller has another credential, or if the token is not from an external issuer.
     func holder(of request: OAuthTokenRequest) throws(OAuthError) -> OAuthClient? {
-        guard case .exchange(let text) = request.grant, request.assertion == nil,
-            case .untrusted(nil) = exchange.caller,
-            !exchange.state.issuers.isEmpty, (try? presentedClient()) == nil,
-            // Libraries name themselves always. Whoever names a client of the cluster has to prove it.
-            request.clientID.map({ !OAuthClientID.isValid($0) && !Fingerprint.isValid($0.lowercased()) }) ?? true
-        else { return nil }
+        guard case .exchange(let text) = request.grant, request.assertion == nil else { return nil }
+        guard case .untrusted(nil) = exchange.caller, !exchange.state.issuers.isEmpty else { return nil }
+        guard (try? presentedClient()) == nil else { return nil }
+        // Libraries always send a client ID. A caller that names a client of the cluster must authenticate as that client.
+        if let clientID = request.clientID,
+            OAuthClientID.isValid(clientID) || Fingerprint.isValid(clientID.lowercased())
+        {
+            return nil
+        }
         let verdict = OAuthGrant(exchange: exchange).judge(subjectToken: text)
         if let rejection = SignInRejection(of: text, verdict: verdict, member: exchange.member, view: exchange.view) {
             throw rejection.oauthError
@@ -106,6 +116,7 @@ struct OAuthClientAuthentication {
         }
     }
 
+    /// Refreshes an external issuer's keys if the subject token needs that, and returns the exchange to continue with.
     func knowingKeys(for request: OAuthTokenRequest) async throws(OAuthError) -> Exchange {
         guard case .exchange(let text) = request.grant else { return exchange }
         do throws(Problem) {

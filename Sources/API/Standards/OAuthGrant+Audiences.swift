@@ -19,6 +19,7 @@ extension OAuthGrant {
     {
         // A certificate that passes on another principal's token gains no audience, so its own limit does not apply.
         let limit: AudienceLimit? = client.certificate == nil ? client.limit(in: view.state) : nil
+        // The token was issued for this client, according to its `exchange_from`.
         let isReceiver: Bool = (token.audiences ?? []).contains { RolePattern.matches($0, anyOf: client.exchangeFrom) }
         guard isReceiver || client.mayRequest(requested, inExchangeFor: token, cluster: view.state.cluster) else {
             throw OAuthError(
@@ -28,10 +29,10 @@ extension OAuthGrant {
         }
         var audiences: [String] = requested
         if audiences.isEmpty {
-            // By its own audience, an external issuer means the cluster.
-            audiences = token.foreign == nil ? token.audiences ?? [] : view.defaultAudiences(ofExternal: token)
-            if let limit, isReceiver || client.choosesAudience && !limit.allows(audiences, in: view) {
-                audiences = limit.defaults(in: view.state)
+            audiences = inheritedAudiences(from: token)
+            if let limit {
+                let exceedsLimit = client.choosesAudience && !limit.allows(audiences, in: view)
+                if isReceiver || exceedsLimit { audiences = limit.defaults(in: view.state) }
             }
         }
         if let limit { try require(audiences, within: limit, of: "the client") }
@@ -39,6 +40,12 @@ extension OAuthGrant {
             try require(audiences, within: origin, of: "the role behind subject_token")
         }
         return audiences
+    }
+
+    /// The audience of an external token stands for the cluster, so it is not passed on.
+    private func inheritedAudiences(from token: VerifiedToken) -> [String] {
+        guard token.foreign == nil else { return view.defaultAudiences(ofExternal: token) }
+        return token.audiences ?? []
     }
 
     /// The scopes of `token` that an exchange for these audiences can keep.
@@ -54,11 +61,15 @@ extension OAuthGrant {
 
     private func require(_ audiences: [String], within limit: AudienceLimit, of owner: String) throws(OAuthError) {
         guard !limit.allows(audiences, in: view) else { return }
-        // RFC 6749 §5.2 allows only printable ASCII without quotes and backslashes in a description.
-        let listed = String(
-            decoding: limit.text.utf8.map { (0x20..<0x7F).contains($0) && $0 != 0x22 && $0 != 0x5C ? $0 : 0x3F },
-            as: UTF8.self)
+        let listed = String(decoding: limit.text.utf8.map(Self.descriptionByte), as: UTF8.self)
         throw OAuthError(.invalidTarget, "\(owner) allows only these audiences: \(listed)")
+    }
+
+    /// RFC 6749 §5.2 allows only printable ASCII without quotes and backslashes in a description.
+    private static func descriptionByte(_ byte: UInt8) -> UInt8 {
+        let isPrintable = (0x20..<0x7F).contains(byte)
+        let isAllowed = isPrintable && byte != UInt8(ascii: "\"") && byte != UInt8(ascii: "\\")
+        return isAllowed ? byte : UInt8(ascii: "?")
     }
 }
 

@@ -23,33 +23,8 @@ struct OAuthGrant {
         if let seconds = request.lifetimeSeconds {
             mint.lifetimeSeconds = min(seconds, mint.lifetimeSeconds ?? exchange.state.settings.tokenSecondsDefault)
         }
-        if request.isBound {
-            // RFC 8705 §3: the binding does not depend on how the client authenticated. TLS has proved that it holds the key.
-            guard let fingerprint = client.certificate ?? exchange.request.connection.clientCertificate?.fingerprint
-            else {
-                throw OAuthError(
-                    .invalidRequest, "certificate_bound requires a client certificate on the TLS connection")
-            }
-            guard mint.certificateFingerprint == nil || mint.certificateFingerprint == fingerprint else {
-                throw OAuthError(
-                    .invalidRequest,
-                    "certificate_bound: subject_token is bound to another certificate, and the binding cannot be changed"
-                )
-            }
-            mint.certificateFingerprint = fingerprint
-        }
-        let token: MintedToken
-        do throws(MintFailure) {
-            token = try await exchange.member.mint(
-                mint,
-                by: Actor(
-                    id: client.id, method: exchange.actor.method, address: exchange.actor.address,
-                    trace: exchange.view.tokens.trace(ofCaller: client.id, at: exchange.member.time.roughSeconds)))
-        } catch {
-            let problem = Problem(error)
-            throw OAuthError(
-                problem.status == .serviceUnavailable ? .temporarilyUnavailable : .invalidRequest, problem.message)
-        }
+        if request.isBound { try bindToCertificate(&mint, of: client) }
+        let token = try await issue(mint, to: client)
         var answer = Body<OAuthTokenFields>()
         answer.accessToken = token.token
         answer.tokenType = "Bearer"
@@ -61,6 +36,34 @@ struct OAuthGrant {
         return Answer.json(answer.json).with(.cacheControl, "no-store")
     }
 
+    /// RFC 8705 §3: the binding does not depend on how the client authenticated. TLS has proved that it holds the key.
+    private func bindToCertificate(_ mint: inout MintRequest, of client: OAuthClient) throws(OAuthError) {
+        guard let fingerprint = client.certificate ?? exchange.request.connection.clientCertificate?.fingerprint else {
+            throw OAuthError(.invalidRequest, "certificate_bound requires a client certificate on the TLS connection")
+        }
+        guard mint.certificateFingerprint == nil || mint.certificateFingerprint == fingerprint else {
+            throw OAuthError(
+                .invalidRequest,
+                "certificate_bound: subject_token is bound to another certificate, and the binding cannot be changed")
+        }
+        mint.certificateFingerprint = fingerprint
+    }
+
+    private func issue(_ mint: MintRequest, to client: OAuthClient) async throws(OAuthError) -> MintedToken {
+        let actor = Actor(
+            id: client.id, method: exchange.actor.method, address: exchange.actor.address,
+            trace: exchange.view.tokens.trace(ofCaller: client.id, at: exchange.member.time.roughSeconds))
+        do throws(MintFailure) {
+            return try await exchange.member.mint(mint, by: actor)
+        } catch {
+            let problem = Problem(error)
+            let code: OAuthError.Code =
+                problem.status == .serviceUnavailable ? .temporarilyUnavailable : .invalidRequest
+            throw OAuthError(code, problem.message)
+        }
+    }
+
+    /// The request for the client credentials grant.
     private func credentials(_ request: OAuthTokenRequest, _ client: OAuthClient) throws(OAuthError) -> MintRequest {
         let scopes = request.scopes ?? client.scopesUnasked
         if let permitted = client.scopes, !scopes.allSatisfy(permitted.permits) {
@@ -88,33 +91,15 @@ struct OAuthGrant {
         )
     }
 
-    /// Never more than the token it is made from: its scopes, its end, its certificate; and it goes when that token goes.
+    /// The request for a token exchange. The new token has at most the scopes and the lifetime of the subject token. It keeps
+    /// that token's certificate binding, and is revoked with it.
     private func narrowed(
         _ text: String, _ request: OAuthTokenRequest, _ client: OAuthClient
     ) throws(OAuthError) -> MintRequest {
-        let verdict = judge(subjectToken: text)
-        guard case .accepted(let token) = verdict else {
-            if let reason = verdict.reason, reason.isOfMember {
-                throw OAuthError(.temporarilyUnavailable, Problem(ofMember: reason).message)
-            }
-            throw OAuthError(.invalidRequest, "subject_token was rejected: \(verdict.reason?.disclosed ?? "")")
-        }
-        // The new token would outlive a rotation of the key, and could name the cluster as its audience.
-        guard !token.isAPIKey else {
-            throw OAuthError(.invalidRequest, "subject_token is an API key, which cannot be exchanged")
-        }
+        let token = try exchangeableToken(text)
         let audiences = try audiences(requested: request.audiences, by: client, exchanging: token)
-        let available = try scopes(of: token, for: audiences)
-        let scopes = request.scopes ?? client.share(of: available)
-        guard scopes.allSatisfy(available.permits) else {
-            throw OAuthError(
-                .invalidScope,
-                "subject_token does not have these scopes: \(scopes.filter { !available.permits($0) }.joined(separator: " "))"
-            )
-        }
-        if let permitted = client.scopesOfExchange, !scopes.allSatisfy(permitted.permits) {
-            throw OAuthError(.invalidScope, "the client may request only these scopes: \(permitted.text)")
-        }
+        let scopes = try grantedScopes(
+            requested: request.scopes, by: client, available: scopes(of: token, for: audiences))
 
         // The new token would get the cluster's own audience by default.
         if exchange.state.settings.apiAudience == ClusterSettings.audienceRequired, token.audiences == nil,
@@ -138,24 +123,58 @@ struct OAuthGrant {
         mint.lifetimeSeconds = lifetime
         mint.expiresAtMax = token.expiresAt
         mint.certificateFingerprint = token.boundThumbprint
-        guard var line = MintRequest.Client(id: client.id, narrowing: token, at: now) else {
+        guard var chain = MintRequest.Client(id: client.id, narrowing: token, at: now) else {
             throw OAuthError(
                 .invalidRequest,
                 "subject_token has already been exchanged \(MintRequest.Client.parentsMax) times, which is the limit; start from another token"
             )
         }
-        guard
-            line.parentClients.allSatisfy({
-                OAuthClientID.isValid($0) || exchange.state.certificateEntry(presented: $0) != nil
-            })
-        else {
+        guard chain.hasOnlyRegisteredParents(in: exchange.state) else {
             throw OAuthError(
                 .invalidRequest,
                 "subject_token was issued to a client that has no trust store entry, and cannot be exchanged")
         }
-        line.certificates = client.certificatesClaim
-        mint.client = line
+        chain.certificates = client.certificatesClaim
+        mint.client = chain
         request.history?.backdate(&mint)
         return mint
+    }
+
+    private func exchangeableToken(_ text: String) throws(OAuthError) -> VerifiedToken {
+        switch judge(subjectToken: text) {
+        case .rejected(let reason, _) where reason.isOfMember:
+            throw OAuthError(.temporarilyUnavailable, Problem(ofMember: reason).message)
+        case .rejected(let reason, _):
+            throw OAuthError(.invalidRequest, "subject_token was rejected: \(reason.disclosed)")
+        case .accepted(let token):
+            // The new token would outlive a rotation of the key, and could name the cluster as its audience.
+            guard !token.isAPIKey else {
+                throw OAuthError(.invalidRequest, "subject_token is an API key, which cannot be exchanged")
+            }
+            return token
+        }
+    }
+
+    /// Both the subject token and the client must have each scope.
+    private func grantedScopes(requested: [String]?, by client: OAuthClient, available: ScopeSet) throws(OAuthError)
+        -> [String]
+    {
+        let scopes = requested ?? client.share(of: available)
+        let missing = scopes.filter { !available.permits($0) }
+        guard missing.isEmpty else {
+            throw OAuthError(
+                .invalidScope, "subject_token does not have these scopes: \(missing.joined(separator: " "))")
+        }
+        if let permitted = client.scopesOfExchange, !scopes.allSatisfy(permitted.permits) {
+            throw OAuthError(.invalidScope, "the client may request only these scopes: \(permitted.text)")
+        }
+        return scopes
+    }
+}
+
+extension MintRequest.Client {
+    /// Whether each earlier client of the chain is an OAuth client, or a certificate with its own trust store entry.
+    func hasOnlyRegisteredParents(in state: TrustState) -> Bool {
+        parentClients.allSatisfy { OAuthClientID.isValid($0) || state.certificateEntry(presented: $0) != nil }
     }
 }

@@ -21,12 +21,13 @@ enum OAuthTokenEndpoint {
             do throws(OAuthError) {
                 let request = try OAuthTokenRequest(form)
                 let exchange = try await OAuthClientAuthentication(exchange: exchange).knowingKeys(for: request)
-                let client =
-                    if let holder = try OAuthClientAuthentication(exchange: exchange).holder(of: request) {
-                        holder
-                    } else {
-                        try await OAuthClientAuthentication(exchange: exchange).oauthClient(request)
-                    }
+                let authentication = OAuthClientAuthentication(exchange: exchange)
+                let client: OAuthClient
+                if let holder = try authentication.holder(of: request) {
+                    client = holder
+                } else {
+                    client = try await authentication.oauthClient(request)
+                }
                 return try await OAuthGrant(exchange: exchange).grant(request, to: client)
             } catch {
                 return error.answer

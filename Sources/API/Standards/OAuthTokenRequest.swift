@@ -28,72 +28,92 @@ struct OAuthTokenRequest {
     let tokenType: MintRequest.TokenType
 
     init(_ form: FormBody) throws(OAuthError) {
-        func value(_ field: KeyPath<OAuthTokenRequestFields, some NamedField>) throws(OAuthError) -> String? {
-            do throws(Problem) { return try form.value(field) } catch {
-                throw OAuthError(.invalidRequest, error.message)
-            }
+        grant = try Self.grant(in: form)
+        let requestedType = try form.oauthValue(\.requestedTokenType) ?? OAuthName.accessTokenType
+        tokenType = try Self.tokenType("requested_token_type", requestedType)
+        clientID = try form.oauthValue(\.clientID)
+        assertion = try Self.assertion(in: form)
+        scopes = try Self.scopes(in: form)
+        audiences = Self.audiences(in: form)
+        history = try Self.history(in: form)
+        lifetimeSeconds = try Self.lifetimeSeconds(in: form)
+        switch try form.oauthValue(\.certificateBound) {
+        case nil, "false": isBound = false
+        case "true": isBound = true
+        default: throw OAuthError(.invalidRequest, "certificate_bound must be true or false")
         }
-        switch try value(\.grantType) {
-        case OAuthName.clientCredentials: grant = .clientCredentials
-        case OAuthName.tokenExchange:
-            let subjectType = try value(\.subjectTokenType) ?? ""
-            if subjectType != OAuthName.idTokenType {
-                _ = try Self.tokenType("subject_token_type", subjectType)
-            }
-            guard try value(\.actorToken) == nil else {
-                throw OAuthError(.invalidRequest, "actor_token is not supported; the requesting client is the actor")
-            }
-            guard let token = try value(\.subjectToken) else {
-                throw OAuthError(.invalidRequest, "subject_token is required")
-            }
-            grant = .exchange(subjectToken: token)
+    }
+
+    private static func grant(in form: FormBody) throws(OAuthError) -> Grant {
+        switch try form.oauthValue(\.grantType) {
+        case OAuthName.clientCredentials: return .clientCredentials
+        case OAuthName.tokenExchange: return .exchange(subjectToken: try subjectToken(in: form))
         case nil: throw OAuthError(.invalidRequest, "grant_type is required")
         default:
             throw OAuthError(
                 .unsupportedGrantType,
                 "grant_type must be \(OAuthName.clientCredentials) or \(OAuthName.tokenExchange)")
         }
-        tokenType = try Self.tokenType(
-            "requested_token_type", try value(\.requestedTokenType) ?? OAuthName.accessTokenType)
-        clientID = try value(\.clientID)
-        assertion = try value(\.clientAssertion)
-        guard try value(\.clientAssertionType) == (assertion == nil ? nil : OAuthName.assertionType) else {
+    }
+
+    private static func subjectToken(in form: FormBody) throws(OAuthError) -> String {
+        let subjectType = try form.oauthValue(\.subjectTokenType) ?? ""
+        if subjectType != OAuthName.idTokenType {
+            _ = try tokenType("subject_token_type", subjectType)
+        }
+        guard try form.oauthValue(\.actorToken) == nil else {
+            throw OAuthError(.invalidRequest, "actor_token is not supported; the requesting client is the actor")
+        }
+        guard let token = try form.oauthValue(\.subjectToken) else {
+            throw OAuthError(.invalidRequest, "subject_token is required")
+        }
+        return token
+    }
+
+    private static func assertion(in form: FormBody) throws(OAuthError) -> String? {
+        let assertion = try form.oauthValue(\.clientAssertion)
+        let expectedType = assertion == nil ? nil : OAuthName.assertionType
+        guard try form.oauthValue(\.clientAssertionType) == expectedType else {
             throw OAuthError(
                 .invalidRequest,
                 "client_assertion_type must be \(OAuthName.assertionType) and must be sent together with client_assertion"
             )
         }
-        if let text = try value(\.scope) {
-            guard let words = ScopeToken.words(of: text) else {
-                throw OAuthError(.invalidScope, "scope must be a list of names separated by single spaces")
-            }
-            scopes = words
-        } else {
-            scopes = nil
+        return assertion
+    }
+
+    private static func scopes(in form: FormBody) throws(OAuthError) -> [String]? {
+        guard let text = try form.oauthValue(\.scope) else { return nil }
+        guard let words = ScopeToken.words(of: text) else {
+            throw OAuthError(.invalidScope, "scope must be a list of names separated by single spaces")
         }
-        let resources = form.values("resource")
-        audiences = form.values("audience").reduce(into: resources) { if !$0.contains($1) { $0.append($1) } }
-        if let text = try value(\.signedInAt) {
-            guard let startedAt = Int64(text), startedAt >= 0 else {
-                throw OAuthError(.invalidRequest, "signed_in_at must be a Unix time in seconds")
-            }
-            history = SignInHistory(startedAt: startedAt, tokenIDs: try value(\.previousTokenID).map { [$0] } ?? [])
-        } else {
-            history = nil
+        return words
+    }
+
+    /// The values of `resource`, followed by the new values of `audience`.
+    private static func audiences(in form: FormBody) -> [String] {
+        var audiences = form.values("resource")
+        for audience in form.values("audience") where !audiences.contains(audience) {
+            audiences.append(audience)
         }
-        if let text = try value(\.expiresIn) {
-            guard let seconds = Int64(text), seconds > 0 else {
-                throw OAuthError(.invalidRequest, "expires_in must be a positive number of seconds")
-            }
-            lifetimeSeconds = seconds
-        } else {
-            lifetimeSeconds = nil
+        return audiences
+    }
+
+    private static func history(in form: FormBody) throws(OAuthError) -> SignInHistory? {
+        guard let text = try form.oauthValue(\.signedInAt) else { return nil }
+        guard let startedAt = Int64(text), startedAt >= 0 else {
+            throw OAuthError(.invalidRequest, "signed_in_at must be a Unix time in seconds")
         }
-        switch try value(\.certificateBound) {
-        case nil, "false": isBound = false
-        case "true": isBound = true
-        default: throw OAuthError(.invalidRequest, "certificate_bound must be true or false")
+        let previousID = try form.oauthValue(\.previousTokenID)
+        return SignInHistory(startedAt: startedAt, tokenIDs: previousID.map { [$0] } ?? [])
+    }
+
+    private static func lifetimeSeconds(in form: FormBody) throws(OAuthError) -> Int64? {
+        guard let text = try form.oauthValue(\.expiresIn) else { return nil }
+        guard let seconds = Int64(text), seconds > 0 else {
+            throw OAuthError(.invalidRequest, "expires_in must be a positive number of seconds")
         }
+        return seconds
     }
 
     private static func tokenType(_ name: String, _ text: String) throws(OAuthError) -> MintRequest.TokenType {
@@ -104,6 +124,19 @@ struct OAuthTokenRequest {
             throw OAuthError(
                 .invalidRequest,
                 "\(name) must be \(OAuthName.accessTokenType) or \(OAuthName.jwtType)")
+        }
+    }
+}
+
+extension FormBody {
+    /// Like `value`, but fails with an OAuth error.
+    fileprivate func oauthValue(_ field: KeyPath<OAuthTokenRequestFields, some NamedField>) throws(OAuthError)
+        -> String?
+    {
+        do throws(Problem) {
+            return try value(field)
+        } catch {
+            throw OAuthError(.invalidRequest, error.message)
         }
     }
 }

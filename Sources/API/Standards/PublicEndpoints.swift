@@ -51,8 +51,11 @@ enum PublicEndpoints {
                 Answer(status: .ok, body: .plain(OpenAPIDocument.encoded, contentType: "application/json")).tagged(
                     OpenAPIDocument.tag)
             },
-        ] + ForwardAuth.methods.map { verification($0, at: ForwardAuth.path, verifying) }
-        + ForwardAuth.methods.map { verification($0, at: ForwardAuth.envoyPath, verifyingForEnvoy) } + certificateChecks
+        ] + tokenChecks + certificateChecks
+
+    private static let tokenChecks: [Endpoint] =
+        ForwardAuth.methods.map { verification($0, at: ForwardAuth.path, verifying) }
+        + ForwardAuth.methods.map { verification($0, at: ForwardAuth.envoyPath, verifyingForEnvoy) }
 
     private static let certificateChecks: [Endpoint] = ForwardAuth.methods.flatMap { method in
         [
@@ -67,6 +70,7 @@ enum PublicEndpoints {
         -> Endpoint
     {
         var document: EndpointDocument = document
+        // Operation IDs must be unique, so the method is appended: `forwardAuthGet`.
         document.id += method.rawValue.prefix(1) + method.rawValue.dropFirst().lowercased()
         return Endpoint(
             method: method, path: PathPattern(path), document: document, work: .forwardAuth)
@@ -120,8 +124,9 @@ enum PublicEndpoints {
     private static func keySet(_ exchange: Exchange) -> Answer {
         let keySet = exchange.settings.keySets.keySet(
             of: exchange.state, at: exchange.view.index, now: exchange.member.time.roughSeconds)
-        return Answer(status: .ok, body: .plain(keySet.body, contentType: "application/json")).tagged(keySet.tag).with(
-            .cacheControl, "public, max-age=\(keySetSecondsMax)")
+        return Answer(status: .ok, body: .plain(keySet.body, contentType: "application/json"))
+            .tagged(keySet.tag)
+            .with(.cacheControl, "public, max-age=\(keySetSecondsMax)")
     }
 
     /// The cache lifetime plus one more fetch must fit within the time for which a key is published before it signs.

@@ -33,8 +33,8 @@ enum RPCSocket {
         }
         let place = try StreamAdmission(exchange: exchange).listeningPlace()
         let inbox = RPCInbox()
-        let talk = LoopBound(
-            confined: RPCTalk(inbox, place, exchange.settings.events.settings, version, later),
+        let session = LoopBound(
+            confined: RPCSession(inbox, place, exchange.settings.events.settings, version, later),
             on: exchange.workspace.loop)
         let receive: @Sendable ([UInt8]) -> Bool = { message in
             defer { place.queue.wake() }
@@ -42,7 +42,7 @@ enum RPCSocket {
         }
         return Answer(
             status: .switchingProtocols,
-            body: .webSocket(WebSocketStream(accept: accept, receive: receive) { await talk.value.next() }))
+            body: .webSocket(WebSocketStream(accept: accept, receive: receive) { await session.value.next() }))
     }
 }
 
@@ -52,8 +52,14 @@ final class RPCInbox: Sendable {
     static let countMax = 1_024
     static let bytesMax = 1 << 20
 
-    private let waiting = Mutex<(messages: [[UInt8]], bytes: Int)>(([], 0))
+    private struct Waiting {
+        var messages: [[UInt8]] = []
+        var bytes = 0
+    }
 
+    private let waiting = Mutex(Waiting())
+
+    /// Returns false if the inbox is full.
     func offer(_ message: [UInt8]) -> Bool {
         waiting.withLock { waiting in
             guard waiting.messages.count < Self.countMax, waiting.bytes + message.count <= Self.bytesMax else {
@@ -68,21 +74,21 @@ final class RPCInbox: Sendable {
     /// Removes all messages in one step, so the cost does not depend on how many the client sent.
     func take() -> [[UInt8]] {
         waiting.withLock { waiting in
-            defer { waiting = ([], 0) }
+            defer { waiting = Waiting() }
             return waiting.messages
         }
     }
 }
 
 /// Serves one client. Confined to the event loop of its connection.
-private final class RPCTalk {
+private final class RPCSession {
     private let inbox: RPCInbox
     private let place: EventHub.Place
     private let settings: EventHub.Settings
     private let version: RPCVersion
     private let later: Endpoint.Later
     private var calls: ArraySlice<[UInt8]> = []
-    private var saidAt: MonotonicInstant
+    private var lastSentAt: MonotonicInstant
 
     init(
         _ inbox: RPCInbox, _ place: EventHub.Place, _ settings: EventHub.Settings, _ version: RPCVersion,
@@ -93,7 +99,7 @@ private final class RPCTalk {
         self.settings = settings
         self.version = version
         self.later = later
-        saidAt = settings.now()
+        lastSentAt = settings.now()
     }
 
     /// The caller is authorized again for each message, because its token may have been revoked.
@@ -105,11 +111,11 @@ private final class RPCTalk {
             if calls.isEmpty { calls = inbox.take()[...] }
             if let call = calls.popFirst() {
                 guard let answer = await answer(to: call) else { continue }
-                saidAt = settings.now()
+                lastSentAt = settings.now()
                 return .text(answer.encoded())
             }
-            if settings.now() - saidAt >= settings.keepAlive {
-                saidAt = settings.now()
+            if settings.now() - lastSentAt >= settings.keepAlive {
+                lastSentAt = settings.now()
                 return .ping
             }
             await place.queue.wait()
