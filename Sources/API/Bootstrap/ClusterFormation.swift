@@ -76,10 +76,11 @@ struct ClusterFormation {
         }
     }
 
+    /// Polls the listed peers until this member may create the cluster (nil) or has a token to join it.
     private func query(
         as own: BootstrapPlan.Candidate, with client: BootstrapClient, reportingTo handler: WaitingHandler
     ) async throws(ServerError) -> JoinToken? {
-        var logged: (wait: BootstrapWait, details: [String], at: MonotonicInstant)?
+        var lastLogged: LoggedWait?
         var previous: [String: BootstrapPlan.PeerState] = [:]
         while true {
             let states = await client.states(of: own.peers)
@@ -105,19 +106,36 @@ struct ClusterFormation {
                 }
             }
             handler.report(wait)
-            let details = own.peers.compactMap { address -> String? in
-                if case .missing(let reason) = states[address] { "\(address): \(reason)" } else { nil }
-            }
-            if logged.map({ $0.wait != wait || $0.details != details || .now() - $0.at >= Self.reminderInterval })
-                ?? true
-            {
-                logged = (wait, details, .now())
-                var metadata: Logger.Metadata = ["reason": "\(wait)"]
-                if !details.isEmpty { metadata["missing"] = "\(details.joined(separator: "; "))" }
-                logger.warning("waiting to create or join a cluster", metadata: metadata)
-            }
+            log(wait, missingPeers: Self.missingPeers(own.peers, in: states), after: &lastLogged)
             try await pause(Self.queryInterval)
         }
+    }
+
+    private struct LoggedWait {
+        let wait: BootstrapWait
+        let missingPeers: [String]
+        let loggedAt: MonotonicInstant
+    }
+
+    /// The address of each missing peer, with the reason.
+    private static func missingPeers(_ peers: [String], in states: [String: BootstrapPlan.PeerState]) -> [String] {
+        peers.compactMap { address in
+            guard case .missing(let reason) = states[address] else { return nil }
+            return "\(address): \(reason)"
+        }
+    }
+
+    /// Logs the reason for waiting if it has changed, or if a reminder is due.
+    private func log(_ wait: BootstrapWait, missingPeers: [String], after last: inout LoggedWait?) {
+        if let last, last.wait == wait, last.missingPeers == missingPeers,
+            .now() - last.loggedAt < Self.reminderInterval
+        {
+            return
+        }
+        last = LoggedWait(wait: wait, missingPeers: missingPeers, loggedAt: .now())
+        var metadata: Logger.Metadata = ["reason": "\(wait)"]
+        if !missingPeers.isEmpty { metadata["missing"] = "\(missingPeers.joined(separator: "; "))" }
+        logger.warning("waiting to create or join a cluster", metadata: metadata)
     }
 
     private func pause(_ duration: Duration) async throws(ServerError) {

@@ -10,8 +10,9 @@ enum DeploymentFindings {
         let cluster: ClusterRecord? = member.view.state.cluster
         let voters: [MemberStatus] = status.members.filter { $0.role == .voter }
         // The service address protects a first member, whose running process may have an outdated list.
-        let own: [String] = status.members.first { $0.id == member.id }?.addresses ?? []
-        let isProtected: Bool = !member.serviceAddresses.isEmpty && own.contains { member.listedPeers.contains($0) }
+        let ownAddresses: [String] = status.members.first { $0.id == member.id }?.addresses ?? []
+        let isProtected: Bool =
+            !member.serviceAddresses.isEmpty && ownAddresses.contains { member.listedPeers.contains($0) }
         var findings: [Finding?] = member.previousMembers.map { previous($0) } + [unconfirmed(in: member.view.state)]
         if mayCreateFromPeers, !isProtected {
             findings.append(peerList(member.listedPeers, voters: voters.map { ($0.name, $0.addresses) }))
@@ -57,7 +58,9 @@ enum DeploymentFindings {
         let listed = Set(peers.map { $0.lowercased() })
         let missing: [String] = voters.filter { listed.isDisjoint(with: $0.addresses.map { $0.lowercased() }) }
             .map { $0.name }
-        guard missing.count > voters.count / 2, missing.count < voters.count else { return nil }
+        let missingHaveQuorum = missing.count > voters.count / 2
+        let listsAnyVoter = missing.count < voters.count
+        guard missingHaveQuorum, listsAnyVoter else { return nil }
         return Finding(
             check: StateCheck.peerList, outcome: .warning,
             detail: "--peer lacks the voters \(missing.joined(separator: ", ")), so the listed members could create "

@@ -18,14 +18,15 @@ enum DoctorEndpoint {
                 summary: "Run health checks on this member and the cluster, with advice for each problem")
         ) {
             (exchange) async throws(Problem) in
-            let all: [Finding] =
-                findings(await exchange.member.status(), exchange) + UnusableValues(exchange).findings
-                + (await certificateFindings(exchange)) + StateFindings.memory(.current)
-            return exchange.markingAge(.sync(.array(all.map(\.json))))
+            var findings = clusterFindings(await exchange.member.status(), exchange)
+            findings += UnusableValues(exchange).findings
+            findings += await certificateFindings(exchange)
+            findings += StateFindings.memory(.current)
+            return exchange.markingAge(.sync(.array(findings.map(\.json))))
         }
     ]
 
-    private static func findings(_ status: ClusterStatus, _ exchange: Exchange) -> [Finding] {
+    private static func clusterFindings(_ status: ClusterStatus, _ exchange: Exchange) -> [Finding] {
         let diagnosis = Diagnosis(now: exchange.member.time.roughSeconds)
         let deployment: [Finding] = DeploymentFindings.all(
             of: exchange.member, status,
@@ -35,16 +36,19 @@ enum DoctorEndpoint {
         let keys = exchange.state.signingKeys.values.map { key -> JSON in
             ["state": .string(key.state.rawValue), "algorithm": .string(key.algorithm.rawValue)]
         }
-        return [diagnosis.readiness(notReady(exchange))] + diagnosis.cluster(status) + [
-            diagnosis.serverCertificate(server)
-        ]
-            + [diagnosis.serverNames(server, status), diagnosis.authority(server)].compactMap(\.self) + [
-                diagnosis.keys(.array(keys))
-            ]
-            + diagnosis.revocationLists(AuthorityEndpoints.lists(exchange))
-            + diagnosis.issuers(
-                .array(exchange.state.issuers.values.sorted { $0.name < $1.name }.map(IssuerEndpoints.json)))
-            + StateFindings.all(in: exchange.state) + deployment + diagnosis.hearing(status)
+        let issuers = exchange.state.issuers.values.sorted { $0.name < $1.name }
+
+        var findings = [diagnosis.readiness(notReady(exchange))]
+        findings += diagnosis.cluster(status)
+        findings.append(diagnosis.serverCertificate(server))
+        findings += [diagnosis.serverNames(server, status), diagnosis.authority(server)].compactMap(\.self)
+        findings.append(diagnosis.keys(.array(keys)))
+        findings += diagnosis.revocationLists(AuthorityEndpoints.lists(exchange))
+        findings += diagnosis.issuers(.array(issuers.map(IssuerEndpoints.json)))
+        findings += StateFindings.all(in: exchange.state)
+        findings += deployment
+        findings += diagnosis.hearing(status)
+        return findings
     }
 
     private static func certificateFindings(_ exchange: Exchange) async -> [Finding] {
@@ -67,6 +71,7 @@ enum DoctorEndpoint {
         }
     }
 
+    /// The message of `/readyz`, or nil if the member is ready.
     private static func notReady(_ exchange: Exchange) -> String? {
         do throws(Problem) {
             _ = try PublicEndpoints.ready(exchange)

@@ -23,6 +23,7 @@ struct IssuerURLFinding {
 
     private var singleMember: Finding? {
         let url = issuer.lowercased()
+        // The members whose own address is the issuer URL.
         let owners = members.filter { _, addresses in
             addresses.contains { [url, url + ":443"].contains("https://" + $0.lowercased()) }
         }

@@ -19,7 +19,8 @@ extension RenewalStatus {
         if hasConflict {
             self = .conflict
         } else if let lifetime {
-            self = expiresAt - now < lifetime / 6 ? .overdue : .automatic
+            let isInLastSixth = expiresAt - now < lifetime / 6
+            self = isInLastSixth ? .overdue : .automatic
         } else {
             self = .manual
         }
@@ -40,7 +41,8 @@ enum RenewalFindings {
         for record in view.state.certificates.values where !view.isRevoked(record) {
             guard let expiresAt = CertificateEnd.seconds(ofDER: record.certificate) else { continue }
             let status = RenewalStatus(record, in: view.state, expiresAt: expiresAt, at: now)
-            guard status != .manual || expiresAt >= now else { continue }
+            // An expired certificate that cannot be renewed is not reported.
+            if status == .manual, expiresAt < now { continue }
             names[status, default: []].append(record.name)
             if status == .manual, expiresAt - now < expiryWarningSeconds { expiring.append(record.name) }
         }

@@ -7,11 +7,13 @@ struct UnusableValues {
     let descriptions: [String]
 
     init(_ exchange: Exchange) {
-        let certificate: [String] =
-            exchange.member.serverCertificateProblem.map { ["the server certificate (\($0))"] } ?? []
+        var descriptions: [String] = []
+        if let problem = exchange.member.serverCertificateProblem {
+            descriptions.append("the server certificate (\(problem))")
+        }
         // A joining member cannot decrypt the keys of older states.
-        descriptions =
-            certificate + (exchange.member.isBeforeItsJoin(exchange.view) ? [] : exchange.view.tokens.unusableKeys)
+        if !exchange.member.isBeforeItsJoin(exchange.view) { descriptions += exchange.view.tokens.unusableKeys }
+        self.descriptions = descriptions
     }
 
     var findings: [Finding] {

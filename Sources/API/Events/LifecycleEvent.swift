@@ -4,17 +4,18 @@ import JOSE
 import Raft
 import TrustStore
 
-/// A change of the trust store as an event: what was done, to what, and by whom.
+/// Describes a change of the trust store as an event, with its action, its resource and its requestor.
 enum LifecycleEvent {
-    /// Nil for what changed nothing: a command that was refused, or the repetition of an earlier one.
+    /// Returns nil if the command changed nothing, because it was rejected or repeats an earlier one.
     ///
-    /// - Parameter outcome: nil when nobody remembers it.
+    /// - Parameter outcome: Nil if the outcome is no longer known.
     static func event(_ index: LogIndex, _ command: Command, _ outcome: CommandOutcome?, location: String) -> Event? {
         var result: CommandResult?
         switch outcome {
         case .refused: return nil
         case .done(let done):
-            if done.index < index { return nil }
+            let isRepetition = done.index < index
+            if isRepetition { return nil }
             result = done
         case nil: break
         }
@@ -36,7 +37,7 @@ enum LifecycleEvent {
             location: location, metadata: metadata)
     }
 
-    /// Nil also for the log's own entries, and for what only a newer binary can read.
+    /// Also returns nil for an entry that is not a command, and for a command that only a newer binary can decode.
     static func event(_ record: AuditRecord, _ state: TrustState, location: String) -> Event? {
         guard record.entry.kind == .command, let command = try? Command(decoding: record.entry.payload) else {
             return nil
@@ -45,9 +46,11 @@ enum LifecycleEvent {
         return event(record.entry.index, command, outcome, location: location)
     }
 
-    /// Where it is, or was.
+    /// The API path of the resource, which may no longer exist.
     private static func source(_ subject: Subject) -> String {
-        "/1.0" + (subject.collection.isEmpty ? "" : "/\(subject.collection)")
-            + (subject.id.map { "/\(PercentEncoding.encode($0))" } ?? "")
+        var path = "/1.0"
+        if !subject.collection.isEmpty { path += "/\(subject.collection)" }
+        if let id = subject.id { path += "/\(PercentEncoding.encode(id))" }
+        return path
     }
 }

@@ -14,13 +14,13 @@ extension Answer {
         return with(.notice, earlier.map { "\($0) \(notice)" } ?? notice)
     }
 
-    /// Says so if the trust store entry with this fingerprint is an administrator.
+    /// Adds a notice if the trust store entry with this fingerprint is an administrator.
     func notingAccess(ofCertificate fingerprint: String, _ exchange: Exchange) -> Answer {
         let entry: TrustedCertificateRecord? = exchange.newestView.state.certificates[fingerprint]
         return noting(Notice.administratorCertificate, if: entry?.grantsAdministration == true)
     }
 
-    /// Says what the removal of an unexpired certificate of the cluster CA means for other software.
+    /// Adds a notice that explains what the removal of an unexpired certificate of the cluster CA means for other software.
     func notingRemoval(of record: TrustedCertificateRecord, _ exchange: Exchange) -> Answer {
         let state: TrustState = exchange.newestView.state
         let now: Int64 = exchange.member.time.roughSeconds
@@ -33,7 +33,7 @@ extension Answer {
         return noting(Notice.removedIssuedCertificate)
     }
 
-    /// Says so if the clients of the CA with this fingerprint are administrators.
+    /// Adds a notice if the clients of the CA with this fingerprint are administrators.
     func notingAccess(ofAuthority fingerprint: String, _ exchange: Exchange) -> Answer {
         let authority: AuthorityRecord? = exchange.newestView.state.authorities[fingerprint]
         return noting(Notice.administratorAuthority, if: authority?.grantsAdministration == true)

@@ -23,7 +23,8 @@ extension Caller {
         }
     }
 
-    /// Returns for a caller that has the scope, or a role with the permission.
+    /// Throws unless the caller has the scope, or a role with the permission. For a token, the message also explains why each
+    /// role in its scopes does not help.
     func require(_ scope: StandardScope, orRole requirement: RoleRequirement, in view: TokenView) throws(Problem) {
         guard !holds(scope), !roles(in: view).contains(where: requirement.isMet) else { return }
         do throws(Problem) {

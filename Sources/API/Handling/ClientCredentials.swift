@@ -30,9 +30,10 @@ struct ClientCredentials {
     private static func basic(_ header: String) -> ClientCredentials? {
         let parts = header.split(separator: " ", maxSplits: 1)
         guard let scheme = parts.first, scheme.lowercased() == "basic" else { return nil }
-        let bytes = parts.count == 2 ? Base64.decode(String(Substring(parts[1]).trimmingSpaces)) ?? [] : []
-        let pair = bytes.split(separator: UInt8(ascii: ":"), maxSplits: 1, omittingEmptySubsequences: false).map(
-            formDecoded)
+        let encoded = parts.count == 2 ? String(Substring(parts[1]).trimmingSpaces) : ""
+        let bytes = Base64.decode(encoded) ?? []
+        let fields = bytes.split(separator: UInt8(ascii: ":"), maxSplits: 1, omittingEmptySubsequences: false)
+        let pair = fields.map(formDecoded)
         return ClientCredentials(id: pair.first ?? "", secret: pair.count == 2 ? pair[1] : "")
     }
 

@@ -63,7 +63,8 @@ struct EndpointTable: Sendable {
             ExpiryEndpoint.all,
             HistoryEndpoint.all,
             ConsoleEndpoints.all,
-            ConsoleSignIn.all, ConsoleProviderSignIn.all,
+            ConsoleSignIn.all,
+            ConsoleProviderSignIn.all,
         ].flatMap(\.self))
 
     /// This is a class because a route is passed around often, and copying an `Endpoint` retains dozens of references.

@@ -64,13 +64,16 @@ struct OperationHeaders {
     }
 
     private var ofSuccess: [Header] {
-        let accepts: Bool =
+        let verifiesCredential: Bool =
             isForwardAuth || ["verifyToken", "introspectToken", "reviewToken"].contains(endpoint.document.id)
         let isVersioned: Bool =
             endpoint.method == .get
             && EndpointTable.all.endpoints.contains { $0.path.template == path && $0.document.statuses.contains(412) }
-        return (accepts ? [Header.validFor] : []) + (isVersioned ? [Header.entityTag] : [])
-            + (isChange ? [Header.index, Header.notice] : [])
+        var headers: [Header] = []
+        if verifiesCredential { headers.append(.validFor) }
+        if isVersioned { headers.append(.entityTag) }
+        if isChange { headers += [.index, .notice] }
+        return headers
     }
 
     private static func components(_ headers: [Header], _ define: (Header) -> JSONObject) -> JSONObject {

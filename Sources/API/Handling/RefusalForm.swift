@@ -16,6 +16,12 @@ enum RefusalForm: Equatable {
             return path.starts(with: "\(root)".utf8)
                 && (path.count == length || path.dropFirst(length).first == UInt8(ascii: "/"))
         }
-        self = isUnder("/1.0") ? .incus : isUnder("/oauth2") ? .oauth : .plain
+        if isUnder("/1.0") {
+            self = .incus
+        } else if isUnder("/oauth2") {
+            self = .oauth
+        } else {
+            self = .plain
+        }
     }
 }

@@ -65,7 +65,8 @@ struct RoleAccess {
 
     /// The roles that limit what the caller sees on a route that `read` opens completely. Nil for a caller with that scope.
     func limitingRoles(_ requirement: RoleRequirement) -> [RoleRecord]? {
-        exchange.caller.holds(.read) ? nil : exchange.caller.roles(in: exchange.view.tokens).filter(requirement.isMet)
+        guard !exchange.caller.holds(.read) else { return nil }
+        return exchange.caller.roles(in: exchange.view.tokens).filter(requirement.isMet)
     }
 
     /// Which records the caller may see on a route that `scope` opens completely.
@@ -82,6 +83,7 @@ struct RoleAccess {
         _ = try? await exchange.member.readBarrier(timeout: Self.catchUpTimeout)
     }
 
+    /// Returns the first role that passes `check`. If all roles forbid the request, the problem lists their reasons.
     private func choose(
         _ permission: RolePermission, in view: TokenView, check: (RoleRecord, TrustState) throws(CommandRefusal) -> Void
     ) -> Result<RoleRecord, Problem> {

@@ -14,14 +14,21 @@ struct UnknownParameters: Sendable {
         "holder", "search", "query", "q", "last4",
     ]
 
+    /// The unknown parameters of the request.
     private var names: [String] = []
+    /// The filters that the list supports.
     private var filters: [String] = []
 
-    init(_ given: [String], of document: borrowing EndpointDocument) {
-        guard !given.isEmpty, document.id.hasPrefix("list") else { return }
-        let known: [String] = document.query.map(\.name)
-        names = given.filter { !known.contains($0) && !Self.common.contains($0) && !Self.paging.contains($0) }
-        filters = known.filter { !Self.paging.contains($0) && ($0 == "filter" || !Self.common.contains($0)) }
+    init(_ givenNames: [String], of document: borrowing EndpointDocument) {
+        guard !givenNames.isEmpty, document.id.hasPrefix("list") else { return }
+        let declared: [String] = document.query.map(\.name)
+        names = givenNames.filter { !declared.contains($0) && !Self.common.contains($0) && !Self.paging.contains($0) }
+        filters = declared.filter(Self.isFilter)
+    }
+
+    private static func isFilter(_ name: String) -> Bool {
+        if paging.contains(name) { return false }
+        return name == "filter" || !common.contains(name)
     }
 
     /// The value of a `Warning` header. It omits the names, because a misplaced secret could be one.

@@ -15,7 +15,8 @@ struct VersionCondition {
         guard demanded == nil || demanded == version else {
             throw Problem(.preconditionFailed, "the resource has changed since you read it; read it again, then retry")
         }
-        expected = exchange.state.featureLevel >= ChangeIssuer.conditionLevel ? demanded : nil
+        let logCanCompare = exchange.state.featureLevel >= ChangeIssuer.conditionLevel
+        expected = logCanCompare ? demanded : nil
     }
 
     static func tag(_ version: LogIndex) -> String { "\"\(version.rawValue)\"" }

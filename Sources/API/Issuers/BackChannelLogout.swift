@@ -35,11 +35,9 @@ enum BackChannelLogout {
         async throws(ProposeError)
     {
         let member = exchange.member
-        let view = exchange.member.view
-        if member.freshness(of: view).isFresh, SignOuts.isCovered(target, in: view.state, at: member.time.roughSeconds)
-        {
-            return
-        }
+        let view = member.view
+        let isFresh = member.freshness(of: view).isFresh
+        if isFresh, SignOuts.isCovered(target, in: view.state, at: member.time.roughSeconds) { return }
         let actor = Actor(id: token.issuer.name, method: SignOuts.method, address: exchange.actor.address)
         try await member.propose(
             Revoke(target, reason: SignOuts.reason(issuer: token.issuer.name)), by: actor,

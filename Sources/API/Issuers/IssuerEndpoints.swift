@@ -44,26 +44,9 @@ enum IssuerEndpoints {
                 throw .field("name", "is reserved because \(conflict); choose another name")
             }
 
-            let keysURL = settings.fields.keysURL?.unlessEmpty
-            let authorities = settings.authorities?.unlessEmpty
-            let discoveryURL = settings.fields.discoveryURL?.unlessEmpty
-            let fetch = IssuerKeysFetch(
-                issuer: body.issuer, keysURL: keysURL, authorities: authorities, discoveryURL: discoveryURL)
-            let published =
-                if let keys = settings.keys { keys } else { try await IssuerUpdate(exchange: exchange).keys(by: fetch) }
-            let list = published.storable(atFeatureLevel: exchange.state.featureLevel)
-            var new = NewIssuer(
-                name: name, issuer: body.issuer, audiences: settings.allAudiences() ?? [],
-                clientID: settings.fields.clientID?.unlessEmpty, authorities: authorities,
-                source: settings.keys != nil ? .file : keysURL != nil ? .url : .discovery, keysURL: keysURL,
-                refreshSeconds: settings.fields.refreshSeconds.flatMap { $0 == 0 ? nil : $0 }, keys: list.keys)
-            new.skippedKeys = list.skipped
-            new.audienceClaim = settings.fields.audienceClaim?.unlessEmpty
-            new.subjectClaim = settings.fields.subjectClaim?.unlessEmpty
-            new.discoveryURL = discoveryURL
-            new.loginScopes = settings.fields.loginScopes?.unlessEmpty
+            let new = try await IssuerUpdate(exchange: exchange).creation(of: name, issuer: body.issuer, with: settings)
             _ = try await exchange.propose(new)
-            return .created(now(exchange, name), location: "\(path)/\(name)")
+            return .created(storedIssuer(name, exchange), location: "\(path)/\(name)")
         },
         .patch(path + "/{name}", change, reading: IssuerChangeFields.self) { (exchange, body) async throws in
             let settings = try IssuerSettingsBody(body.settings, audiences: body.audiences)
@@ -73,7 +56,7 @@ enum IssuerEndpoints {
             var change = try await IssuerUpdate(exchange: exchange).change(of: issuer, to: settings)
             change.rules = rules
             _ = try await exchange.propose(condition.applied(to: change))
-            return .sync(now(exchange, issuer.name))
+            return .sync(storedIssuer(issuer.name, exchange))
         },
         .delete(
             path + "/{name}",
@@ -165,7 +148,7 @@ enum IssuerEndpoints {
     }
 
     /// The issuer as this member stores it after applying the change.
-    private static func now(_ exchange: Exchange, _ name: String) -> JSON {
+    private static func storedIssuer(_ name: String, _ exchange: Exchange) -> JSON {
         exchange.member.view.state.issuers[name].map(json) ?? .object([:])
     }
 

@@ -7,7 +7,7 @@ import Tokens
 struct IssuerKeyRefresh {
     let exchange: Exchange
 
-    /// As it goes on once a token's issuer has been asked for the key that signed it, where nobody here knows that.
+    /// Refreshes the issuer's keys if the token may be signed with a new one. Returns the exchange with a view that has them.
     func knowingKey(of token: [UInt8]) async throws(Problem) -> Exchange {
         let verdict = exchange.member.authenticate(
             token.span, in: exchange.view, expecting: Expectation(), cache: exchange.workspace.value.signatures,
@@ -21,10 +21,10 @@ struct IssuerKeyRefresh {
         return later
     }
 
-    /// For a token with a key that is not known here. Afterwards `member.view` has what the issuer said.
+    /// Afterwards, `member.view` has the keys that the issuer returned.
     func refreshKeys(of issuer: String) async throws(Problem) {
         do throws(ProposeError) { try await exchange.member.refreshedKeys(of: issuer) } catch {
-            // Strangers read this, so it has nothing of disks or members.
+            // Unauthenticated clients see this message, so it has no details about disks or members.
             throw .unavailable(
                 .busy, "this member cannot fetch new keys from the token's issuer right now; retry on any member")
         }

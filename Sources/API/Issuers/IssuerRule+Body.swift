@@ -9,15 +9,21 @@ import TrustStore
 extension IssuerRule {
     init(_ body: Body<NewIssuerRuleFields>) throws(Problem) {
         let match: [ClaimMatch] = try body.match.members.map { (claim) throws(Problem) in
-            let patterns =
-                claim.value.arrayValue?.compactMap(\.stringValue) ?? claim.value.stringValue.map { [$0] } ?? []
-            guard !patterns.isEmpty, patterns.count == claim.value.arrayValue?.count ?? 1 else {
+            guard let patterns = Self.patterns(in: claim.value) else {
                 throw .field("\(body.path(of: \.match)).\(claim.name)", "must be a string or an array of strings")
             }
             return ClaimMatch(claim.name, patterns)
         }
         self.init(name: body.name.lowercased(), match: match, scopes: body.scopes, projects: body.projects)
         audiences = body.audiences.unlessEmpty
+    }
+
+    /// Nil unless the value is a string, or an array of one or more strings.
+    private static func patterns(in value: JSON) -> [String]? {
+        guard let elements = value.arrayValue else { return value.stringValue.map { [$0] } }
+        let patterns = elements.compactMap(\.stringValue)
+        guard !patterns.isEmpty, patterns.count == elements.count else { return nil }
+        return patterns
     }
 
     /// The complete list of rules in an update, or nil if it keeps the current ones.

@@ -51,7 +51,9 @@ struct IssuerSettingsBody {
     /// replaced client ID is removed from the existing audiences.
     func allAudiences(beside former: IssuerRecord? = nil) -> [String]? {
         guard let clientID = fields.clientID ?? former?.clientID else { return audiences }
-        let named = audiences ?? former?.audiences.filter { $0 == clientID || $0 != former?.clientID } ?? []
-        return clientID.isEmpty || named.contains(clientID) ? named : named + [clientID]
+        let kept = former?.audiences.filter { $0 == clientID || $0 != former?.clientID }
+        let listed = audiences ?? kept ?? []
+        if clientID.isEmpty || listed.contains(clientID) { return listed }
+        return listed + [clientID]
     }
 }

@@ -14,13 +14,51 @@ struct IssuerUpdate {
     let exchange: Exchange
 
     /// Fetches the keys on this member while the caller waits, so that a wrong URL is reported immediately.
-    func keys(by fetch: IssuerKeysFetch) async throws(Problem) -> IssuerKeyList {
+    private func keys(by fetch: IssuerKeysFetch) async throws(Problem) -> IssuerKeyList {
         let time = exchange.member.time
         do throws(IssuerFetchError) {
             return try await fetch.run(at: { time.roughSeconds })
         } catch {
             throw .badRequest("nothing was changed: \(error)")
         }
+    }
+
+    func creation(of name: String, issuer: String, with settings: IssuerSettingsBody) async throws(Problem) -> NewIssuer
+    {
+        let fields = settings.fields
+        let keysURL = fields.keysURL?.unlessEmpty
+        let authorities = settings.authorities?.unlessEmpty
+        let discoveryURL = fields.discoveryURL?.unlessEmpty
+        let published: IssuerKeyList
+        let source: IssuerKeySource
+        if let staticKeys = settings.keys {
+            published = staticKeys
+            source = .file
+        } else {
+            let fetch = IssuerKeysFetch(
+                issuer: issuer, keysURL: keysURL, authorities: authorities, discoveryURL: discoveryURL)
+            published = try await keys(by: fetch)
+            source = keysURL == nil ? .discovery : .url
+        }
+        let list = published.storable(atFeatureLevel: exchange.state.featureLevel)
+        let refreshSeconds = fields.refreshSeconds == 0 ? nil : fields.refreshSeconds
+        var new = NewIssuer(
+            name: name, issuer: issuer, audiences: settings.allAudiences() ?? [],
+            clientID: fields.clientID?.unlessEmpty,
+            authorities: authorities, source: source, keysURL: keysURL, refreshSeconds: refreshSeconds, keys: list.keys)
+        new.skippedKeys = list.skipped
+        new.audienceClaim = fields.audienceClaim?.unlessEmpty
+        new.subjectClaim = fields.subjectClaim?.unlessEmpty
+        new.discoveryURL = discoveryURL
+        new.loginScopes = fields.loginScopes?.unlessEmpty
+        return new
+    }
+
+    /// A new keys URL always causes a fetch. A new CA or discovery URL causes one unless the issuer has static keys.
+    private static func needsFetch(_ issuer: IssuerRecord, changingTo body: IssuerSettingsBody) -> Bool {
+        if body.fields.keysURL != nil { return true }
+        let changesConnection = body.authorities != nil || body.fields.discoveryURL != nil
+        return changesConnection && issuer.source != .file
     }
 
     func change(of issuer: IssuerRecord, to body: IssuerSettingsBody) async throws(Problem) -> ChangeIssuer {
@@ -37,9 +75,7 @@ struct IssuerUpdate {
         var published = body.keys
         if published != nil {
             change.source = .file
-        } else if body.fields.keysURL != nil
-            || (body.authorities != nil || body.fields.discoveryURL != nil) && issuer.source != .file
-        {
+        } else if Self.needsFetch(issuer, changingTo: body) {
             let keysURL = (body.fields.keysURL ?? issuer.keysURL)?.unlessEmpty
             let authorities = (body.authorities ?? issuer.authorities)?.unlessEmpty
             change.source = keysURL == nil ? .discovery : .url

@@ -43,17 +43,22 @@ struct LogoutToken {
         guard let algorithm = token.header.algorithm else { throw .malformed("its alg is not supported") }
         let keys = issuer.keys(named: token.header.keyID, for: algorithm)
         guard !keys.isEmpty else { throw .unknownKey(issuer) }
-        let isSigned = keys.contains { key in
-            guard let publicKey = try? PublicKey(spki: key.publicKey),
-                let verifier = try? JWSVerificationKey(publicKey, algorithm: algorithm)
-            else { return false }
-            return verifier.isValidSignature(
-                token.signature.span, for: bytes.span.extracting(0..<token.signedByteCount))
+        guard keys.contains(where: { Self.isSigned(token, bytes: bytes, by: $0, with: algorithm) }) else {
+            throw .badSignature(issuer)
         }
-        guard isSigned else { throw .badSignature(issuer) }
         target = try Self.target(of: claims, from: issuer, clientID: clientID, at: now)
-        let sid = claims.object["sid"]?.stringValue ?? ""
-        session = sid.isEmpty || claims.subject?.isEmpty ?? true ? nil : .session(sid, issuer: issuer.name)
+        let sessionID = claims.object["sid"]?.stringValue ?? ""
+        let hasSubject = claims.subject?.isEmpty == false
+        session = hasSubject && !sessionID.isEmpty ? .session(sessionID, issuer: issuer.name) : nil
+    }
+
+    private static func isSigned(_ token: JWSCompact, bytes: [UInt8], by key: IssuerKey, with algorithm: JWSAlgorithm)
+        -> Bool
+    {
+        guard let publicKey = try? PublicKey(spki: key.publicKey),
+            let verifier = try? JWSVerificationKey(publicKey, algorithm: algorithm)
+        else { return false }
+        return verifier.isValidSignature(token.signature.span, for: bytes.span.extracting(0..<token.signedByteCount))
     }
 
     private static func target(of claims: JWTClaims, from issuer: IssuerRecord, clientID: String, at now: Int64)
@@ -65,7 +70,8 @@ struct LogoutToken {
         guard let issuedAt = claims.issuedAt, issuedAt <= now + usableSecondsMax else {
             throw .claim("iat is required and must not be in the future")
         }
-        guard claims.expiresAt ?? (issuedAt + usableSecondsMax) > now else { throw .claim("the token has expired") }
+        let expiresAt = claims.expiresAt ?? (issuedAt + usableSecondsMax)
+        guard expiresAt > now else { throw .claim("the token has expired") }
         guard case .object? = claims.object["events"]?[event] else { throw .claim("events must contain \(event)") }
         // ID tokens have a nonce, and must never be accepted as logout tokens.
         guard claims.object["nonce"] == nil else { throw .claim("nonce must not be present") }

@@ -70,7 +70,7 @@ struct CertificateAuth {
             throw Self.problem(.unauthorized, detail: "no certificate in header \(header.rawName)")
         }
         let cached = workspace.forwardedCertificates.certificate(for: value)
-        // Not 400: Caddy sends the text of its placeholder for a client without a certificate.
+        // The status is not 400, because Caddy sends the text of its placeholder for a client without a certificate.
         guard let certificate = cached ?? ForwardedCertificate.der(in: value).flatMap({ try? Certificate(der: $0) })
         else {
             throw Self.problem(.unauthorized, detail: "no readable certificate in header \(header.rawName)")
@@ -89,7 +89,7 @@ struct CertificateAuth {
         // A stale member may have missed a change to the certificate's type or projects.
         let denial: RejectionReason = verdict.freshness.isFresh ? .insufficientScope : .memberStale
         guard record.type == .client else { throw refusal(denial, certificate, "it may only read metrics") }
-        if let project, record.isRestricted, !record.projects.contains(where: { $0.utf8.elementsEqual(project.utf8) }) {
+        if let project, !Self.mayUse(project, record) {
             throw refusal(denial, certificate, "it is restricted to other projects")
         }
         handler.vouched.addAlone(.now() - request.requestStart)
@@ -101,6 +101,10 @@ struct CertificateAuth {
             .appendField(to: &fields)
         if let warning = StalenessWarning(verdict.freshness) { fields += warning.line }
         return OutgoingResponse(status: .ok, preencodedFields: fields)
+    }
+
+    private static func mayUse(_ project: String, _ record: TrustedCertificateRecord) -> Bool {
+        !record.isRestricted || record.projects.contains { $0.utf8.elementsEqual(project.utf8) }
     }
 
     /// Every member certificate has a URI name, so most clients need no search.

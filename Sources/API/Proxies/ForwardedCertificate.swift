@@ -56,11 +56,11 @@ enum ForwardedCertificate {
         }
     }
 
-    /// What `/auth/bound/HEADER` requires of a token: a binding to the certificate in that header. The certificate of
-    /// the connection is the proxy's own, and does not count.
+    /// The thumbprint to which `/auth/bound/HEADER` requires a token to be bound. It is that of the certificate in the header,
+    /// because the certificate of the connection is the proxy's own.
     static func thumbprint(in head: HTTPHead, after prefix: [UInt8]) throws(Problem) -> String? {
-        try value(of: try header(namedBy: head, after: prefix), in: head).flatMap(der).map {
-            Hex.encode(SHA256.hash($0))
-        }
+        let name = try header(namedBy: head, after: prefix)
+        guard let value = try value(of: name, in: head), let der = der(in: value) else { return nil }
+        return Hex.encode(SHA256.hash(der))
     }
 }

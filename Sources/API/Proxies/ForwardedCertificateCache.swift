@@ -27,10 +27,12 @@ struct ForwardedCertificateCache {
 
     mutating func insert(_ certificate: Certificate, for value: ArraySlice<UInt8>) {
         let key = Self.key(of: value)
-        guard entries.updateValue(Entry(value: Array(value), certificate: certificate), forKey: key) == nil else {
+        let replaced = entries.updateValue(Entry(value: Array(value), certificate: certificate), forKey: key)
+        guard replaced == nil else { return }
+        guard keys.count == Self.countMax else {
+            keys.append(key)
             return
         }
-        guard keys.count == Self.countMax else { return keys.append(key) }
         entries[keys[oldest]] = nil
         keys[oldest] = key
         oldest = (oldest + 1) % Self.countMax
