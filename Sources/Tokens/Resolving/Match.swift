@@ -71,7 +71,7 @@ package struct Match: Sendable {
             case (.key, .token):
                 return state.namedTokens[item.id]?.keyID == id
             case (.issuer, .token):
-                return item.owner.hasPrefix(id + ":") && state.namedTokens[item.id]?.originClaims != nil
+                return item.owner.utf8.starts(with: "\(id):".utf8) && state.namedTokens[item.id]?.originClaims != nil
             default:
                 return item.id == id && Kind(item.kind) == kind
             }
