@@ -15,7 +15,8 @@ enum AccessReport {
         var remaining: [AccessItem] = items.filter { !$0.standing.hasEnded }
         if remaining.count > itemsMax {
             let tokens: [AccessItem] = remaining.filter { $0.kind == .token }
-            remaining = remaining.filter { $0.kind != .token } + tokens.filter { $0.standing == .works }
+            remaining.removeAll { $0.kind == .token }
+            remaining += tokens.filter { $0.standing == .works }
             remaining += tokens.filter { $0.standing != .works }
         }
         let ordered: [AccessItem] = remaining + items.filter(\.standing.hasEnded)

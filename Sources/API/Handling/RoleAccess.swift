@@ -118,6 +118,11 @@ struct VisibleRoles: Sendable {
     }
 }
 
+extension RoleRecord {
+    /// Whether the role has the revoke permission, and this subject is one of its subjects.
+    func mayRevoke(subject: String) -> Bool { allows(.revoke) && RolePattern.matches(subject, anyOf: limits.subjects) }
+}
+
 extension Problem {
     /// The challenge tells clients that the credential itself is valid.
     init(roleRefusal message: String) {

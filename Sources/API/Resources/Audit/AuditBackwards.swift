@@ -32,15 +32,21 @@ struct AuditBackwards {
             }
             try await readWindow()
         }
-        let shown = items.prefix(query.limit)
-        // Entries beyond the limit go on the next page.
-        let next = items.count > query.limit ? shown.last?.index : isAtBeginning ? nil : end
+
         var page = Body<AuditPageFields>()
-        page.entries = shown.map(\.body)
-        page.nextBefore = next.map { Int64(clamping: $0.rawValue) }
+        page.entries = items.prefix(query.limit).map(\.body)
+        page.nextBefore = nextBefore.map { Int64(clamping: $0.rawValue) }
         return page
     }
 
+    /// The cursor for the next page, or nil on the last page.
+    private var nextBefore: LogIndex? {
+        // Entries beyond the limit go on the next page.
+        if items.count > query.limit { return items[query.limit - 1].index }
+        return isAtBeginning ? nil : end
+    }
+
+    /// Reads the entries just before `end`, and moves `end` back past them and past any gap in the audit log.
     private mutating func readWindow() async throws {
         let size = UInt64(query.isFilter ? AuditQuery.limitMax : query.limit)
         guard end.rawValue > 1 else {

@@ -61,14 +61,14 @@ struct AuditQuery: Sendable {
         waitSeconds = try Self.number(query, "wait", in: 0...Self.waitSecondsMax) ?? 0
     }
 
-    private static func time(_ query: QueryParameters, _ name: String, _ now: Int64) throws(Problem) -> ClosedRange<
-        Int64
-    >? {
+    private static func time(
+        _ query: QueryParameters, _ name: String, _ now: Int64
+    ) throws(Problem) -> ClosedRange<Int64>? {
         guard let text = try query.value(name) else { return nil }
         do throws(TimeText.Flaw) {
             return try TimeText.seconds(text, now: now, .past)
         } catch {
-            throw .badRequest("query parameter \(name)\(error == .unreadable ? "" : ":") \(error)")
+            throw Problem(error, inQueryParameter: name)
         }
     }
 
@@ -85,6 +85,8 @@ struct AuditQuery: Sendable {
 
     var isFilter: Bool { subject != nil || about != nil || actor != nil || kind != nil || since != nil || until != nil }
 
+    /// Whether the entry passes all filters.
+    ///
     /// - Parameter state: Resolves names, such as a certificate's name, to actors.
     func takes(_ item: AuditItem, _ state: TrustState) -> Bool {
         if let actor {
@@ -100,6 +102,14 @@ struct AuditQuery: Sendable {
         if let until, (item.seconds ?? .max) > until { return false }
         if let since { return (item.seconds ?? -1) >= since }
         return true
+    }
+}
+
+extension Problem {
+    init(_ flaw: TimeText.Flaw, inQueryParameter name: String) {
+        // The text of an unreadable time continues the sentence.
+        let separator = flaw == .unreadable ? " " : ": "
+        self = .badRequest("query parameter \(name)\(separator)\(flaw)")
     }
 }
 

@@ -29,7 +29,7 @@ struct AuditTimeSearch {
         self.orderedAfter = orderedAfter
     }
 
-    /// The first entry on the way from `first` to `last` that must be read. The way may lead in either direction.
+    /// Returns the first entry from `first` towards `last` that must be read. `last` may be before or after `first`.
     ///
     /// - Parameter read: returns nil for an entry that the audit log does not have.
     /// - Returns: `last` at the farthest.
@@ -46,6 +46,7 @@ struct AuditTimeSearch {
         while skipped < distance, probesLeft > 0 {
             probesLeft -= 1
             guard let start: Probe = try await read(index(skipped)), side(of: start) != .inside else { break }
+            // An entry without a time says nothing about its neighbors, so only that entry is skipped.
             var limit: UInt64 = side(of: start) == .untimed ? skipped + 1 : distance
             skipped += 1
             // All entries between two entries of the same term and side are on that side too.
@@ -66,7 +67,8 @@ struct AuditTimeSearch {
 
     private func side(of probe: Probe) -> Side {
         guard let seconds: Int64 = probe.seconds else { return .untimed }
-        if seconds < since ?? .min { return .early }
-        return seconds > until ?? .max ? .late : .inside
+        if let since, seconds < since { return .early }
+        if let until, seconds > until { return .late }
+        return .inside
     }
 }

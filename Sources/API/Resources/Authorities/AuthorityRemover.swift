@@ -8,12 +8,12 @@ import TrustStore
 struct AuthorityRemover {
     let exchange: Exchange
 
-    /// Entries that a CRL names are revoked by name before the CRL goes.
+    /// The trust store entries that the CA's CRL lists are revoked individually before the CRL is deleted. This limits their number.
     static let carriedRevocationsMax = 10_000
 
-    /// Judged by what the leader knows now.
+    /// Checks the removal against the newest committed state.
     ///
-    /// - Parameter isForced: takes the authority away whoever gains, but for those who are revoked.
+    /// - Parameter isForced: Removes the CA even if clients gain access. Revoked entries still stay revoked.
     func removeAuthority(isForced: Bool) async throws -> Answer {
         _ = try await exchange.member.readBarrier(timeout: exchange.conditions.timeout)
         let authority = try AuthorityLookup(exchange: exchange).authorityOfPath()
@@ -34,27 +34,27 @@ struct AuthorityRemover {
     private func requireNobodyGains(by removal: AuthorityRemoval, of authority: AuthorityRecord, in state: TrustState)
         throws(Problem)
     {
-        func named(_ fingerprints: [String]) -> String? {
+        func describeFirst(_ fingerprints: [String]) -> String? {
             guard let first = fingerprints.first, let record = state.authorities[first] else { return nil }
             return "\(record.name) (\(first.prefix(12)))"
                 + (fingerprints.count > 1 ? " (and \(fingerprints.count - 1) more)" : "")
         }
-        let anyway = "or force the removal with force=true (credence authority remove --force)"
-        if let successor = named(removal.successors) {
+        let forceAdvice = "or force the removal with force=true (credence authority remove --force)"
+        if let successor = describeFirst(removal.successors) {
             throw .conflict(
                 "if this CA is removed, its clients may be trusted through the CA \(successor) instead, with more rights or without this CRL. First revoke this CA's "
-                    + "certificate (POST /1.0/revocations, credence revoke), or restrict the other CA (PATCH, credence authority edit), \(anyway)"
+                    + "certificate (POST /1.0/revocations, credence revoke), or restrict the other CA (PATCH, credence authority edit), \(forceAdvice)"
             )
         }
-        if let freed = named(removal.freed) {
+        if let freed = describeFirst(removal.freed) {
             throw .conflict(
                 "this CA's restrictions and revocations also apply to the CA \(freed), and removing it would lift them. First remove or revoke that CA "
-                    + "(credence authority remove, credence revoke), \(anyway)")
+                    + "(credence authority remove, credence revoke), \(forceAdvice)")
         }
         if let first = removal.overdueEntries.first {
             throw .conflict(
                 "this CA's CRL is past its nextUpdate, and removing the CA would make \(removal.overdueEntries.count) trusted certificates valid again (the first is \(first.prefix(12))). "
-                    + "First import a newer CRL (credence authority import-crl), or remove those entries (credence trust remove), \(anyway)"
+                    + "First import a newer CRL (credence authority import-crl), or remove those entries (credence trust remove), \(forceAdvice)"
             )
         }
     }

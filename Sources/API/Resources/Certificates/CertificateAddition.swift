@@ -15,7 +15,7 @@ import TrustStore
 struct CertificateAddition {
     let exchange: Exchange
 
-    /// By an administrator.
+    /// Trusts the certificate in the body, or else the certificate of the connection. Only an administrator may do this.
     func addCertificate(_ body: CertificateBody) async throws(Problem) -> Answer {
         guard exchange.caller.holds(.admin) else {
             throw Problem(
@@ -28,8 +28,8 @@ struct CertificateAddition {
             throw .badRequest("Invalid certificate type")
         }
         let certificate: Certificate
-        if let given = try body.parsedCertificate(at: now) {
-            certificate = given
+        if let sent = try body.parsedCertificate(at: now) {
+            certificate = sent
         } else {
             guard let presented = exchange.request.connection.clientCertificate else {
                 throw .badRequest("No client certificate provided")
@@ -48,14 +48,15 @@ struct CertificateAddition {
             .notingAccess(ofCertificate: committed.result.id, exchange)
     }
 
-    /// As in Incus: the common name, else where the caller is.
+    /// As in Incus, this is the common name if it is usable, and otherwise the caller's address.
     private func defaultName(of certificate: Certificate) -> String {
-        if let name = certificate.subjectCommonName, !name.isEmpty, name.utf8.count <= StateLimits.textBytesMax,
-            name.utf8.allSatisfy({ $0 >= 0x20 && $0 != 0x7F })
-        {
-            return name
-        }
+        if let name = certificate.subjectCommonName, Self.isUsable(name: name) { return name }
         return exchange.request.connection.peerAddress?.hostText ?? String(certificate.fingerprint.prefix(12))
+    }
+
+    private static func isUsable(name: String) -> Bool {
+        let hasControlCharacter = name.utf8.contains { $0 < 0x20 || $0 == 0x7F }
+        return !name.isEmpty && name.utf8.count <= StateLimits.textBytesMax && !hasControlCharacter
     }
 
     func createAddToken(_ body: CertificateBody) async throws -> Answer {
@@ -85,8 +86,8 @@ struct CertificateAddition {
             .noting(Notice.administratorEnrollment, if: body.isRestricted != true)
     }
 
-    /// By anybody who holds a token and the certificate of this connection. What the body says besides is not looked at: the
-    /// conditions are those the token was made with.
+    /// Trusts the certificate of this connection for any caller that has an enrollment token. The new entry gets the name and
+    /// the restrictions of the token, and those in the body are ignored.
     func redeemAddToken(_ text: String, _ body: CertificateBody) async throws(Problem) -> Answer {
         try exchange.limitStrangers()
         guard body.type != "server" else {

@@ -9,18 +9,17 @@ import TrustStore
 struct CertificateRenewal {
     let exchange: Exchange
 
-    /// The old certificate is on this connection; a token signed with its key, which may have been made long ago, is not enough.
+    /// A replacement requires the old certificate on this connection. A token signed with its key is not enough, because it
+    /// may have been signed long ago.
     func checkSelfRenewal(_ change: ChangeCertificate, of record: TrustedCertificateRecord, proof: String?)
         throws(Problem)
     {
         guard case .certificate(let own, let token) = exchange.caller, own.fingerprint == record.fingerprint else {
             throw Problem(.forbidden, "Certificate is restricted")
         }
-        let isOtherwiseSame =
-            (change.name ?? record.name) == record.name
-            && (change.isRestricted ?? record.isRestricted) == record.isRestricted
-            && (change.projects ?? record.projects) == record.projects && change.isRenewable == nil
-        guard isOtherwiseSame else { throw Problem(.forbidden, "Only the certificate can be changed") }
+        guard Self.changesOnlyCertificate(change, of: record) else {
+            throw Problem(.forbidden, "Only the certificate can be changed")
+        }
         guard let new = change.replacement, new.fingerprint != record.fingerprint else { return }
         guard token == nil else { throw Problem(.forbidden, "Certificate cannot be changed") }
         let certificate: Certificate
@@ -37,8 +36,16 @@ struct CertificateRenewal {
         }
     }
 
-    /// Else he could restrict somebody else, by putting that one's certificate into his own entry. The old fingerprint is in what
-    /// the new key signs, so that a request made for another purpose proves nothing here.
+    private static func changesOnlyCertificate(_ change: ChangeCertificate, of record: TrustedCertificateRecord) -> Bool
+    {
+        if let name = change.name, name != record.name { return false }
+        if let isRestricted = change.isRestricted, isRestricted != record.isRestricted { return false }
+        if let projects = change.projects, projects != record.projects { return false }
+        return change.isRenewable == nil
+    }
+
+    /// Without this proof, a caller could restrict another user by putting that user's certificate into their own entry. The
+    /// new key must sign the old fingerprint, so that a request made for another purpose proves nothing here.
     private func checkPossession(ofKeyIn certificate: Certificate, renewing fingerprint: String, proof: String?)
         throws(Problem)
     {

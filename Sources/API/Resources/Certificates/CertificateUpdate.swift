@@ -14,7 +14,7 @@ import TrustStore
 struct CertificateUpdate {
     let exchange: Exchange
 
-    /// An entry of the store; a member's certificate is none.
+    /// The trust store entry that the path names. A member's certificate is not such an entry.
     func entryOfPath() async throws(Problem) -> TrustedCertificateRecord {
         switch try await CertificateLookup(exchange: exchange).certificateOfPath().owner {
         case .entry(let record): return record
@@ -25,47 +25,57 @@ struct CertificateUpdate {
         }
     }
 
-    /// - Parameter isWhole: PUT, where what is absent becomes empty.
+    /// - Parameter isWhole: True for PUT, which resets the fields that the body omits.
     func changeCertificate(_ request: Body<CertificateChangeFields>, isWhole: Bool) async throws(Problem) -> Answer {
         let body = CertificateBody(request.entry)
         let record = try await entryOfPath()
         var version = try exchange.expectedVersion(of: record.version)
-        if body.type ?? (isWhole ? "" : record.type.rawValue) != record.type.rawValue {
+        let keepsType = body.type == record.type.rawValue || (body.type == nil && !isWhole)
+        guard keepsType else {
             throw .badRequest("The certificate type cannot be changed")
         }
         let replacement = try body.parsedCertificate(at: exchange.member.time.roughSeconds).map {
             exchange.view.tokens.replacement(of: record, by: $0, isRenewal: isOwn(record))
         }
         var change = ChangeCertificate(
-            fingerprint: record.fingerprint, name: body.name, summary: body.summary ?? (isWhole ? "" : nil),
-            isRestricted: body.isRestricted ?? (isWhole ? false : nil), projects: body.projects ?? (isWhole ? [] : nil),
-            replacement: replacement)
+            fingerprint: record.fingerprint, name: body.name, summary: body.summary, isRestricted: body.isRestricted,
+            projects: body.projects, replacement: replacement)
+        if isWhole {
+            change.summary = change.summary ?? ""
+            change.isRestricted = change.isRestricted ?? false
+            change.projects = change.projects ?? []
+        }
         // An unchanged value is dropped where it would be refused. Elsewhere it is kept, because this view may be behind.
         let maySetRenewable = exchange.caller.holds(.admin) && exchange.state.supports(.certificateRenewal)
         if maySetRenewable || request.renewable != record.isRenewable { change.isRenewable = request.renewable }
         if !exchange.caller.holds(.admin) {
             try CertificateRenewal(exchange: exchange).checkSelfRenewal(
                 change, of: record, proof: request.certificateRequest?.unlessEmpty)
-            // What was judged here must be what is changed there.
+            // The log must apply the change to the version that was checked here.
             guard version == nil || version == record.version else {
                 throw Problem(
                     .preconditionFailed, "ETag doesn't match: \(record.version.rawValue) vs \(version?.rawValue ?? 0)")
             }
             version = record.version
         }
-        var conditional = change
-        conditional.expectedVersion = version
-        let isReplaced = replacement.map { $0.fingerprint != record.fingerprint } ?? false
-        if isReplaced { try await keepRevoked(record) }
-        try await exchange.propose(
-            inOrder: (isReplaced ? exchange.view.tokens.precaution(for: record, expecting: version) : []) + [
-                conditional
-            ])
+        change.expectedVersion = version
+        let isReplaced = replacement != nil && replacement?.fingerprint != record.fingerprint
+        var changes: [any Change] = []
+        if isReplaced {
+            try await keepRevoked(record)
+            changes = exchange.view.tokens.precaution(for: record, expecting: version)
+        }
+        try await exchange.propose(inOrder: changes + [change])
+        return answer(to: change, of: record, isReplaced: isReplaced)
+    }
+
+    /// Adds the notices about a replaced certificate and about administrator access.
+    private func answer(to change: ChangeCertificate, of record: TrustedCertificateRecord, isReplaced: Bool) -> Answer {
         var answer = Answer.sync(.object([:]))
         if isReplaced { answer = answer.notingRemoval(of: record, exchange) }
         let setsAccess: Bool = change.isRestricted != nil || change.projects != nil || isReplaced
         guard setsAccess else { return answer }
-        return answer.notingAccess(ofCertificate: replacement?.fingerprint ?? record.fingerprint, exchange)
+        return answer.notingAccess(ofCertificate: change.replacement?.fingerprint ?? record.fingerprint, exchange)
     }
 
     /// A replacement drops the entry's history, through which one revocation covers all of its certificates.

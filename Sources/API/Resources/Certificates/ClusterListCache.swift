@@ -13,7 +13,12 @@ final class ClusterListCache: Sendable {
         let former: Answer?
     }
 
-    private let newest: Mutex<(list: ClusterListRecord, answers: Answers)?> = Mutex(nil)
+    private struct Entry: Sendable {
+        let list: ClusterListRecord
+        let answers: Answers
+    }
+
+    private let newest: Mutex<Entry?> = Mutex(nil)
     /// Held while a CRL is assembled, so that concurrent requests assemble it once. No request loop takes it.
     private let assembly: Mutex<Void> = Mutex(())
 
@@ -23,9 +28,9 @@ final class ClusterListCache: Sendable {
 
     func answers(for list: ClusterListRecord, assemble: () throws(Problem) -> Answers) throws(Problem) -> Answers {
         try assembly.withLock { (_) throws(Problem) in
-            if let known: Answers = answers(for: list) { return known }
+            if let cached: Answers = answers(for: list) { return cached }
             let assembled: Answers = try assemble()
-            newest.withLock { $0 = (list, assembled) }
+            newest.withLock { $0 = Entry(list: list, answers: assembled) }
             return assembled
         }
     }

@@ -72,8 +72,10 @@ enum ClusterListEndpoints {
         try exchange.limitStrangers()
         // Later revocations do not prolong the wait, because a CRL with this number was signed after the request began.
         let certainNumber: Int64 = (view.state.clusterList?.number ?? 0) + 2
-        while isPending(), view.state.clusterList?.number ?? 0 < certainNumber, deadline > .now() {
-            guard (try? await member.waitUntilApplied(view.index.next, timeout: deadline - .now())) != nil else {
+        while isPending(), (view.state.clusterList?.number ?? 0) < certainNumber, deadline > .now() {
+            do throws(ProposeError) {
+                try await member.waitUntilApplied(view.index.next, timeout: deadline - .now())
+            } catch {
                 break
             }
             view = member.view

@@ -15,17 +15,15 @@ import TrustStore
 /// Only the certificate of the TLS connection counts. A token signed with its key could have been made long ago.
 struct RenewalEndpoint {
     static let all: [Endpoint] = [
-        Endpoint(
-            method: .post, path: PathPattern("/1.0/certificates/renew"), document: document,
-            work: .waiting { (exchange) async throws(Problem) in try await RenewalEndpoint(exchange: exchange).answer()
-            }),
-        Endpoint(
-            method: .get, path: PathPattern("/1.0/certificates/renew"), document: scheduleDocument,
-            work: .waiting { (exchange) async throws(Problem) in
-                try await RenewalEndpoint(exchange: exchange).schedule()
-            }),
+        .waiting(.post, path, document) { (exchange) async throws in
+            try await RenewalEndpoint(exchange: exchange).answer()
+        },
+        .getWaiting(path, scheduleDocument) { (exchange) async throws in
+            try await RenewalEndpoint(exchange: exchange).schedule()
+        },
     ]
 
+    private static let path = "/1.0/certificates/renew"
     private static let attemptsMax = 2
     private static let requestType = "application/pkcs10"
     private static let chainType = "application/pem-certificate-chain"
@@ -66,13 +64,13 @@ struct RenewalEndpoint {
         guard member.freshness(of: exchange.view).isFresh else { throw .memberStale }
         // Another member may just have issued the certificate.
         if (try? permit(for: presented, isForced: false)) == nil { try await catchUp() }
-        let (permit, now): (RenewalPermit, Int64) = try self.permit(for: presented, isForced: false)
+        let granted = try permit(for: presented, isForced: false)
         let cluster: ClusterRecord? = member.view.state.cluster
         let authorities: [[UInt8]] = [cluster?.caCertificate, cluster?.formerAuthority?.certificate].compactMap(\.self)
         var body = Body<RenewalScheduleFields>()
-        body.time = now
-        body.renewAt = permit.dueAt
-        body.cause = permit.cause.rawValue
+        body.time = granted.now
+        body.renewAt = granted.permit.dueAt
+        body.cause = granted.permit.cause.rawValue
         body.authorities = authorities.map { PEM.encode(label: "CERTIFICATE", $0) }
         return .sync(body.json)
     }
@@ -83,10 +81,17 @@ struct RenewalEndpoint {
         }
     }
 
-    private func permit(for presented: Certificate, isForced: Bool) throws(Problem) -> (RenewalPermit, now: Int64) {
+    /// A permit, and the cluster's time at which it was granted.
+    private struct TimedPermit {
+        let permit: RenewalPermit
+        let now: Int64
+    }
+
+    private func permit(for presented: Certificate, isForced: Bool) throws(Problem) -> TimedPermit {
         guard let now = member.time.seconds else { throw .clockUnsure }
         do throws(CertificateRenewalRules.Obstacle) {
-            return (try RenewalPermit(for: presented, isForced: isForced, in: member.view.tokens, at: now), now)
+            let permit = try RenewalPermit(for: presented, isForced: isForced, in: member.view.tokens, at: now)
+            return TimedPermit(permit: permit, now: now)
         } catch {
             throw Self.problem(error, at: now)
         }
@@ -106,7 +111,7 @@ struct RenewalEndpoint {
         return Answer(status: .ok, body: .plain(Array(pem.utf8), contentType: Self.chainType))
     }
 
-    /// If the entry changed at the same time, usually by another renewal, the newer state has the answer.
+    /// Retries with the newer state if the entry changed concurrently, usually through another renewal.
     private func renewWithRetry(_ presented: Certificate) async throws(Problem) -> TrustedCertificateRecord {
         for _ in 0..<Self.attemptsMax {
             do throws(Problem) {
@@ -123,7 +128,9 @@ struct RenewalEndpoint {
         try await catchUp()
         // A malformed body is reported only to a client that may renew.
         let isForced: Bool = !isRaw && (try? exchange.body(CertificateRenewalRequestFields.self).force) == true
-        let (permit, now): (RenewalPermit, Int64) = try self.permit(for: presented, isForced: isForced)
+        let granted = try permit(for: presented, isForced: isForced)
+        let permit = granted.permit
+        let now = granted.now
         let actor = Actor(
             id: presented.fingerprint, method: "certificate", address: exchange.request.connection.peerText)
         if permit.cause == .superseded {
@@ -131,7 +138,7 @@ struct RenewalEndpoint {
         }
         if let earliestAt = permit.earliestAt { throw Self.problem(.tooEarly(earliestAt: earliestAt), at: now) }
         let key = try requestedKey()
-        guard !isForced || (try? presented.publicKey) != key else {
+        if isForced, (try? presented.publicKey) == key {
             throw .field("certificate_request", "must have a new key for a forced renewal")
         }
         do throws(ProposeError) {
@@ -141,8 +148,10 @@ struct RenewalEndpoint {
         }
     }
 
-    /// The previous certificate asks. With the key of the current one, its holder lost the response, and gets it again
-    /// even after the overlap: the request proves possession of that key, and certificates are public.
+    /// Handles a request from a certificate that was already renewed.
+    ///
+    /// If the request has the key of the current certificate, the client lost the response. It gets the certificate again even
+    /// after the overlap, because the request proves possession of that key, and certificates are public. Any other key is a conflict.
     private func repeated(
         _ record: TrustedCertificateRecord, by previous: Certificate, for key: PublicKey, _ actor: TrustStore.Actor,
         at now: Int64
@@ -163,21 +172,24 @@ struct RenewalEndpoint {
         )
     }
 
+    /// Whether the body is the certificate request itself, and not JSON.
     private var isRaw: Bool {
         exchange.request.head.value(of: .contentType).map { Self.mediaType($0[...]) } == Self.requestType
     }
 
     private func requestedKey() throws(Problem) -> PublicKey {
         let body = exchange.request.body
-        let text =
-            isRaw
-            ? String(decoding: body, as: UTF8.self)
-            : try exchange.body(CertificateRenewalRequestFields.self).request.certificateRequest
+        let text: String
+        if isRaw {
+            text = String(decoding: body, as: UTF8.self)
+        } else {
+            text = try exchange.body(CertificateRenewalRequestFields.self).request.certificateRequest
+        }
+        // RFC 5967 defines this media type as DER, which begins with a SEQUENCE. openssl writes PEM by default.
+        let isDER = isRaw && body.first == 0x30
         let request: CertificateRequest
         do throws(CryptoError) {
-            // RFC 5967 defines this media type as DER, which begins with a SEQUENCE. openssl writes PEM by default.
-            request =
-                isRaw && body.first == 0x30 ? try CertificateRequest(der: body) : try CertificateRequest(text: text)
+            request = if isDER { try CertificateRequest(der: body) } else { try CertificateRequest(text: text) }
         } catch {
             throw .field("certificate_request", "is not a PKCS #10 request signed with its own key: \(error)")
         }

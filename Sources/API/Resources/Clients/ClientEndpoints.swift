@@ -63,7 +63,7 @@ enum ClientEndpoints {
             let client = try named(exchange)
             let condition = try VersionCondition(exchange, version: client.version)
             var change = ChangeOAuthClient(id: client.id, name: body.name, scopes: body.scopes)
-            // Below that level no client has a list, so there is none to remove.
+            // Below this feature level no client has these lists, so an empty list has nothing to remove.
             let hasLists = exchange.state.supports(.clientAudiences)
             change.audiences = hasLists ? body.limits.audiences : body.limits.audiences?.unlessEmpty
             change.exchangeFrom = hasLists ? body.limits.exchangeFrom : body.limits.exchangeFrom?.unlessEmpty

@@ -37,6 +37,25 @@ enum RehearsalEndpoint {
         try await exchange.member.readBarrier(timeout: exchange.conditions.timeout)
         let rehearsal = Rehearsal(startingFrom: exchange.member.view)
         let before: TokenView = rehearsal.view.tokens
+        var result = await run(steps, at: routes, in: rehearsal, as: exchange)
+        let now: Int64 = exchange.member.time.roughSeconds
+        if request.revokeEverything {
+            let revocation = Revoke(.everything(before: request.before), reason: nil, keepsAPIKeys: request.keepAPIKeys)
+            _ = try rehearsal.apply(revocation, by: exchange.actor, at: now)
+        }
+        // Counting reads every stored token, so it is skipped if all steps are creations, which invalidate none.
+        if request.revokeEverything || steps.contains(where: { $0.method != "POST" }) {
+            result.ends = Body(
+                try await exchange.offLoop { CredentialLoss(from: before, to: rehearsal.view.tokens, at: now) })
+        }
+        return result
+    }
+
+    /// Continues after a step that fails. Stops at a step after which the caller would no longer be an administrator.
+    private static func run(
+        _ steps: [Body<RehearsalStepFields>], at routes: [EndpointTable.Route], in rehearsal: Rehearsal,
+        as exchange: Exchange
+    ) async -> Body<RehearsalFields> {
         var result = Body<RehearsalFields>()
         var failures: [Body<RehearsalFailureFields>] = []
         for (position, step) in steps.enumerated() {
@@ -59,16 +78,6 @@ enum RehearsalEndpoint {
             await Task.yield()
         }
         result.failures = failures
-        let now: Int64 = exchange.member.time.roughSeconds
-        if request.revokeEverything {
-            let revocation = Revoke(.everything(before: request.before), reason: nil, keepsAPIKeys: request.keepAPIKeys)
-            _ = try rehearsal.apply(revocation, by: exchange.actor, at: now)
-        }
-        // Counting reads every stored token, and a creation ends none.
-        if request.revokeEverything || steps.contains(where: { $0.method != "POST" }) {
-            result.ends = Body(
-                try await exchange.offLoop { CredentialLoss(from: before, to: rehearsal.view.tokens, at: now) })
-        }
         return result
     }
 

@@ -19,7 +19,7 @@ enum SettingEndpoints {
             let settings = json(exchange.state)
             return .sync(settings).with(.eTag, EntityTag.of(settings))
         },
-        Endpoint(method: .patch, path: PathPattern(path), document: change, work: .waiting(update)),
+        .waiting(.patch, path, change, update),
     ]
 
     private static func update(_ exchange: Exchange) async throws(Problem) -> Answer {
@@ -47,10 +47,10 @@ enum SettingEndpoints {
     /// Checks `If-Match`. The settings are compared again when the log entry is applied, so only one of two concurrent
     /// updates with the same ETag succeeds.
     private static func expected(_ exchange: Exchange) throws(Problem) -> ExpectedSettings? {
-        guard let given = exchange.request.head.value(of: .ifMatch), given != "*" else { return nil }
+        guard let ifMatch = exchange.request.head.value(of: .ifMatch), ifMatch != "*" else { return nil }
         let tag = EntityTag.of(json(exchange.state))
         // Incus clients omit the quotes.
-        guard EntityTag.matches(given, tag) || EntityTag.matches("\"\(given)\"", tag) else {
+        guard EntityTag.matches(ifMatch, tag) || EntityTag.matches("\"\(ifMatch)\"", tag) else {
             throw Problem(
                 .preconditionFailed, "the settings have changed since you read them; read them again, then retry")
         }
@@ -63,10 +63,13 @@ enum SettingEndpoints {
 
     private static func properties(_ declare: (String, Schema, String?) -> Schema.Property) -> [Schema.Property] {
         ClusterSetting.allCases.map { setting in
-            declare(
-                setting.rawValue, setting.bounds.areWords ? .string : setting.bounds == .boolean ? .boolean : .integer,
-                "\(setting.summary).")
+            declare(setting.rawValue, valueSchema(of: setting), "\(setting.summary).")
         }
+    }
+
+    private static func valueSchema(of setting: ClusterSetting) -> Schema {
+        if setting.bounds.areWords { return .string }
+        return setting.bounds == .boolean ? .boolean : .integer
     }
 
     private static func json(_ state: TrustState) -> JSON {

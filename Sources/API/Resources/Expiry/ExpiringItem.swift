@@ -24,8 +24,14 @@ struct ExpiringItem: Sendable {
     let endsAt: Int64?
     /// Whether the item is expected to be renewed before it expires.
     var isRenewed = false
-    /// For a client certificate. The lifetime is nil unless the certificate is renewable.
-    var renewal: (lifetime: Int64?, hasConflict: Bool)?
+    /// Set only for a client certificate.
+    var renewal: Renewal?
+
+    struct Renewal: Sendable {
+        /// Nil unless the certificate is renewable.
+        let lifetime: Int64?
+        let hasConflict: Bool
+    }
 
     func isAbout(_ text: String) -> Bool { name.lowercased().contains(text) || id.lowercased().contains(text) }
 

@@ -43,22 +43,27 @@ final class ExpiryCache: Sendable {
         let last = kept.withLock { $0 }
         if let last, last.index == view.index, (0..<Self.secondsMax).contains(now - last.madeAt) { return last }
         let state = view.state
-        let known = last.flatMap { Self.haveSameCertificates($0.state, state) ? $0.certificates : nil }
-        let certificates = known ?? Self.sorted(Self.certificates(view.tokens))
+        let certificates: [ExpiringItem]
+        if let last, Self.haveSameCertificates(last.state, state) {
+            certificates = last.certificates
+        } else {
+            certificates = Self.sorted(Self.certificates(view.tokens))
+        }
         let others = Self.merged(Self.tokens(view.tokens, at: now), Self.sorted(Self.others(view.tokens)))
         let items = Self.merged(certificates, others).filter { ($0.endsAt ?? .max) > now }
         return Entry(index: view.index, madeAt: now, items: items, certificates: certificates, state: state)
     }
 
     /// This is fast because a state shares all unchanged storage with the previous state.
-    private static func haveSameCertificates(_ one: TrustState, _ other: TrustState) -> Bool {
-        one.certificates == other.certificates && one.broadRevocations == other.broadRevocations
-            && one.revocationLists == other.revocationLists
-            && one.authorities == other.authorities
+    private static func haveSameCertificates(_ old: TrustState, _ new: TrustState) -> Bool {
+        old.certificates == new.certificates && old.broadRevocations == new.broadRevocations
+            && old.revocationLists == new.revocationLists
+            && old.authorities == new.authorities
     }
 
     private static func sorted(_ items: [ExpiringItem]) -> [ExpiringItem] { items.sorted { $0.place < $1.place } }
 
+    /// Merges two sorted lists.
     private static func merged(_ many: [ExpiringItem], _ few: [ExpiringItem]) -> [ExpiringItem] {
         var all: [ExpiringItem] = []
         all.reserveCapacity(many.count + few.count)
@@ -74,12 +79,13 @@ final class ExpiryCache: Sendable {
         let state = view.state
         let hasRevocations = !state.broadRevocations.isEmpty || !state.revocationLists.isEmpty
         return state.certificates.values.filter { !hasRevocations || !view.isRevoked($0) }.map { record in
-            ExpiringItem(
+            let lifetime = CertificateRenewalRules.lifetime(of: record, in: state)
+            return ExpiringItem(
                 kind: .certificate, id: record.fingerprint, name: record.name,
                 may: may(record.type, isRestricted: record.isRestricted),
                 endsAt: CertificateEnd.seconds(ofDER: record.certificate),
-                isRenewed: record.renewal != nil || CertificateRenewalRules.lifetime(of: record, in: state) != nil,
-                renewal: (CertificateRenewalRules.lifetime(of: record, in: state), record.history?.conflictAt != nil))
+                isRenewed: record.renewal != nil || lifetime != nil,
+                renewal: ExpiringItem.Renewal(lifetime: lifetime, hasConflict: record.history?.conflictAt != nil))
         }
     }
 
@@ -105,30 +111,32 @@ final class ExpiryCache: Sendable {
             ExpiringItem(
                 kind: .client, id: record.id, name: record.name, may: record.scopes.joined(separator: " "), endsAt: nil)
         }
-        let invitations = state.addTokens.values.map { record in
+        let enrollmentTokens = state.addTokens.values.map { record in
             ExpiringItem(
                 kind: .addToken, id: record.id, name: record.name, may: "add a certificate", endsAt: record.expiresAt)
         }
-        let joins = state.joinTokens.values.filter { !$0.admission.isEphemeral }.map { record in
+        let joinTokens = state.joinTokens.values.filter { !$0.admission.isEphemeral }.map { record in
             ExpiringItem(
                 kind: .joinToken, id: record.id, name: record.memberName, may: "join as a member",
                 endsAt: record.expiresAt)
         }
-        return authorities + clients + invitations + joins + keys(state) + own(state)
+        return authorities + clients + enrollmentTokens + joinTokens + keys(state) + clusterCertificates(state)
     }
 
     private static func may(_ type: TrustedCertificateType, isRestricted: Bool) -> String {
-        type == .metrics ? "metrics" : isRestricted ? "restricted" : "admin"
+        if type == .metrics { return "metrics" }
+        return isRestricted ? "restricted" : "admin"
     }
 
     private static func keys(_ state: TrustState) -> [ExpiringItem] {
         let own = state.signingKeys.values.filter { $0.state != .retired }.map { record in
             let rotation = state.settings.keyRotationSeconds
             let isRotated = rotation > 0 && record.algorithm.hasPublicKey && record.state == .active
+            let rotatesAt = isRotated ? record.activatedAt.map { $0 + rotation } : nil
             return ExpiringItem(
                 kind: .key, id: record.kid, name: record.algorithm.rawValue,
                 may: record.state == .active ? "sign tokens" : "verify tokens",
-                endsAt: record.retireAfter ?? (isRotated ? record.activatedAt.map { $0 + rotation } : nil),
+                endsAt: record.retireAfter ?? rotatesAt,
                 isRenewed: isRotated)
         }
         let imported = state.importedKeys.values.map { record in
@@ -139,7 +147,7 @@ final class ExpiryCache: Sendable {
         return own + imported
     }
 
-    private static func own(_ state: TrustState) -> [ExpiringItem] {
+    private static func clusterCertificates(_ state: TrustState) -> [ExpiringItem] {
         let members = state.members.values.map { record in
             ExpiringItem(
                 kind: .member, id: record.id.description, name: record.name, may: "replicate the log",
@@ -149,12 +157,12 @@ final class ExpiryCache: Sendable {
         let authority = ExpiringItem(
             kind: .cluster, id: "authority", name: "cluster CA", may: "issue member certificates",
             endsAt: CertificateEnd.seconds(ofDER: cluster.caCertificate))
-        let shown = cluster.serverCertificate.first.map { der in
+        let serverCertificate = cluster.serverCertificate.first.map { der in
             ExpiringItem(
                 kind: .cluster, id: "certificate", name: "server certificate",
                 may: "serve TLS for all members",
                 endsAt: CertificateEnd.seconds(ofDER: der), isRenewed: !cluster.isServerCertificateOperators)
         }
-        return members + [authority] + [shown].compactMap(\.self)
+        return members + [authority] + [serverCertificate].compactMap(\.self)
     }
 }

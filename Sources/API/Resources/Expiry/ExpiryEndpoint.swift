@@ -18,14 +18,7 @@ enum ExpiryEndpoint {
         .getWaiting("/1.0/expiries", document) { (exchange) async throws(Problem) in
             let page = try Page(exchange.query)
             let about = try exchange.query.value("about")?.lowercased()
-            let kind = try exchange.query.value("kind").map { (text) throws(Problem) in
-                guard let kind = ExpiringItem.Kind(rawValue: text) else {
-                    throw .badRequest(
-                        "query parameter kind must be one of \(ExpiringItem.Kind.allCases.map(\.rawValue).joined(separator: ", "))"
-                    )
-                }
-                return kind
-            }
+            let kind = try kind(in: exchange.query)
             let now = exchange.member.time.roughSeconds
             let view = exchange.view
             let cache = exchange.settings.expiries
@@ -58,23 +51,34 @@ enum ExpiryEndpoint {
                 name: "about", summary: "Return only items whose name or ID contains this string."),
         ] + EndpointDocument.Parameter.page)
 
+    private static func kind(in query: QueryParameters) throws(Problem) -> ExpiringItem.Kind? {
+        guard let text = try query.value("kind") else { return nil }
+        guard let kind = ExpiringItem.Kind(rawValue: text) else {
+            let names = ExpiringItem.Kind.allCases.map(\.rawValue)
+            throw .badRequest("query parameter kind must be one of \(names.joined(separator: ", "))")
+        }
+        return kind
+    }
+
+    /// The position of the page's first item.
+    private static func start(of page: Page, in items: [ExpiringItem]) throws(Problem) -> Int {
+        guard let text = page.after else { return 0 }
+        guard let place = ExpiringItem.Place(text) else {
+            throw .badRequest("query parameter after must be the next_after value of the previous page")
+        }
+        // Binary search, because the list can have 100,000 items.
+        return items.partitioningIndex { place < $0.place }
+    }
+
     private static func answer(_ selection: ExpirySelection, _ page: Page, in state: TrustState, at now: Int64)
         throws(Problem) -> JSON
     {
         let found = selection.items
-        let weeks = selection.weeks
-        let place = try page.after.map { (text) throws(Problem) in
-            guard let place = ExpiringItem.Place(text) else {
-                throw .badRequest("query parameter after must be the next_after value of the previous page")
-            }
-            return place
-        }
-        // Binary search, because the list can have 100,000 items.
-        let start = place.map { place in found.partitioningIndex { place < $0.place } } ?? 0
+        let start = try start(of: page, in: found)
         let items = found[start...].prefix(page.limit)
         return Body<ExpiryPageFields> {
             $0.total = Int64(found.count)
-            $0.weeks = weeks.map { [$0.renewed, $0.other] }
+            $0.weeks = selection.weeks.map { [$0.renewed, $0.other] }
             $0.items = items.map { $0.body(in: state, at: now) }
             $0.nextAfter = items.endIndex < found.endIndex ? items.last?.place.text : nil
         }.json

@@ -14,14 +14,19 @@ struct ExpirySelection: Sendable {
     init(of all: [ExpiringItem], kind: ExpiringItem.Kind?, about: String?, at now: Int64) {
         self.kind = kind
         self.about = about
-        items =
-            kind == nil && about == nil
-            ? all : all.filter { item in (kind.map { $0 == item.kind } ?? true) && (about.map(item.isAbout) ?? true) }
+        let isFiltered = kind != nil || about != nil
+        items = isFiltered ? all.filter { Self.admits($0, kind: kind, about: about) } : all
         for item in items {
-            guard let end: Int64 = item.endsAt, case let week = Int((end - now) / Self.weekSeconds),
-                weeks.indices.contains(week)
-            else { continue }
+            guard let endsAt = item.endsAt else { continue }
+            let week = Int((endsAt - now) / Self.weekSeconds)
+            guard weeks.indices.contains(week) else { continue }
             if item.isRenewed { weeks[week].renewed += 1 } else { weeks[week].other += 1 }
         }
+    }
+
+    private static func admits(_ item: ExpiringItem, kind: ExpiringItem.Kind?, about: String?) -> Bool {
+        if let kind, item.kind != kind { return false }
+        if let about, !item.isAbout(about) { return false }
+        return true
     }
 }

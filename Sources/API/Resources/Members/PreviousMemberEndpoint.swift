@@ -31,10 +31,9 @@ enum PreviousMemberEndpoint {
         }
         let affected: [MemberID] = members.filter { $0.mayBeRunning || request.discardRevocations }.map(\.id)
         if !affected.isEmpty {
+            let discardThrough = request.discardRevocations ? SettlePreviousMembers.allEntries : .zero
             _ = try await exchange.propose(
-                SettlePreviousMembers(
-                    affected, haveStopped: true,
-                    discardThrough: request.discardRevocations ? SettlePreviousMembers.allEntries : .zero))
+                SettlePreviousMembers(affected, haveStopped: true, discardThrough: discardThrough))
         }
         return Body { $0.names = names }
     }

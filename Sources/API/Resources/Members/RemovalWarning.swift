@@ -1,6 +1,7 @@
 import Cluster
 import TrustStore
 
+/// Warns that the removal of a member may lose audit log entries that no other member has.
 enum RemovalWarning {
     /// Nil if no audit log entries would be lost. The text is valid both before and after the removal.
     static func text(for record: MemberRecord, on member: Member) async -> String? {

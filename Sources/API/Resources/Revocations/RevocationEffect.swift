@@ -8,9 +8,9 @@ import TrustStore
 
 /// The part of a response that says whether every member enforces a revocation.
 enum RevocationEffect {
-    static func report(id: String, index: LogIndex, waitsEverywhere: Bool, at member: Member) async -> Body<
-        RevocationEffectFields
-    > {
+    static func report(
+        id: String, index: LogIndex, waitsEverywhere: Bool, at member: Member
+    ) async -> Body<RevocationEffectFields> {
         var answer = Body<RevocationEffectFields> {
             $0.id = id
             $0.index = Int64(clamping: index.rawValue)

@@ -29,14 +29,14 @@ struct RevocationMatcher: Sendable {
             switch revocation {
             case .token(let record): [record.tokenID, record.reason, record.createdBy]
             case .descendants(let record): [record.name, record.reason, record.createdBy]
-            case .broad(let record): [record.target.what, record.reason, record.createdBy]
+            case .broad(let record): [record.target.searchableID, record.reason, record.createdBy]
             }
         return names.contains { name in name.map(isFound) ?? false }
     }
 }
 
 extension RevocationTarget {
-    fileprivate var what: String? {
+    fileprivate var searchableID: String? {
         switch self {
         case .subject(let subject, _): subject
         case .certificate(let fingerprint), .formerCertificate(let fingerprint, _): fingerprint

@@ -22,20 +22,22 @@ extension RevocationEndpoints {
         guard !isNewestFirst || page.after == nil else {
             throw .badRequest("query parameters before and after cannot be combined")
         }
-        let edge = (before ?? page.after).map { RevocationPlace($0) }
-        if case .some(nil) = edge {
-            throw .badRequest("query parameter \(before == nil ? "after" : "before") must be the id of a revocation")
+        var cursor: RevocationPlace?
+        if let text = before ?? page.after {
+            guard let parsed = RevocationPlace(text) else {
+                throw .badRequest(
+                    "query parameter \(before == nil ? "after" : "before") must be the id of a revocation")
+            }
+            cursor = parsed
         }
-        let place = edge?.flatMap(\.self)
         let limit = page.limit
         let state = exchange.state
         let visible = VisibleRevocations(exchange)
-        return try await exchange.list {
+        return try await exchange.list { [cursor] in
             let matcher = about.map { RevocationMatcher($0, in: state) }
-            let all = RevocationDescription.all(in: state, past: place, newestFirst: isNewestFirst)
-            return Array(all.lazy.filter { visible.includes($0) && matcher?.takes($0) ?? true }.prefix(limit)).map {
-                $0.body(in: state)
-            }.json()
+            let all = RevocationDescription.all(in: state, past: cursor, newestFirst: isNewestFirst)
+            let matching: LazyFilterSequence = all.lazy.filter { visible.includes($0) && (matcher?.takes($0) ?? true) }
+            return Array(matching.prefix(limit)).map { $0.body(in: state) }.json()
         }
     }
 
@@ -45,8 +47,9 @@ extension RevocationEndpoints {
             throw .notFound("no such revocation")
         }
         var following = RevocationDescription.all(in: exchange.state, past: place.previous)
-        let found = following.next().flatMap { $0.place == place ? $0 : nil }
-        guard let found, VisibleRevocations(exchange).includes(found) else { throw .notFound("no such revocation") }
+        guard let found = following.next(), found.place == place, VisibleRevocations(exchange).includes(found) else {
+            throw .notFound("no such revocation")
+        }
         let effects = await exchange.member.effectsByNow(of: place.index)
         var status = Body<RevocationStatusFields>()
         status.revocation = found.body(in: exchange.state)

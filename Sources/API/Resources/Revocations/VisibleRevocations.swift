@@ -17,22 +17,23 @@ struct VisibleRevocations: Sendable {
     }
 
     private func concerns(_ revocation: RevocationDescription, _ role: RoleRecord) -> Bool {
-        func matches(_ subject: String) -> Bool { RolePattern.matches(subject, anyOf: role.limits.subjects) }
+
         switch revocation {
         case .token(let record):
             if state.roleID(ofRevokedToken: record.tokenID) == role.id { return true }
             guard let token: NamedTokenRecord = state.namedTokens[record.tokenID] else { return false }
-            return token.roleID == role.id || role.allows(.revoke) && matches(token.subject)
+            return token.roleID == role.id || role.mayRevoke(subject: token.subject)
         case .descendants: return false
         case .broad(let record):
             if record.roleID == role.id { return true }
             switch record.target {
-            case .subject(let subject, _): return matches(subject)
+            case .subject(let subject, _): return RolePattern.matches(subject, anyOf: role.limits.subjects)
             case .certificate(let fingerprint):
                 let entry: TrustedCertificateRecord? = state.certificateEntry(everNamed: fingerprint)
                 let issued: IssuedCertificateRecord? = state.issuedCertificates[fingerprint]
-                return entry?.roleID == role.id || issued?.roleID == role.id
-                    || role.allows(.revoke) && (entry?.name ?? issued?.subject).map(matches) == true
+                if entry?.roleID == role.id || issued?.roleID == role.id { return true }
+                guard let name = entry?.name ?? issued?.subject else { return false }
+                return role.mayRevoke(subject: name)
             case .key, .everything, .issuer, .session, .formerAuthority, .formerCertificate: return false
             }
         }

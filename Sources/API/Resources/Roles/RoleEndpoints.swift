@@ -16,7 +16,7 @@ enum RoleEndpoints {
     static let all: [Endpoint] = [
         .get(path, listing) { (exchange) throws(Problem) in
             let page = try Page(exchange.query)
-            let roles: [RoleRecord] = visibleRoles(exchange).filter { $0.name > page.after ?? "" }
+            let roles: [RoleRecord] = visibleRoles(exchange).filter { $0.name > (page.after ?? "") }
                 .sorted { $0.name < $1.name }
             return .sync(roles.prefix(page.limit).map(describe).json())
         },
@@ -27,15 +27,15 @@ enum RoleEndpoints {
         .post(path, creation, reading: NewRoleFields.self) { (exchange, body) async throws in
             var change: PutRole = Self.change(body.name, allow: body.allow, body.limits)
             change.newID = Hex.encode(SecureRandom.bytes(RoleRecord.idByteCount))
-            let stored: (json: JSON, tag: String) = try await put(change, exchange)
-            return Answer.created(stored.json, location: "\(path)/\(change.name)").with(.eTag, stored.tag)
+            let stored = try await put(change, exchange)
+            return Answer.created(stored.json, location: "\(path)/\(change.name)").with(.eTag, stored.entityTag)
         },
         .patch(path + "/{name}", update, reading: RoleChangeFields.self) { (exchange, body) async throws in
             let role: RoleRecord = try named(exchange)
             var change: PutRole = Self.change(role.name, allow: body.allow, body.limits)
             change.expectedVersion = try exchange.expectedVersion(of: role.version)
-            let stored: (json: JSON, tag: String) = try await put(change, exchange)
-            return Answer.sync(stored.json).with(.eTag, stored.tag)
+            let stored = try await put(change, exchange)
+            return Answer.sync(stored.json).with(.eTag, stored.entityTag)
         },
         .delete(path + "/{name}", deletion) { (exchange) async throws in try await remove(exchange) },
         .post(path + "/{name}/preview", previewing, reading: RolePreviewRequestFields.self) {
@@ -57,9 +57,17 @@ enum RoleEndpoints {
         return role
     }
 
-    private static func put(_ change: PutRole, _ exchange: Exchange) async throws -> (json: JSON, tag: String) {
+    /// A role after a change, as the response describes it.
+    private struct StoredRole {
+        let json: JSON
+        let entityTag: String
+    }
+
+    private static func put(_ change: PutRole, _ exchange: Exchange) async throws -> StoredRole {
         try change.check()
-        let before: TokenView? = change.newID == nil ? try await currentView(exchange) : nil
+        // An update reports its effect on existing credentials, which needs the view from before it.
+        var before: TokenView?
+        if change.newID == nil { before = try await currentView(exchange) }
         _ = try await exchange.propose(change)
         let view: TokenView = exchange.newestView.tokens
         let now: Int64 = exchange.member.time.roughSeconds
@@ -74,7 +82,7 @@ enum RoleEndpoints {
                 effect(onRole: role.id, becoming: role, from: before, to: view.state, at: now)
             }
         }
-        return (stored.json, VersionCondition.tag(role.version))
+        return StoredRole(json: stored.json, entityTag: VersionCondition.tag(role.version))
     }
 
     private static func change(_ name: String, allow: [String]?, _ limits: Body<RoleLimitFields>) -> PutRole {
@@ -124,7 +132,7 @@ enum RoleEndpoints {
     private static func preview(_ request: Body<RolePreviewRequestFields>, _ exchange: Exchange) async throws
         -> Answer
     {
-        guard !request.remove || request.object.members.count == 1 else {
+        if request.remove, request.object.members.count != 1 {
             throw request.problem(\.remove, "cannot be combined with other fields")
         }
         let view: TokenView = try await currentView(exchange)

@@ -21,8 +21,8 @@ enum ProjectEndpoints {
             return try await exchange.list {
                 let names: [String] = visibleNames(exchange).sorted()
                 if isRecursive { return .array(names.map(describe)) }
-                return .strings(
-                    wouldPrompt(names, exchange) ? [] : names.map { "\(path)/\(PercentEncoding.encode($0))" })
+                if wouldPrompt(names, exchange) { return .strings([]) }
+                return .strings(names.map { "\(path)/\(PercentEncoding.encode($0))" })
             }
         },
         .getWaiting(

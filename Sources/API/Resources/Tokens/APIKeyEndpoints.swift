@@ -26,9 +26,9 @@ enum APIKeyEndpoints {
     /// The part of `POST /1.0/tokens` that creates a key.
     ///
     /// - Parameter exchange: acts through the role that allows the request, if the caller is not an administrator.
-    static func create(_ body: Body<NewTokenFields>, _ exchange: Exchange) async throws -> Body<
-        IssuedTokenFields
-    > {
+    static func create(
+        _ body: Body<NewTokenFields>, _ exchange: Exchange
+    ) async throws -> Body<IssuedTokenFields> {
         let secret = try APIKeySecret(prefix: body.prefix)
         let requestID: RequestID? = try exchange.requestID
         let record: RecordToken = try await exchange.member.createAPIKey(
@@ -86,27 +86,7 @@ enum APIKeyEndpoints {
         let view: TokenView = try await exchange.latestView()
         let record: NamedTokenRecord = try key(exchange, in: view)
         let now: Int64 = exchange.member.time.roughSeconds
-        var edit = APIKeyEdit(of: record)
-        edit.name = body.name
-        edit.scopes = body.scopes
-        edit.audiences = body.audience
-        edit.isDisabled = body.disabled
-        guard body.expiresIn == nil || body.expiresAt == nil else {
-            throw body.problem(\.expiresIn, "cannot be combined with expires_at")
-        }
-        edit.expiresAt =
-            body.expiresIn.map { now + $0 }
-            ?? (body[\.expiresAt] == .null ? StoredAPIKey.neverExpiresAt : body.expiresAt)
-        if let name: String = body.role {
-            try exchange.caller.require(.admin)
-            edit.roleID = name.isEmpty ? "" : try role(named: name, in: view.state).id
-        }
-        var grant = MintRequest(subject: record.subject, scopes: edit.scopes ?? record.scopes)
-        grant.name = edit.name
-        grant.audiences = edit.audiences ?? record.audiences ?? []
-        try grant.checkForAPIKey(secondsMax: 0)
-        if let metadata: JSONObject = body.metadata { edit.metadata = try APIKeyMinter.encoded(metadata) ?? [] }
-        guard edit != APIKeyEdit(of: record) else { throw Problem.badRequest("the request has no field to change") }
+        let edit = try requestedEdit(body, of: record, in: view.state, at: now, by: exchange.caller)
         let change = EditAPIKeys([edit], reason: body.reason)
         _ = try await RoleAccess(exchange: exchange).acting(.tokens, making: [change]).propose(change)
         let after: TokenView = exchange.member.view.tokens
@@ -114,6 +94,42 @@ enum APIKeyEndpoints {
         result.token = TokenEndpoints.describe(after.state.namedTokens[record.id] ?? record, in: after, at: now)
         result.effect = await exchange.effect(wait: body.wait)
         return .sync(result.json)
+    }
+
+    /// Checks the fields of the request, and converts them to an edit that changes at least one.
+    private static func requestedEdit(
+        _ body: Body<APIKeyChangeFields>, of record: NamedTokenRecord, in state: TrustState, at now: Int64,
+        by caller: Caller
+    ) throws -> APIKeyEdit {
+        var edit = APIKeyEdit(of: record)
+        edit.name = body.name
+        edit.scopes = body.scopes
+        edit.audiences = body.audience
+        edit.isDisabled = body.disabled
+        edit.expiresAt = try requestedExpiry(body, at: now)
+        if let name: String = body.role {
+            try caller.require(.admin)
+            // An empty name removes the key from its role.
+            edit.roleID = if name.isEmpty { "" } else { try role(named: name, in: state).id }
+        }
+        // The edited key must pass the checks of a new key.
+        var grant = MintRequest(subject: record.subject, scopes: edit.scopes ?? record.scopes)
+        grant.name = edit.name
+        grant.audiences = edit.audiences ?? record.audiences ?? []
+        try grant.checkForAPIKey(secondsMax: 0)
+        if let metadata: JSONObject = body.metadata { edit.metadata = try APIKeyMinter.encoded(metadata) ?? [] }
+        guard edit != APIKeyEdit(of: record) else { throw Problem.badRequest("the request has no field to change") }
+        return edit
+    }
+
+    /// Nil if the expiry stays as it is. An explicit null in `expires_at` means that the key never expires.
+    private static func requestedExpiry(_ body: Body<APIKeyChangeFields>, at now: Int64) throws(Problem) -> Int64? {
+        guard body.expiresIn == nil || body.expiresAt == nil else {
+            throw body.problem(\.expiresIn, "cannot be combined with expires_at")
+        }
+        if let seconds = body.expiresIn { return now + seconds }
+        if body[\.expiresAt] == .null { return StoredAPIKey.neverExpiresAt }
+        return body.expiresAt
     }
 
     private static func rotate(_ received: Exchange, _ body: Body<APIKeyRotationFields>) async throws -> Answer {

@@ -8,7 +8,7 @@ import TrustStore
 /// Stores the API keys of another system by their hashes, and corrects keys that were imported before.
 enum APIKeyImportEndpoint {
     static let all: [Endpoint] = [
-        Endpoint(method: .post, path: PathPattern("/1.0/tokens/import"), document: document, work: .waiting(respond))
+        Endpoint.waiting(.post, "/1.0/tokens/import", document, respond)
             .acceptingLongBodies(APIKeyImportFields.bodyBytesMax)
     ]
 
@@ -27,7 +27,7 @@ enum APIKeyImportEndpoint {
         do throws(Problem) {
             for part in ImportAPIKeys.parts(of: plan.new, roleID: plan.role?.id) {
                 let committed: Committed = try await exchange.propose(part: part)
-                plan.counts = zip(plan.counts, ImportAPIKeys.counts(in: committed.result)).map { $0 + $1 }
+                plan.addCounts(of: committed.result)
             }
             for part in plan.corrections { _ = try await exchange.propose(part: part) }
         } catch {

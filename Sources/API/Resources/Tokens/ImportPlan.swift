@@ -17,18 +17,17 @@ struct ImportPlan: Sendable {
     let wait: String
     private(set) var new: [ImportAPIKeys.Key] = []
     private(set) var corrections: [EditAPIKeys] = []
+    /// How stored keys differ from their entries in the request. They are applied only if `updates` is set.
     private var edits: [APIKeyEdit] = []
-    /// In the order of `ImportAPIKeys.Outcome`.
-    var counts = [Int](repeating: 0, count: ImportAPIKeys.Outcome.allCases.count)
+    /// The number of keys with each outcome, in the order of `ImportAPIKeys.Outcome`.
+    private var counts = [Int](repeating: 0, count: ImportAPIKeys.Outcome.allCases.count)
 
     init(_ body: Body<APIKeyImportFields>, in state: TrustState, at now: Int64) throws(Problem) {
         role = try body.role.map { (name) throws(Problem) in try APIKeyEndpoints.role(named: name, in: state) }
         isDryRun = body.dryRun
         updates = body.update
         wait = body.wait ?? "everywhere"
-        let ofRole: Int64 = role?.limits.secondsMax ?? 0
-        let limits: [Int64] = [state.settings.apiKeySecondsMax, ofRole, ofRole - Self.clockToleranceSeconds]
-        let secondsMax: Int64 = limits.filter { $0 > 0 }.min() ?? 0
+        let secondsMax = Self.lifetimeSecondsMax(through: role, in: state)
         for (offset, entry) in (body[\.keys]?.arrayValue ?? []).enumerated() {
             let key: ImportAPIKeys.Key
             do throws(JSONFieldError) { key = try APIKeyEntry.key(entry, secondsMax: secondsMax, now: now) } catch {
@@ -43,6 +42,18 @@ struct ImportPlan: Sendable {
         if updates { corrections = EditAPIKeys.parts(of: edits) }
     }
 
+    /// The shortest limit of the settings and the role, or 0 if neither has one.
+    private static func lifetimeSecondsMax(through role: RoleRecord?, in state: TrustState) -> Int64 {
+        let ofRole: Int64 = role?.limits.secondsMax ?? 0
+        let limits: [Int64] = [state.settings.apiKeySecondsMax, ofRole, ofRole - clockToleranceSeconds]
+        return limits.filter { $0 > 0 }.min() ?? 0
+    }
+
+    /// Adds the outcomes of one committed part of `new`.
+    mutating func addCounts(of committed: CommandResult) {
+        counts = zip(counts, ImportAPIKeys.counts(in: committed)).map { $0 + $1 }
+    }
+
     var result: Body<APIKeyImportResultFields> {
         func count(_ outcome: ImportAPIKeys.Outcome) -> Int64 { Int64(counts[outcome.rawValue]) }
         var result = Body<APIKeyImportResultFields>()
@@ -55,20 +66,28 @@ struct ImportPlan: Sendable {
         } else if !edits.isEmpty {
             result.different = Int64(edits.count)
         }
-        result.differences =
-            edits.prefix(Self.differencesMax).map { edit in
-                let fields: [String] = EditAPIKeys([edit]).summary.names.filter { $0 != "token_id" && $0 != "subject" }
-                return "\(edit.id) of \(edit.subject): \(fields.joined(separator: ", "))"
-            }.unlessEmpty
+        result.differences = edits.prefix(Self.differencesMax).map(Self.describe).unlessEmpty
         return result
+    }
+
+    /// Names the key and the fields that differ.
+    private static func describe(_ edit: APIKeyEdit) -> String {
+        let fields: [String] = EditAPIKeys([edit]).summary.names.filter { $0 != "token_id" && $0 != "subject" }
+        return "\(edit.id) of \(edit.subject): \(fields.joined(separator: ", "))"
     }
 
     private mutating func add(_ key: ImportAPIKeys.Key, from entry: JSON, in state: TrustState, at now: Int64)
         throws(CommandRefusal)
     {
         let outcome: ImportAPIKeys.Outcome = ImportAPIKeys.outcome(of: key, in: state, at: now)
-        if outcome == .imported { try key.check(against: role, at: now) }
-        if outcome == .imported, !isDryRun { return new.append(key) }
+        if outcome == .imported {
+            try key.check(against: role, at: now)
+            guard isDryRun else {
+                // The key is counted when its part is committed.
+                new.append(key)
+                return
+            }
+        }
         counts[outcome.rawValue] += 1
         guard outcome == .alreadyStored, let record: NamedTokenRecord = state.apiKey(withHash: key.hash) else { return }
         var edit: APIKeyEdit = APIKeyEntry.correction(of: record, to: key, from: entry)

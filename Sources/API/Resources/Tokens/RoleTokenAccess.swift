@@ -42,12 +42,11 @@ struct RoleTokenAccess {
 
     /// An ID proves nothing, so access to the Unix socket is not enough.
     private func mayExplain(id: String) -> Bool {
-        let record: NamedTokenRecord? = exchange.state.namedTokens[id]
-        return RoleAccess(exchange: exchange).limitingRoles(Self.explaining)?.contains { role in
-            guard let record else { return exchange.state.roleID(ofRevokedToken: id) == role.id }
-            return record.roleID == role.id
-                || role.allows(.revoke) && RolePattern.matches(record.subject, anyOf: role.limits.subjects)
-        } ?? true
+        guard let roles = RoleAccess(exchange: exchange).limitingRoles(Self.explaining) else { return true }
+        guard let record = exchange.state.namedTokens[id] else {
+            return roles.contains { exchange.state.roleID(ofRevokedToken: id) == $0.id }
+        }
+        return roles.contains { record.roleID == $0.id || $0.mayRevoke(subject: record.subject) }
     }
 
     /// An explanation names keys, clients and revocations, so a role gets one only for a token of its own.
@@ -73,7 +72,8 @@ struct RoleTokenAccess {
 
     private func belongs(_ token: VerifiedToken, to role: RoleRecord) -> Bool {
         let view: TokenView = exchange.view.tokens
-        return view.originRoleID(of: token) == role.id || view.roles(heldBy: token).contains { $0.id == role.id }
-            || role.allows(.revoke) && RolePattern.matches(token.subject, anyOf: role.limits.subjects)
+        if view.originRoleID(of: token) == role.id { return true }
+        if view.roles(heldBy: token).contains(where: { $0.id == role.id }) { return true }
+        return role.mayRevoke(subject: token.subject)
     }
 }

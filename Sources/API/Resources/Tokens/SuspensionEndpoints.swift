@@ -60,17 +60,15 @@ enum SuspensionEndpoints {
             throw .notFound(
                 "no stored token has this subject, so nothing was changed; check the spelling, or add --unseen")
         }
-        if isSuspended ? !holds.contains(where: { $0.roleID == acting.caller.actingRole?.id }) : !holds.isEmpty {
-            _ = try await acting.propose(change)
+        let needsChange: Bool
+        if isSuspended {
+            // Each role has its own hold on a subject, and so do the administrators.
+            needsChange = !holds.contains { $0.roleID == acting.caller.actingRole?.id }
+        } else {
+            needsChange = !holds.isEmpty
         }
-        guard (exchange.member.view.state.suspension(of: subject) != nil) == isSuspended else {
-            var problem: Problem = .conflict(
-                isSuspended
-                    ? "the subject has been resumed since; send a new request"
-                    : "your suspension is lifted, but an administrator or another role has also suspended this subject")
-            problem.isNewest = true
-            throw problem
-        }
+        if needsChange { _ = try await acting.propose(change) }
+        try require(subject, isSuspended: isSuspended, in: exchange.member.view.state)
         var result = Body<SuspensionResultFields> {
             $0.subject = subject
             $0.suspended = isSuspended
@@ -85,28 +83,52 @@ enum SuspensionEndpoints {
         return .sync(result.json)
     }
 
+    /// Throws unless the newest state has the result that the request wanted.
+    private static func require(_ subject: String, isSuspended: Bool, in state: TrustState) throws(Problem) {
+        let hasSuspension = state.suspension(of: subject) != nil
+        guard hasSuspension != isSuspended else { return }
+        var problem: Problem = .conflict(
+            isSuspended
+                ? "the subject has been resumed since; send a new request"
+                : "your suspension is lifted, but an administrator or another role has also suspended this subject")
+        problem.isNewest = true
+        throw problem
+    }
+
     private static func list(_ exchange: Exchange) async throws(Problem) -> Answer {
         let page: Page = try Page(exchange.query)
         let state: TrustState = exchange.state
-        let only: String? = exchange.query.isGiven("subject") ? try exchange.query.value("subject") ?? "" : nil
+        let subject: String? =
+            if exchange.query.isGiven("subject") { try exchange.query.value("subject") ?? "" } else { nil }
         let patterns: [String]? = RoleAccess(exchange: exchange).limitingRoles(.credentials)?.flatMap(\.limits.subjects)
         return try await exchange.list {
-            let records: AnySequence<SuspensionRecord> =
-                only.map { AnySequence([page.after == nil ? state.suspension(of: $0) : nil].compactMap(\.self)) }
-                ?? state.suspensions(after: page.after)
             var items: [Body<SuspensionFields>] = []
-            for record in records where patterns.map({ RolePattern.matches(record.subject, anyOf: $0) }) ?? true {
-                var item = Body<SuspensionFields> {
-                    $0.subject = record.subject
-                    $0.createdAt = record.hold.createdAt
-                    $0.createdBy = record.hold.createdBy
-                }
-                item.role = record.hold.roleID.flatMap { state.roles[$0]?.name }
-                item.reason = record.hold.reason
-                items.append(item)
+            for record in suspensions(of: subject, on: page, in: state) {
+                if let patterns, !RolePattern.matches(record.subject, anyOf: patterns) { continue }
+                items.append(describe(record, in: state))
                 if items.count == page.limit { break }
             }
             return items.json()
+        }
+    }
+
+    /// - Parameter subject: Nil for all subjects.
+    private static func suspensions(of subject: String?, on page: Page, in state: TrustState) -> AnySequence<
+        SuspensionRecord
+    > {
+        guard let subject else { return state.suspensions(after: page.after) }
+        // A subject has at most one record, which is on the first page.
+        guard page.after == nil, let record = state.suspension(of: subject) else { return AnySequence([]) }
+        return AnySequence([record])
+    }
+
+    private static func describe(_ record: SuspensionRecord, in state: TrustState) -> Body<SuspensionFields> {
+        Body {
+            $0.subject = record.subject
+            $0.createdAt = record.hold.createdAt
+            $0.createdBy = record.hold.createdBy
+            $0.role = record.hold.roleID.flatMap { state.roles[$0]?.name }
+            $0.reason = record.hold.reason
         }
     }
 }

@@ -61,7 +61,7 @@ struct CredentialFilter: Sendable {
     func admits(_ token: NamedTokenRecord) -> Bool {
         matches(.subject, token.subject) && grantsScope(token.scopes) && expiresInTime(token.expiresAt)
             && isUnused(tracking?.lastUse(of: token))
-            && lastFour.map { token.apiKey?.hasSecret(endingIn: $0) == true } ?? true
+            && hasLastFour(token)
     }
 
     func admits(_ client: OAuthClientRecord) -> Bool {
@@ -75,21 +75,38 @@ struct CredentialFilter: Sendable {
             && expiresInTime(CertificateEnd.seconds(ofDER: record.certificate) ?? .max)
     }
 
+    // Each of the following checks passes if its parameter is absent.
+
     private func matches(_ parameter: Parameter, _ text: String) -> Bool {
-        values[parameter].map { $0 == text } ?? true
+        guard let wanted = values[parameter] else { return true }
+        return wanted == text
     }
 
-    private func grantsScope(_ scopes: [String]) -> Bool { values[.scope].map { ScopeSet(scopes).permits($0) } ?? true }
+    private func grantsScope(_ scopes: [String]) -> Bool {
+        guard let scope = values[.scope] else { return true }
+        return ScopeSet(scopes).permits(scope)
+    }
 
-    private func expiresInTime(_ time: @autoclosure () -> Int64) -> Bool { expiresBefore.map { time() < $0 } ?? true }
+    private func expiresInTime(_ expiresAt: @autoclosure () -> Int64) -> Bool {
+        guard let expiresBefore else { return true }
+        return expiresAt() < expiresBefore
+    }
 
-    private func isUnused(_ use: LastUse?) -> Bool { unusedSince.map { use?.isUnused(since: $0) ?? false } ?? true }
+    private func isUnused(_ use: LastUse?) -> Bool {
+        guard let unusedSince else { return true }
+        return use?.isUnused(since: unusedSince) == true
+    }
+
+    private func hasLastFour(_ token: NamedTokenRecord) -> Bool {
+        guard let lastFour else { return true }
+        return token.apiKey?.hasSecret(endingIn: lastFour) == true
+    }
 
     private static func time(_ text: String, now: Int64) throws(Problem) -> Int64 {
         do throws(TimeText.Flaw) {
             return try TimeText.seconds(text, now: now, .future).lowerBound
         } catch {
-            throw .badRequest("query parameter expires_before\(error == .unreadable ? "" : ":") \(error)")
+            throw Problem(error, inQueryParameter: Parameter.expiresBefore.rawValue)
         }
     }
 
