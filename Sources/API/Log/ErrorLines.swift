@@ -20,6 +20,7 @@ package final class ErrorLines: Sendable {
         /// The number of lines dropped since `lines` was last taken. All of them came after the queued lines.
         var droppedCount = 0
         var isWriting = false
+        /// The caller of `finish`, which waits until all lines are written.
         var finisher: CheckedContinuation<Void, Never>?
     }
 
@@ -45,7 +46,7 @@ package final class ErrorLines: Sendable {
     /// Never waits for the reader.
     package func add(_ line: String) {
         let size = line.utf8.count + 1
-        let isFirst = waiting.withLock { waiting in
+        let startsWriter = waiting.withLock { waiting in
             // After one line is dropped, all later ones are dropped too, so that the notice appears exactly at the gap.
             if waiting.droppedCount == 0, waiting.byteCount + size <= bytesMax {
                 waiting.lines.append(line)
@@ -56,7 +57,7 @@ package final class ErrorLines: Sendable {
             defer { waiting.isWriting = true }
             return !waiting.isWriting
         }
-        if isFirst { loop.execute { [self] in writeWaiting(LoopTimer(on: loop)) } }
+        if startsWriter { loop.execute { [self] in writeWaiting(LoopTimer(on: loop)) } }
     }
 
     private func writeWaiting(_ timer: LoopTimer) {

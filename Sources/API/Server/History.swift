@@ -8,17 +8,25 @@ import Synchronization
 
 /// This member's recent metrics, in memory: the last hour in 10 s intervals, and the last day in 60 s intervals.
 final class History: Sendable {
+    /// What happened in one interval. The integer types are narrow, because thousands of intervals are kept.
     struct Stretch: Sendable {
         var accepted: UInt32 = 0
         /// `reason` is an index into `RejectionReason.allCases`. Only reasons that occurred are listed.
         var refused: [(reason: UInt8, count: UInt32)] = []
-        /// Response counts by status class, 1xx to 5xx.
-        var answers: (UInt32, UInt32, UInt32, UInt32, UInt32) = (0, 0, 0, 0, 0)
+        var answers = AnswerCounts()
         /// The p50 (`median`) and p99 (`slowest`) latency of auth subrequests, in microseconds. Nil if there were none.
         var median: UInt32?
         var slowest: UInt32?
         var changes: UInt32 = 0
         var sizes: StorageSizes?
+    }
+
+    /// Response counts by status class.
+    struct AnswerCounts: Sendable {
+        var successful: UInt32 = 0
+        var redirection: UInt32 = 0
+        var clientError: UInt32 = 0
+        var serverError: UInt32 = 0
     }
 
     /// A snapshot of the cumulative counters and the storage sizes.
@@ -31,8 +39,11 @@ final class History: Sendable {
         var sizes: StorageSizes?
     }
 
+    /// The recent intervals of one length.
     struct Ring: Sendable {
+        /// The length of an interval, in seconds.
         let step: Int64
+        /// How many intervals are reported.
         let count: Int
         /// `number` counts the intervals since the Unix epoch.
         private(set) var stretches: [(number: Int64, stretch: Stretch)] = []
@@ -90,34 +101,34 @@ final class History: Sendable {
     func json(step: Int64, member: String, at now: Int64) -> JSON? {
         guard let ring = rings.withLock({ $0.first { $0.step == step } }) else { return nil }
         let first = now / step - Int64(ring.count)
-        var known = [Stretch?](repeating: nil, count: ring.count)
+        var intervals = [Stretch?](repeating: nil, count: ring.count)
         for (number, stretch) in ring.stretches where (0..<Int64(ring.count)).contains(number - first) {
-            known[Int(number - first)] = stretch
+            intervals[Int(number - first)] = stretch
         }
-        func each(_ value: (Stretch) -> Int64?) -> JSON {
-            .array(known.map { $0.flatMap(value).map(JSON.integer) ?? .null })
+        func series(_ value: (Stretch) -> Int64?) -> JSON {
+            .array(intervals.map { $0.flatMap(value).map(JSON.integer) ?? .null })
         }
         var refused = JSONObject()
-        for (place, reason) in RequestCounters.reasons.enumerated()
-        where known.contains(where: { $0?.refused.contains { $0.reason == place } ?? false }) {
-            refused[reason] = each { stretch in Int64(stretch.refused.first { $0.reason == place }?.count ?? 0) }
+        for (position, reason) in RequestCounters.reasons.enumerated() {
+            let hasOccurred = intervals.contains { $0?.refusedCount(ofReason: position) != nil }
+            if hasOccurred { refused[reason] = series { Int64($0.refusedCount(ofReason: position) ?? 0) } }
         }
         func size(_ value: @escaping (StorageSizes) -> UInt64) -> JSON {
-            each { $0.sizes.map { Int64(clamping: value($0)) } }
+            series { $0.sizes.map { Int64(clamping: value($0)) } }
         }
         return Body<MetricsHistoryFields> {
             $0.member = member
             $0.step = step
             $0.from = first * step
-            $0.accepted = each { Int64($0.accepted) }
+            $0.accepted = series { Int64($0.accepted) }
             $0.refused = refused
             $0.answers = [
-                "2xx": each { Int64($0.answers.1) }, "3xx": each { Int64($0.answers.2) },
-                "4xx": each { Int64($0.answers.3) }, "5xx": each { Int64($0.answers.4) },
+                "2xx": series { Int64($0.answers.successful) }, "3xx": series { Int64($0.answers.redirection) },
+                "4xx": series { Int64($0.answers.clientError) }, "5xx": series { Int64($0.answers.serverError) },
             ]
-            $0.p50Us = each { $0.median.map(Int64.init) }
-            $0.p99Us = each { $0.slowest.map(Int64.init) }
-            $0.changes = each { Int64($0.changes) }
+            $0.p50Us = series { $0.median.map(Int64.init) }
+            $0.p99Us = series { $0.slowest.map(Int64.init) }
+            $0.changes = series { Int64($0.changes) }
             $0.logBytes = size(\.log)
             $0.stateBytes = size(\.state)
             $0.auditBytes = size(\.audit)
@@ -127,14 +138,19 @@ final class History: Sendable {
 }
 
 extension History.Stretch {
+    /// Nil if the reason did not occur in this interval.
+    fileprivate func refusedCount(ofReason position: Int) -> UInt32? { refused.first { $0.reason == position }?.count }
+
     init(from old: History.Totals, to new: History.Totals) {
         func grown(_ old: UInt64, _ new: UInt64) -> UInt32 { UInt32(clamping: new &- old) }
         accepted = grown(old.accepted, new.accepted)
-        refused = zip(old.refused, new.refused).enumerated().filter { $0.element.1 > $0.element.0 }.map {
-            (UInt8($0.offset), grown($0.element.0, $0.element.1))
+        for reason in old.refused.indices where new.refused[reason] > old.refused[reason] {
+            refused.append((UInt8(reason), grown(old.refused[reason], new.refused[reason])))
         }
+        // The first class is 1xx, which is not reported.
         let classes = zip(old.answers, new.answers).map(grown)
-        answers = (classes[0], classes[1], classes[2], classes[3], classes[4])
+        answers = History.AnswerCounts(
+            successful: classes[1], redirection: classes[2], clientError: classes[3], serverError: classes[4])
         let verifications = new.verifications - old.verifications
         median = verifications.quantile(0.5).map { UInt32(clamping: $0) }
         slowest = verifications.quantile(0.99).map { UInt32(clamping: $0) }

@@ -6,6 +6,7 @@ import Notation
 import Raft
 import Synchronization
 
+/// Serves this member's `History` of metrics.
 enum HistoryEndpoint {
     static let all: [Endpoint] = [
         .get("/1.0/history", document) { (exchange) throws(Problem) in

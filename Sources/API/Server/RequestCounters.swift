@@ -61,17 +61,23 @@ final class RequestCounters: Sendable {
     }
 
     var answersByClass: [(name: String, count: UInt64)] {
-        let verifications = acceptances.count
-        return byClass.enumerated().map {
-            ("\($0.offset + 1)xx", $0.element.value + ($0.offset == 1 ? verifications : 0))
+        // Accepted auth subrequests are counted separately, and all have the status 200.
+        let acceptedSubrequests = acceptances.count
+        return byClass.enumerated().map { offset, counter in
+            let statusClass = offset + 1
+            return ("\(statusClass)xx", counter.value + (statusClass == 2 ? acceptedSubrequests : 0))
         }
     }
 
     var acceptedCount: UInt64 { accepted.value + acceptances.count }
+    /// The tokens that were rejected because this member was stale or unsure of the time.
     var undecidedCount: UInt64 {
-        zip(RejectionReason.allCases, refused).reduce(0) {
-            $0 + ($1.0 == .memberStale || $1.0 == .clockUnsure ? $1.1.value : 0)
+        var count: UInt64 = 0
+        for (reason, counter) in zip(RejectionReason.allCases, refused)
+        where reason == .memberStale || reason == .clockUnsure {
+            count += counter.value
         }
+        return count
     }
     var refusedCallsCount: UInt64 { refusedCalls.value }
 

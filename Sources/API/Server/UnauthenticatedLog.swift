@@ -5,17 +5,17 @@ struct UnauthenticatedLog {
     static let quietSeconds: Int64 = 60
 
     /// The time at which each fingerprint was last logged.
-    private var told: [String: Int64] = [:]
+    private var loggedAt: [String: Int64] = [:]
 
     /// Returns whether to log this rejection. Must be called for every rejection.
     mutating func isNews(_ fingerprint: String, at now: Int64) -> Bool {
-        if let last = told[fingerprint], abs(now - last) < Self.quietSeconds { return false }
+        if let last = loggedAt[fingerprint], abs(now - last) < Self.quietSeconds { return false }
         // Many different certificates indicate a scan, so at most `countMax` are logged per minute.
-        if told.count >= Self.countMax {
-            told = told.filter { abs(now - $0.value) < Self.quietSeconds }
-            guard told.count < Self.countMax else { return false }
+        if loggedAt.count >= Self.countMax {
+            loggedAt = loggedAt.filter { abs(now - $0.value) < Self.quietSeconds }
+            guard loggedAt.count < Self.countMax else { return false }
         }
-        told[fingerprint] = now
+        loggedAt[fingerprint] = now
         return true
     }
 }

@@ -40,7 +40,7 @@ struct OAuthClientAuthentication {
         if reason.isOfMember { return OAuthError(.temporarilyUnavailable, Problem(ofMember: reason).message) }
         if reason == .tokenRevoked { return .assertionUsed }
         if reason == .unknownClient { return .wrongSecret }
-        var cause = "\(reason.disclosed)"
+        var cause = reason.disclosed
         if reason == .expired || reason == .notYetValid {
             // The assertions of libraries can exceed this limit, and the reason alone does not reveal it.
             cause +=
