@@ -1,6 +1,7 @@
 import Crypto
 import EventLoop
 import HashTreeCollections
+import JOSE
 import Raft
 import Testing
 

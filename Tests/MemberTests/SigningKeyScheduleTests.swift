@@ -1,4 +1,5 @@
 @testable import Cluster
+import JOSE
 import Raft
 import Testing
 @testable import TrustStore

@@ -1,3 +1,4 @@
+import JOSE
 import Raft
 import Storage
 import TrustStore

@@ -1,4 +1,5 @@
 import HashTreeCollections
+import JOSE
 import Raft
 import Testing
 
