@@ -1,6 +1,5 @@
 import Bodies
 import Console
-import HTTP
 import HTTPTypes
 
 /// Serves the web console. Browsers revalidate the page on every load. Its assets are immutable, because their path

@@ -1,5 +1,3 @@
-import Bodies
-import Console
 import HTTP
 import HTTPTypes
 

@@ -1,13 +1,3 @@
-import Bodies
-import Cluster
-import Crypto
-import EventLoop
-import HTTP
-import HTTPTypes
-import HashTreeCollections
-import JOSE
-import Notation
-import SignIn
 import Tokens
 import TrustStore
 

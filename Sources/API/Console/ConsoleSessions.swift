@@ -4,9 +4,6 @@ import Crypto
 import EventLoop
 import HTTP
 import HTTPTypes
-import HashTreeCollections
-import JOSE
-import Notation
 import SignIn
 import Tokens
 import TrustStore

@@ -1,15 +1,4 @@
 import Bodies
-import Cluster
-import Crypto
-import EventLoop
-import HTTP
-import HTTPTypes
-import HashTreeCollections
-import JOSE
-import Notation
-import SignIn
-import Tokens
-import TrustStore
 
 /// Console sign-in with a token or with the browser's client certificate.
 ///

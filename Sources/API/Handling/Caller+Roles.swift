@@ -1,5 +1,3 @@
-import Bodies
-import Cluster
 import HashTreeCollections
 import Tokens
 import TrustStore

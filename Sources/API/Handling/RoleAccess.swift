@@ -1,6 +1,5 @@
 import Bodies
 import Cluster
-import HashTreeCollections
 import Tokens
 import TrustStore
 

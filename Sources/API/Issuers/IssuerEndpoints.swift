@@ -3,9 +3,7 @@ import Cluster
 import Crypto
 import HTTPTypes
 import HashTreeCollections
-import Intake
 import JOSE
-import Notation
 import SignIn
 import TrustStore
 

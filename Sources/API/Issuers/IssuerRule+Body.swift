@@ -1,8 +1,4 @@
 import Bodies
-import Cluster
-import Crypto
-import HTTP
-import Intake
 import JOSE
 import TrustStore
 

@@ -1,12 +1,5 @@
 import Bodies
 import Cluster
-import Crypto
-import HTTPTypes
-import HashTreeCollections
-import Intake
-import JOSE
-import Notation
-import SignIn
 import TrustStore
 
 /// Prepares the changes to an external issuer, including the fetch of its keys.

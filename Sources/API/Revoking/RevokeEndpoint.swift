@@ -1,6 +1,5 @@
 import Bodies
 import Cluster
-import JOSE
 import Raft
 import Tokens
 import TrustStore

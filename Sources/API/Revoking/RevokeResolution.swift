@@ -1,7 +1,4 @@
 import Bodies
-import Cluster
-import JOSE
-import Raft
 import Tokens
 import TrustStore
 

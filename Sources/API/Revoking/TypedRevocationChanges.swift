@@ -1,13 +1,7 @@
-import Bodies
 import Cluster
-import Crypto
-import EventLoop
-import HTTP
 import HashTreeCollections
 import Intake
 import JOSE
-import Notation
-import Raft
 import Tokens
 import TrustStore
 

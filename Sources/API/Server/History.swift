@@ -2,7 +2,6 @@ import Bodies
 import Cluster
 import EventLoop
 import JOSE
-import Notation
 import Raft
 import Synchronization
 

@@ -1,10 +1,5 @@
 import Bodies
 import Cluster
-import EventLoop
-import JOSE
-import Notation
-import Raft
-import Synchronization
 
 /// Serves this member's `History` of metrics.
 enum HistoryEndpoint {

@@ -1,13 +1,4 @@
 import Bodies
-import Cluster
-import Crypto
-import EventLoop
-import HTTP
-import HTTPTypes
-import HashTreeCollections
-import JOSE
-import Tokens
-import TrustStore
 
 /// Serves `/oauth2/token`, where a client requests tokens (RFC 6749 §4.4) or exchanges them for narrower ones
 /// (RFC 8693). The client authenticates with mTLS (RFC 8705 §2), a JWT signed with its certificate's key (RFC 7523), or

@@ -1,13 +1,6 @@
 import Bodies
-import Cluster
-import Crypto
-import EventLoop
-import HTTP
-import HTTPTypes
-import HashTreeCollections
 import JOSE
 import Tokens
-import TrustStore
 
 /// The parameters of a token request, parsed before the client is authenticated.
 struct OAuthTokenRequest {

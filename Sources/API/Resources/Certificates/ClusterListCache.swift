@@ -1,8 +1,3 @@
-import Bodies
-import Cluster
-import EventLoop
-import HTTPTypes
-import Raft
 import Synchronization
 import TrustStore
 

@@ -3,7 +3,6 @@ import Cluster
 import EventLoop
 import HTTPTypes
 import Raft
-import Synchronization
 import TrustStore
 
 /// Serves the CRL of the cluster CA.

@@ -1,14 +1,5 @@
 import Bodies
-import Cluster
-import Crypto
-import EventLoop
 import HashTreeCollections
-import Intake
-import JOSE
-import Notation
-import Raft
-import Synchronization
-import Tokens
 import TrustStore
 
 /// A trusted item and its expiry time.

@@ -1,11 +1,8 @@
 import Bodies
 import Cluster
 import Crypto
-import EventLoop
 import HashTreeCollections
-import Intake
 import JOSE
-import Notation
 import Raft
 import Synchronization
 import Tokens

@@ -1,14 +1,7 @@
 import Bodies
 import Cluster
-import Crypto
-import EventLoop
-import HashTreeCollections
-import Intake
 import JOSE
 import Notation
-import Raft
-import Synchronization
-import Tokens
 import TrustStore
 
 /// Serves `GET /1.0/expiries`, which lists everything that the cluster trusts by expiry time. Expired and revoked items

@@ -1,9 +1,4 @@
-import Bodies
-import Cluster
 import HashTreeCollections
-import JOSE
-import Raft
-import Tokens
 import TrustStore
 
 /// Matches revocations by a substring of their target, their creator or their reason.

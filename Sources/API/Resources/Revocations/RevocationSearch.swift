@@ -1,9 +1,6 @@
 import Bodies
 import Cluster
-import HashTreeCollections
-import JOSE
 import Raft
-import Tokens
 import TrustStore
 
 /// Searches long revocation lists: newest first, or filtered by a string.

@@ -1,7 +1,6 @@
 import Bodies
 import Cluster
 import HTTPTypes
-import JOSE
 import Tokens
 import TrustStore
 

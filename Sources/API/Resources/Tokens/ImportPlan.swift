@@ -1,6 +1,4 @@
 import Bodies
-import Cluster
-import HTTPTypes
 import JOSE
 import Tokens
 import TrustStore
