@@ -53,12 +53,7 @@ struct ProviderCalls {
 
     private func problem(_ error: SignInError) -> Problem {
         let message = "\(provider.name): \(error)"
-        if error.isTemporary {
-            let problem = Problem.unavailable(withoutCode: message)
-            // Released versions send the provider's name as the code if it has the form of one.
-            let nameLooksLikeCode = provider.name.allSatisfy { $0.isLowercase || $0 == "_" }
-            return nameLooksLikeCode ? problem.with(ErrorCode(rawValue: provider.name)) : problem
-        }
+        if error.isTemporary { return .unavailable(withoutCode: message) }
         var problem = Problem.badRequest(message)
         problem.detail = "sign-in failed: \(message.prefix(Self.loggedCharactersMax))"
         return problem
