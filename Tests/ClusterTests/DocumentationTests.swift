@@ -79,7 +79,8 @@ extension ClusterTests {
         func readiness() {
             let page = Files.text("\(DocumentationPage.root)/docs/operating/alarms.md")
             let source = Files.text("\(DocumentationPage.root)/Sources/API/Standards/PublicEndpoints.swift")
-            let reasons = source.matches(of: /\.unavailable\(\s*"([a-z_]+)/).map(\.1)
+            let names = Set(source.matches(of: /\.unavailable\(\s*\.(\w+),/).map(\.1))
+            let reasons = names.map { $0.replacing(/[A-Z]/) { "_" + $0.output.lowercased() } }
             #expect(reasons.count == 4)
             for reason in reasons { #expect(page.contains("`\(reason)`"), "\(reason)") }
         }
