@@ -45,6 +45,11 @@ enum TokenRules {
         if token.client != nil || !token.secretClients.isEmpty, let refused = view.clientRefusal(of: token, at: now) {
             return .clientRefused(refused.client, refused.reason)
         }
+        return parents(of: token, in: view, at: now)
+    }
+
+    /// The keys and the clients of the tokens from which this one was exchanged.
+    static func parents(of token: VerifiedToken, in view: TokenView, at now: Int64) -> TokenFault? {
         let lineage = token.lineage
         guard !lineage.keyIDs.isEmpty || !lineage.clients.isEmpty else { return nil }
         if let gone = lineage.keyIDs.first(where: { !view.isInForce(keyNamed: $0, at: now) }) { return .parentKeyGone(gone) }

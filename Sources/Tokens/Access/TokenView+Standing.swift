@@ -15,7 +15,7 @@ extension TokenView {
         let faults: [TokenFault] = faults(of: token, at: now)
         guard let first: TokenFault = faults.first else { return .works }
         if token.isExpiryFinal, faults.contains(.expired) { return .expired }
-        if faults.contains(where: { ends(token, $0) }) { return .revoked }
+        if faults.contains(where: { ends(token, $0, at: now) }) { return .revoked }
         return .blocked(first.reason)
     }
 
@@ -29,7 +29,7 @@ extension TokenView {
     }
 
     /// Whether the fault comes from a revocation or a removal. There is no default, so a new fault must choose.
-    private func ends(_ token: VerifiedToken, _ fault: TokenFault) -> Bool {
+    private func ends(_ token: VerifiedToken, _ fault: TokenFault, at now: Int64) -> Bool {
         switch fault {
         case .missing, .scopesDiffer, .idNotRevocable, .unreadableLine, .unreadableParentTime, .unreadableTrace,
             .unreadableClientCertificate, .logoutToken, .subjectNotRevocable, .outlivesSession:
@@ -39,10 +39,15 @@ extension TokenView {
         case .tokenRevoked, .certificateRevoked, .subjectRevoked, .issuerRevoked, .sessionEnded, .everythingRevoked,
             .ancestorRevoked:
             return true
-        case .clientRefused(_, let reason), .refusedByList(_, let reason):
-            // A client's limits can be widened, and an overdue CRL can be refreshed.
-            let canPass: Bool = [.insufficientScope, .audienceMismatch, .crlOverdue].contains(reason)
-            return !canPass
+        case .clientRefused(_, .insufficientScope), .clientRefused(_, .audienceMismatch),
+            .clientRefused(_, .crlOverdue):
+            // This can pass. But the check stopped here, so it has not looked at the other clients and at the parents.
+            let hasLostClient: Bool = !token.secretClients.allSatisfy(isClient)
+            return hasLostClient || TokenRules.parents(of: token, in: self, at: now) != nil
+        case .clientRefused:
+            return true
+        case .refusedByList(_, let reason):
+            return reason != .crlOverdue
         case .roleChanged:
             // A role that is created again has another ID.
             guard let roleID: String = token.roles?.issuedThrough else { return false }
