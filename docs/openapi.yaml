@@ -14266,6 +14266,11 @@ components:
             - works
             - revoked
             - expired
+            - disabled
+            - suspended
+        blocked_by:
+          type: string
+          description: "Present if the credential is rejected now, but can work again. It is the reason, such as role_changed."
         own:
           type: boolean
           description: "True if the item belongs to the owner, and false if it is a descendant."
@@ -15615,7 +15620,7 @@ components:
             - format
         works:
           type: boolean
-          description: "False if the credential was already revoked or expired."
+          description: "False if the credential was already revoked or expired. It is true for one that is disabled or suspended."
         command:
           type: string
           description: "The command that revokes exactly this match."
@@ -15673,6 +15678,9 @@ components:
             - disabled
             - suspended
           description: "Members accept the token only while it is active."
+        blocked_by:
+          type: string
+          description: "Present if the credential is rejected now, but can work again. It is the reason, such as role_changed."
         role:
           type:
             - string
@@ -19653,6 +19661,9 @@ components:
             - disabled
             - suspended
           description: "Members accept the token only while it is active."
+        blocked_by:
+          type: string
+          description: "Present if the credential is rejected now, but can work again. It is the reason, such as role_changed."
         role:
           type:
             - string
