@@ -52,7 +52,7 @@ struct StandingHistory {
     @discardableResult mutating func apply(_ change: any Change, by actor: Actor? = nil) -> Bool {
         let outcome = history.apply(change, by: actor ?? Actor(id: "admin", method: "unix", address: nil))
         guard case .done = outcome else { return false }
-        log.append("\(now - World.now): \(change.kind)")
+        log.append("\(now - World.now): \(change.kind.name)")
         let keys = KeyRing.of(
             history.state, unseal: { SecretBytes($0.sealedPrivateKey) },
             unsealImported: { SecretBytes($0.sealedSecret) })
