@@ -26,7 +26,8 @@ package enum Feature: Sendable {
     case certificateRenewal
     /// Credentials record the principals above them, so that a revocation can cover descendants.
     case issuanceTraces
-    /// External issuers accept more tokens than in version 0.2.0. See `IssuerFeatures`.
+    /// External issuers accept more tokens than in version 0.2.0, for example through substitute claims for `aud` and
+    /// `sub`.
     case issuerExtensions
     case roles
     /// Part of the revocation table is reserved for administrators, and the leader removes obsolete sign-outs.

@@ -27,7 +27,9 @@ package struct AuthorityRecord: Sendable, Equatable {
     package var name: String { authority.name }
     package var summary: String { authority.summary }
     package var overdue: OverduePolicy { authority.overdue }
+    /// The URL from which the leader fetches the CRL. Nil if the CRL is imported manually.
     package var listURL: String? { authority.listURL }
+    /// The interval between CRL fetches. Nil means `listRefreshSecondsDefault`.
     package var listRefreshSeconds: Int64? { authority.listRefreshSeconds }
 
     package static let listRefreshSecondsDefault: Int64 = 3_600

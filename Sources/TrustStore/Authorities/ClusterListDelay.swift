@@ -49,7 +49,8 @@ package enum ClusterListDelay: Sendable, Equatable {
         return "Check the leader's log for the reason."
     }
 
-    /// Whether one more entry may not fit. Without revisions, the whole CRL must fit in one log entry.
+    /// Whether one more entry may not fit. Below the feature level of `ReviseClusterList`, the whole CRL must fit in
+    /// one log entry.
     private static func isListFull(in state: TrustState) -> Bool {
         guard !state.supports(.clusterListRevisions) else { return false }
         let byteCount = state.clusterList?.byteCount ?? 0

@@ -1,7 +1,8 @@
 /// How a member assembles the cluster's CRL from a `ClusterListRecord` and the `ClusterListEntry` rows.
 package struct ClusterListLayout: Sendable, Equatable, Record {
-    /// The offsets in `der` and `formerDER` at which the entries belong.
+    /// The offset in `ClusterListRecord.der` at which the entries belong.
     package var offset: Int64 = 0
+    /// The same offset in the CRL of the previous CA. Nil unless a CA rotation is in its overlap.
     package var formerOffset: Int64?
     /// The size and the SHA-256 hash of the assembled CRL of the current CA.
     package var byteCount: Int64 = 0

@@ -9,7 +9,7 @@ package struct ClusterListRecord: AppliedChange {
     /// Unix seconds.
     package var thisUpdateAt: Int64 = 0
     package var nextUpdateAt: Int64 = 0
-    /// A hash of the revoked entries. The leader uses it to detect that the CRL is out of date.
+    /// A hash of the revoked entries and of the signing CAs. The leader uses it to detect that the CRL is out of date.
     package var hash: [UInt8] = []
     /// The number of revoked certificates in the CRL.
     package var count: Int64 = 0
@@ -71,6 +71,7 @@ package struct ClusterListRecord: AppliedChange {
     func subject(_ result: CommandResult?) -> Subject { Subject("crls") }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        // A CRL with a layout is published only by `ReviseClusterList`, which also stores its entries.
         guard layout == nil else { throw .invalid("layout", "must be absent from a whole CRL") }
         return try publish(in: &step)
     }

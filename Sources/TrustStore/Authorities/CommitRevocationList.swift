@@ -5,6 +5,7 @@ package struct CommitRevocationList: AppliedChange {
     static let kind = ChangeKind("commit_revocation_list", event: "crl-updated")
     var facts: ChangeFacts { ChangeFacts(access: .edited(narrows: narrows), trust: .unchanged) }
 
+    /// The ID of the upload, which `BeginRevocationList` returned.
     package var id = ""
 
     init() {}
@@ -25,6 +26,7 @@ package struct CommitRevocationList: AppliedChange {
     /// The new CRL replaces the previous one atomically, at this log entry.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         var list = try step.pendingList(id)
+        // A CRL that revokes no certificate has no stored serial numbers.
         let uploadedCount = step.state.revokedSerials[id]?.count ?? 0
         guard uploadedCount == list.contents.count else {
             throw .invalid("list", "has not come whole")

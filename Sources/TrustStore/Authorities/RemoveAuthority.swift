@@ -7,7 +7,8 @@ package struct RemoveAuthority: AppliedChange, ConditionalChange {
     var facts: ChangeFacts { .removal }
 
     package var fingerprint = ""
-    /// The issuer name of the CA, set if the CA is revoked. No other CA accepts its clients after the removal.
+    /// The name under which the CA issues certificates, set only if the CA is revoked. A revocation of that name is
+    /// then stored, so that no CA above it accepts its clients after the removal.
     package var name: String?
     package var expectedVersion: LogIndex?
 

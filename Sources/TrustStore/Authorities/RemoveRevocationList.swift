@@ -1,4 +1,4 @@
-/// Removes an abandoned upload.
+/// Removes an abandoned upload of a CRL. The command is rejected for an active CRL.
 package struct RemoveRevocationList: AppliedChange {
     static let kind = ChangeKind("remove_revocation_list", event: "crl-dropped")
     var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .added) }

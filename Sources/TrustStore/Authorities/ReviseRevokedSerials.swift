@@ -46,6 +46,7 @@ struct ReviseRevokedSerials: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("crls") }
 
+    /// Computes the revised serial numbers, and appends them to the upload as ordinary chunks.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         let authority: String = try step.pendingList(list).authority
         guard step.state.revocationList(ofAuthority: authority)?.id == base else {

@@ -32,7 +32,8 @@ package enum RevocationListParts {
         return chunks
     }
 
-    /// Walks through both lists in order, and ends a revision whenever it reaches one of its limits.
+    /// Walks through both lists in order, and ends a revision whenever it reaches one of its limits. Old serial numbers
+    /// after the last new one are in no revision's range, so they are dropped without being listed.
     private static func revisions(from old: PackedSerials, to new: PackedSerials, list: String, base: String)
         -> [ReviseRevokedSerials]
     {

@@ -39,6 +39,7 @@ package enum CertificateRenewalRules {
     package static func obstacle(
         to record: TrustedCertificateRecord, on terms: RenewalTerms, in state: TrustState, at now: Int64
     ) -> Obstacle? {
+        // A lost certificate comes from a renewal that a restore removed from the state. `isLost` checks that claim.
         let lost = terms.lostCertificate(of: record)
         if let lost, !state.isLost(lost, of: record) { return .unknown }
         guard !isRevoked(record, lost: lost, in: state) else { return .revoked }
@@ -54,6 +55,7 @@ package enum CertificateRenewalRules {
             let unexpiredCount = record.history?.unexpiredFingerprints(in: state, at: now).count ?? 0
             return unexpiredCount < forcedRenewalsMax ? nil : .tooOften
         }
+        // The waiting period does not apply to an unrecorded certificate, or to one that the current CA did not sign.
         guard let issued, !terms.isForNewAuthority else { return nil }
         let halfOfLifetime = (issued.expiresAt - issued.issuedAt + 1) / 2
         let earliestAt = issued.issuedAt + halfOfLifetime

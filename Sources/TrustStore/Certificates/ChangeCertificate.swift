@@ -16,7 +16,8 @@ package struct ChangeCertificate: AppliedChange {
         package var certificate: [UInt8] = []
         /// The time until which a trusted CA could accept the previous certificate. Nil if no CA could.
         package var formerUntil: Int64?
-        /// Set if the owner renews their own certificate. An allowance from an earlier renewal takes precedence.
+        /// The limit on the validity of certificates with which the owner may renew. It is set only if the owner renews
+        /// their own certificate. An allowance from an earlier renewal takes precedence.
         package var allowance: Renewal.Allowance?
 
         init() {}
@@ -124,7 +125,7 @@ package struct ChangeCertificate: AppliedChange {
     }
 
     /// Puts the new certificate into `record`, and removes the `former` entry from the state. The caller stores
-    /// `record`.
+    /// `record`. Rejects a certificate that is already trusted or is revoked.
     private func replaceCertificate(
         of record: inout TrustedCertificateRecord, with replacement: Replacement, former: TrustedCertificateRecord,
         in step: inout Step
@@ -153,7 +154,8 @@ package struct ChangeCertificate: AppliedChange {
         }
 
         try step.checkMayBeTrusted(replacement.fingerprint)
-        // Each replacement can leave a revocation behind, so a role's certificates must not use the reserve.
+        // Each replacement can leave a revocation behind. A role's certificates must not fill the part of the
+        // revocation table that is reserved for administrators.
         if let roleID = record.roleID, replacement.formerUntil != nil {
             try RoleQuota.Table.broadRevocations.checkRoom(of: roleID, in: step.state, at: step.now)
         }

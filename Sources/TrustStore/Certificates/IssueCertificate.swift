@@ -6,6 +6,7 @@ package struct IssueCertificate: AppliedChange {
     var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .certificate) }
     var recordsTrace: Bool { true }
 
+    /// The trust store entry to add. The `IssuedCertificateRecord` is stored separately, and outlives that entry.
     package var entry = NewCertificate()
     /// The content octets of the serial number's ASN.1 INTEGER.
     package var serial: [UInt8] = []

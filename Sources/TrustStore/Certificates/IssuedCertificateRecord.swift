@@ -13,9 +13,9 @@ package struct IssuedCertificateRecord: Sendable, Equatable {
     /// True after a renewal replaced the certificate. A trusted CA must not accept it once its entry stops accepting
     /// it.
     package var isSuperseded = false
-    /// Links the certificate to its issuer after its trust store entry is removed.
+    /// The principals that issued the certificate. This copy remains after its trust store entry is removed.
     package var trace = IssuanceTrace()
-    /// The role in whose share the record counts.
+    /// The role against whose quota the record counts. Nil if it counts against none.
     package var roleID: String?
 
     /// How long the record is kept after the certificate expires. A revoked certificate must appear in one more CRL

@@ -49,10 +49,11 @@ extension TrustedCertificateRecord {
     /// The digits that identify this entry in a `RenewalSerial`.
     var renewalPrefix: String { String(firstFingerprint.prefix(RenewalSerial.entryDigitsCount)) }
 
-    /// The position of the current certificate.
+    /// The place of the current certificate among the entry's renewals: an epoch, and a count within that epoch. Both
+    /// are zero if no renewal has recorded a position.
     var position: RenewalPosition { history?.position ?? RenewalPosition() }
 
-    /// The position of the entry's last known certificate from before `currentEpoch`.
+    /// The position of the entry's last known certificate from before `currentEpoch`. Nil if none is known.
     func lastPosition(before currentEpoch: Int64) -> RenewalPosition? {
         position.epoch < currentEpoch ? position : history?.continuedFrom
     }

@@ -46,6 +46,7 @@ package struct NewAddToken: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("certificates") }
 
+    /// A copy without `sealedSecret`. It keeps the hash, so the token can still be used but no longer viewed.
     var withoutSecret: Self {
         var token = self
         token.sealedSecret = nil
@@ -66,6 +67,7 @@ package struct NewAddToken: AppliedChange {
             step.removeAll(AddTokenRecord.self) { $0.isExpired(at: now) }
         }
         try step.checkRoom(step.state.addTokens.count, below: StateLimits.addTokensMax, "certificate add tokens")
+        // If the data key was rotated after the proposer encrypted the secret, only the hash is stored.
         let token = step.canStore(sealedSecret: sealedSecret) ? self : withoutSecret
         let record = AddTokenRecord(
             token: token, createdAt: now, createdBy: step.author, trace: step.trace, roleID: step.roleID)

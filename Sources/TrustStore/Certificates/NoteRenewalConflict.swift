@@ -20,6 +20,7 @@ package struct NoteRenewalConflict: AppliedChange {
         guard var record = step.state.certificateEntry(everNamed: fingerprint), record.history != nil else {
             throw CommandRefusal(.certificateUnknown, "Certificate not found")
         }
+        // Only the time of the first conflict is kept.
         if record.history?.conflictAt == nil {
             record.history?.conflictAt = step.now
             step.put(record)

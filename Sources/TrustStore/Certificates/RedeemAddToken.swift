@@ -50,6 +50,7 @@ package struct RedeemAddToken: AppliedChange {
         let entry = NewCertificate(
             fingerprint: fingerprint, certificate: certificate, type: .client, name: token.name,
             isRestricted: token.isRestricted, projects: token.projects)
+        // A token that was issued through a role adds only a certificate that the role still allows.
         try token.checkRole(adding: entry, expiresAt: expiresAt, in: step.state, at: step.now)
         let inviter: String? = step.state.supports(.enrollmentAuthors) ? token.createdBy : nil
         let result = try entry.trust(

@@ -9,7 +9,8 @@ package struct RemoveCertificate: AppliedChange {
     package var fingerprint = ""
     /// The removal is rejected if the entry has a different version. Nil skips the check.
     package var expectedVersion: LogIndex?
-    /// The certificate's expiry, if a trusted CA could accept it until then. Nil if no CA could.
+    /// The certificate's expiry, if a trusted CA could accept it until then. Nil if no CA could. The certificate is
+    /// blocked until that time, so that removing its entry does not give it the access that the CA grants.
     package var until: Int64?
 
     init() {}

@@ -12,6 +12,7 @@ package struct RenewCertificate: AppliedChange {
     var certificate: [UInt8] = []
     var serial: [UInt8] = []
     var expiresAt: Int64 = 0
+    /// Whether the renewal is forced, follows a CA rotation, or presents a certificate that has no record.
     package var terms = RenewalTerms()
 
     init() {}
@@ -96,7 +97,8 @@ package struct RenewCertificate: AppliedChange {
         step.put(record)
     }
 
-    /// The record of the certificate that the client presented. For an unrecorded certificate, a record is created.
+    /// The record of the certificate that the client presented. For an unrecorded certificate, a new record is returned
+    /// but not stored.
     private func presentedRecord(of record: TrustedCertificateRecord, in step: Step) -> IssuedCertificateRecord? {
         guard let unrecorded = terms.unrecorded else { return step.state.issuedCertificates[fingerprint] }
         return IssuedCertificateRecord(
@@ -106,7 +108,7 @@ package struct RenewCertificate: AppliedChange {
     }
 
     /// Checks the role's limits and its share of the table. The role may have changed since the proposer signed the
-    /// certificate.
+    /// certificate. If the entry renews through a role that was removed, `obstacle` has already rejected the command.
     private func checkRole(of record: TrustedCertificateRecord, in step: Step) throws(CommandRefusal) {
         guard let roleID = record.roleID, record.isRenewedThroughRole || terms.isForced else { return }
         if record.isRenewedThroughRole {
@@ -119,6 +121,7 @@ package struct RenewCertificate: AppliedChange {
     private func history(of old: TrustedCertificateRecord, replacing presented: IssuedCertificateRecord, in step: Step)
         -> RenewalHistory
     {
+        // Set if the client presented a certificate from a renewal that a restore removed from the state.
         let lost: UnrecordedCertificate? = terms.lostCertificate(of: old)
         // A forced renewal has no overlap, so the previous certificate's last trusted second is already over.
         let overlapEndsAt: Int64 = terms.isForced ? step.now - 1 : step.now + CertificateRenewalRules.overlapSeconds

@@ -16,9 +16,10 @@ package struct RenewalHistory: Sendable, Equatable, Record {
     /// The certificates before the previous one that had not expired at the last renewal, oldest first. They are not
     /// trusted, but the CRL must list them when the entry is revoked.
     var displacedFingerprints: [String] = []
-    /// The position of the current certificate. Nil if its serial number is not a `RenewalSerial`.
+    /// The place of the current certificate among the entry's renewals. Nil if its serial number does not encode one.
     var position: RenewalPosition?
-    /// The position of the last certificate from an earlier epoch that was renewed.
+    /// The position of the last certificate from an earlier epoch that was renewed. Each restore or recovery of the
+    /// cluster starts a new epoch.
     var continuedFrom: RenewalPosition?
 
     static let displacedMax: Int = 16

@@ -2,7 +2,7 @@ import Notation
 
 /// The place of a renewed certificate among all certificates of its entry.
 package struct RenewalPosition: Sendable, Hashable, Comparable, Record {
-    /// `RebuildRecord.epoch` when the certificate was signed, or 0 if the cluster had never been rebuilt.
+    /// The time of the cluster's last restore or recovery when the certificate was signed, or 0 if there had been none.
     package var epoch: Int64 = 0
     /// The number of renewals in that epoch.
     package var count: Int64 = 0

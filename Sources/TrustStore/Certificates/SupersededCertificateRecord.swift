@@ -17,8 +17,8 @@ struct SupersededCertificateRecord: TableRow {
 }
 
 extension TrustState {
-    /// The stored entry whose current, previous or first certificate has this fingerprint. Use it to find the target
-    /// of an administrator's request, and never to authenticate.
+    /// The stored entry whose current or first certificate, or a recently superseded one, has this fingerprint. Use it
+    /// to find the target of an administrator's request, and never to authenticate.
     package func certificateEntry(everNamed fingerprint: String) -> TrustedCertificateRecord? {
         if let record = certificates[fingerprint] { return record }
         guard fingerprint.utf8.count == Fingerprint.digitsCount else { return nil }

@@ -1,7 +1,9 @@
 import HashTreeCollections
 
 extension TrustedCertificateRecord {
-    /// Turning renewal off also dismisses a conflict. Turning it on keeps the lifetime of the current certificate.
+    /// Turning renewal off also dismisses a recorded conflict, in which a superseded certificate tried to renew with
+    /// another key. Turning it on keeps the lifetime of the current certificate, and is rejected unless the cluster CA
+    /// issued that certificate.
     mutating func setRenewable(_ isRenewable: Bool, in state: TrustState) throws(CommandRefusal) {
         guard isRenewable else {
             renewsForSeconds = nil
@@ -30,7 +32,8 @@ extension TrustedCertificateRecord {
     /// For a record that stands for the previous certificate, the last second of the overlap. Nil otherwise.
     package var trustedUntil: Int64? { successor == nil ? nil : history?.previousTrustedUntil }
 
-    /// The entry with its previous certificate in place of the current one. It is never stored.
+    /// The entry with its previous certificate in place of the current one, and with `successor` set to the current
+    /// fingerprint. It is never stored. Nil if the entry was never renewed, or if this record is already such a copy.
     package var previous: TrustedCertificateRecord? {
         guard successor == nil, let history else { return nil }
         var record = self

@@ -15,18 +15,19 @@ package enum TrustedCertificateType: String, Sendable, Hashable, CaseIterable, F
 package struct TrustedCertificateRecord: Sendable, Equatable {
     /// The certificate and its current settings. They have the same fields as the change that adds a certificate.
     var entry = NewCertificate()
-    /// The secret hash of the enrollment token that added the certificate. Nil if an administrator added it. It lets a
-    /// client that missed the response redeem the same token with the same certificate again.
+    /// The secret hash of the enrollment token that added the certificate. Nil if no token added the current
+    /// certificate. It lets a client that missed the response redeem the same token with the same certificate again.
     package var tokenHash: [UInt8]?
     package var createdAt: Int64 = 0
     package var createdBy = ""
     package var trace = IssuanceTrace()
+    /// The entry's earlier names, by which it can still be revoked.
     package var previousNames: [String] = []
     /// The index of the log entry that last changed the record. It does not change unless the record does.
     package var version = LogIndex.zero
     /// Nil unless the owner has replaced the certificate that was originally trusted.
     package var renewal: Renewal?
-    /// Updating this does not change `version`.
+    /// The day of the last recorded use, or nil if none is recorded. Updating it does not change `version`.
     package var lastUsedOn: UTCDay?
     /// The lifetime of each certificate that the owner may get from the cluster CA. Nil if the owner may get none.
     package var renewsForSeconds: Int64?

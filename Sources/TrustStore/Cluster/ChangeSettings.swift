@@ -10,7 +10,7 @@ package struct ChangeSettings: AppliedChange {
     }
 
     var settings = SettingsChange()
-    /// The change is rejected if the current settings differ from these.
+    /// The change is rejected if the current settings differ from these. Nil skips the check.
     var expected: ExpectedSettings?
 
     init() {}
@@ -58,6 +58,7 @@ package struct ChangeSettings: AppliedChange {
 
         // This has an effect only if the change turns tracking on.
         if !old.trackUse { step.restartUseTracking() }
+        // Each active key records the longest lifetime of its tokens, so that it keeps verifying them after a rotation.
         step.tokensMayLive(for: new.tokenSecondsMax)
         return step.done("")
     }

@@ -27,9 +27,11 @@ enum ClusterIssuer {
         return MemberAddress.isValid(hasPort ? String(authority) : "\(authority):443")
     }
 
-    /// Tokens with the previous issuer URL remain valid until they expire.
+    /// Checks the new issuer URL and sets it in `cluster`, which the caller stores. Tokens with the previous issuer URL
+    /// remain valid until they expire.
     static func rename(_ cluster: inout ClusterRecord, to issuer: String, _ step: Step) throws(CommandRefusal) {
         try ClusterSetting.issuer.bounds.check(.string(issuer), "settings.issuer", in: cluster.settings)
+        // The bounds accept an empty string, because `ClusterSettings` uses it as a placeholder for the issuer.
         guard !issuer.isEmpty else { throw .invalid("settings.issuer", "must be \(ClusterSetting.issuer.bounds.text)") }
         guard issuer != cluster.issuer else { return }
         if let other = step.state.issuer(of: issuer) {

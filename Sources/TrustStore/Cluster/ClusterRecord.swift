@@ -30,10 +30,12 @@ package struct ClusterRecord: Sendable, Equatable {
     package var backupNeededFrom: LogIndex?
     /// When the current CA was activated. Nil for the first CA.
     package var caSince: Int64?
+    /// The previous CA. Nil unless a CA rotation is in its overlap.
     package var formerAuthority: FormerAuthorityRecord?
-    /// Pairs of a previous CA and its certificate for the next CA's key, oldest first. See `AuthorityEndorsements`.
+    /// Pairs of a previous CA and its certificate for the next CA's key, oldest first. They let a joining member
+    /// recognize the cluster by the fingerprint of an earlier CA in its join token.
     package var endorsements: [[UInt8]] = []
-    /// Oldest first.
+    /// Previous issuer URLs, whose tokens stay valid until they expire. Oldest first.
     package var formerIssuers: [FormerIssuerRecord] = []
     /// The first issuer URL. Nil until the issuer URL is changed.
     package var foundingIssuer: String?

@@ -7,6 +7,7 @@ struct MetaRecord: Sendable, Equatable {
     var lastCommandIndex = LogIndex.zero
     var appliedAtMilliseconds: Int64 = 0
     var featureLevel: Int64 = 0
+    /// The number of positions in token status lists that have been assigned. A position is never reused.
     var statusIndexesUsed: Int64 = 0
 
     init() {}

@@ -17,7 +17,8 @@ package struct RebuildCluster: AppliedChange {
     package var origin = Origin.backup
     /// The only member of the rebuilt cluster. A survivor keeps its identity.
     package var member = NewMember()
-    /// Tokens issued in this second (Unix time) or earlier are revoked, because revocations may have been lost.
+    /// Tokens issued in this second (Unix time) or earlier are revoked, because revocations may have been lost. Nil
+    /// revokes no tokens.
     package var revokeBefore: Int64?
 
     /// The number of status list indexes to skip. That many tokens may have been recorded after the backup, and a new
@@ -93,6 +94,7 @@ package struct RebuildCluster: AppliedChange {
         step.forgetRemovedMembers(leavingRoom: true)
         var record = RemovedMemberRecord(
             other, at: step.now, keepUntil: step.now + Self.leftBehindSeconds, index: step.index, isLeftBehind: true)
+        // Only `SettlePreviousMembers` clears this flag, so it is set only if the cluster supports that change.
         record.mayBeRunning = step.state.featureLevel >= SettlePreviousMembers.kind.featureLevel
         step.put(record)
     }

@@ -43,6 +43,7 @@ package struct RecordBackup: AppliedChange {
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         var cluster: ClusterRecord = try step.cluster()
+        // A rotation of the data key sets `backupNeededFrom`. A backup that includes the rotation clears it.
         if let needed = cluster.backupNeededFrom, backupIndex >= needed.rawValue {
             cluster.backupNeededFrom = nil
             step.put(cluster)

@@ -32,7 +32,8 @@ package struct RotateAuthority: AppliedChange {
     package var overlapSeconds: Int64 = 0
     /// The fingerprint of the new CA, for the audit log.
     package var fingerprint = ""
-    /// The current CA's certificate for the new CA's key, in DER.
+    /// The current CA's certificate for the new CA's key, in DER. It lets a join token with the fingerprint of an
+    /// earlier CA recognize the new one.
     package var endorsement: [UInt8]?
 
     /// A join token for ephemeral verifiers survives this many rotations.
@@ -90,6 +91,7 @@ package struct RotateAuthority: AppliedChange {
             // Each rotation adds two elements: the previous CA, and its certificate for the new CA's key.
             cluster.endorsements = (cluster.endorsements + [former, endorsement]).suffix(2 * Self.endorsementsMax)
         } else {
+            // Without this link, the earlier endorsements no longer lead to the current CA.
             cluster.endorsements = []
         }
         step.put(cluster)

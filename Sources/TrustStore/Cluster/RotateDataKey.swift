@@ -10,8 +10,8 @@ package struct RotateDataKey: AppliedChange {
     package var id: [UInt8] = []
     /// The ID of the current key, empty for the key created at bootstrap. The change is rejected if it does not match.
     package var formerID: [UInt8] = []
-    /// The new key, encrypted to each member's own key and named by member ID. Must cover exactly
-    /// `TrustState.keyHolders`.
+    /// The new key, encrypted to each member's own key and named by member ID. Must cover exactly the members that are
+    /// not verifiers.
     package var members: [Resealed] = []
     /// Named by `kid`. Must cover exactly the existing signing keys.
     package var signingKeys: [Resealed] = []

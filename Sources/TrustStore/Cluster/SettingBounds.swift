@@ -61,6 +61,7 @@ package enum SettingBounds: Sendable, Equatable {
         case (.words(let words), .string(let word)) where words.contains(word): break
         case (.boolean, .bool): break
         case (.issuer, .string(let issuer)):
+            // `ClusterSettings` does not store the issuer and reports it as empty, so an empty string must pass.
             guard issuer.isEmpty || ClusterIssuer.isValid(issuer) else {
                 throw .invalid(field, "must be \(text), without a slash at the end")
             }

@@ -1,11 +1,15 @@
 /// Describes one field of a record: its name in the log and in rows, its validation rule, and whether it is audited.
 struct Field<Value: FieldValue> {
     let name: String
+    /// The constraint on the value, or nil if there is none. `Value.Ruled` is `Value` itself, or the wrapped type if
+    /// `Value` is an optional. One rule therefore fits both `String` and `String?`, and a nil value is not checked.
     var rule: Rule<Value.Ruled>?
     var shown: Shown = false
-    /// The default for a missing field. The field is omitted when it has this value.
+    /// The default for a missing field. The field is omitted when it has this value. Without a default, the field is
+    /// required unless its type is an optional.
     var absent: Value?
-    /// Overrides the default limit: a number of elements or bytes, or the largest value of an integer.
+    /// Overrides the decoder's default limit: a number of elements or bytes, or the largest value of an integer.
+    /// Exceeding it is a decoding error, whereas violating `rule` only rejects the change.
     var max: Int?
     /// The feature level that introduced the field. Members below that level would stop at a change that contains it.
     var level: Int64 = 1

@@ -2,8 +2,8 @@ import JOSE
 
 /// Scans a record's JSON in exactly the form that `RecordEncoder` writes: ASCII only, without whitespace or escapes.
 ///
-/// It accepts a subset of JSON, so input that it rejects may still be valid JSON. The bytes are passed as a parameter
-/// for the same reason as in `JSONParser`.
+/// It accepts a subset of JSON, so input that it rejects may still be valid JSON. Every function takes the bytes as a
+/// parameter, because a struct that stores a `Span` needs lifetime annotations, which are experimental in Swift.
 struct PlainRecordText {
     /// The same string length limit as in the generic reader.
     private static var textBytesMax: Int { JSONObjectReader.stringBytesMax }

@@ -19,6 +19,7 @@ extension Rule<String> {
     static var fingerprint: Self { Self(Check.fingerprint) }
     static var clientID: Self { Self(Check.clientID) }
     static var memberName: Self { Self { (value, _) throws(CommandRefusal) in try Check.memberName(value) } }
+    /// The URL of a CRL. `listURLOrNone` also accepts an empty string.
     static var listURL: Self { Self { (value, _) throws(CommandRefusal) in try Check.listURL(value) } }
     static var listURLOrNone: Self {
         Self { (value, _) throws(CommandRefusal) in if !value.isEmpty { try Check.listURL(value) } }
@@ -39,6 +40,7 @@ extension Rule<Int64> {
 }
 
 extension Rule<[UInt8]> {
+    /// Binary data, such as a certificate or an encrypted key.
     static var blob: Self { Self(Check.blob) }
     /// A SHA-256 hash.
     static var hash: Self { Self(Check.hash) }

@@ -7,6 +7,7 @@ extension TrustedCertificateRecord {
     static let byIssuers: TableIndex<Self> = TableIndex("certificates by issuers") {
         IndexRank($0.trace.principalsHash, $0.createdAt)
     }
+    /// Every included record has the same rank, so this index and `replaced` are subsets that are sorted by key.
     static let renamed: TableIndex<Self> = TableIndex("renamed certificates") {
         $0.previousNames.isEmpty ? nil : IndexRank(0)
     }

@@ -12,6 +12,7 @@ extension TrustedCertificateRecord {
         byFingerprint, byName, byRole, byRenewalPrefix, byIssuers, renamed, replaced,
     ]
     static let byRole = TableIndex<Self>("certificates by role") { $0.roleID.map(IndexRank.init(hashing:)) }
+    /// Records with the same rank are sorted by their key, which is the fingerprint.
     static let byFingerprint = TableIndex<Self>("certificates by fingerprint") { _ in IndexRank(0) }
     static let byName = TableIndex<Self>("certificates by name") { IndexRank(hashing: $0.name) }
 }

@@ -7,6 +7,7 @@ extension BroadRevocationRecord {
         byPlace, sessionsByEnd, formerCertificatesByEnd, logoutsByCutoff, ofCertificates, byRole,
         StackedRevocations.coveredBySubject,
     ]
+    /// A revocation's place is the index of its log entry and its position within that entry.
     static let byPlace = TableIndex<Self>("revocations by place") { IndexRank(RevocationPlace(index: $0.index)) }
     static let byRole = TableIndex<Self>("revocations by role") { $0.roleID.map(IndexRank.init(hashing:)) }
     static let sessionsByEnd = TableIndex<Self>("sessions by end") { record in
@@ -15,6 +16,7 @@ extension BroadRevocationRecord {
     static let formerCertificatesByEnd = TableIndex<Self>("former certificates by end") { record in
         if case .formerCertificate(_, let until) = record.target { IndexRank(until) } else { nil }
     }
+    /// The revocations of subjects that an external issuer requested with a logout.
     static let logoutsByCutoff = TableIndex<Self>("logouts by cutoff") { record in
         guard SignOuts.issuer(of: record) != nil, let cutoff: Int64 = record.target.before else { return nil }
         return IndexRank(cutoff)

@@ -33,6 +33,7 @@ package struct DescendantRevocationRecord: Sendable, Equatable {
     /// Beyond this, the two oldest periods become one that also covers the time between them.
     static let periodsMax = 8
 
+    /// The digest of the principal's name, as traces contain it.
     var principal = ""
     package var name = ""
     /// Oldest first.
@@ -42,6 +43,7 @@ package struct DescendantRevocationRecord: Sendable, Equatable {
     package var createdAt: Int64 = 0
     package var createdBy = ""
     var index = LogIndex.zero
+    /// The principal's position among those that the log entry at `index` revoked. Both together form the ID.
     var ordinal: UInt16 = 0
 
     package var place: RevocationPlace { RevocationPlace(index: index, ordinal: ordinal) }

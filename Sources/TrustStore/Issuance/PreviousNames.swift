@@ -12,6 +12,7 @@ enum PreviousNames {
         if isUnchanged || isAlreadyListed { return names }
 
         var updated: [String] = names
+        // Position 0 holds the first name, which is always kept.
         if updated.count >= countMax { updated.remove(at: 1) }
         updated.append(old)
         return updated

@@ -15,7 +15,7 @@ extension Step {
     /// The trace of a credential that this command creates.
     var trace: IssuanceTrace { command.actor.trace }
 
-    /// The value for `IssuedCertificateRecord.trace`, which older members do not store.
+    /// The value for `IssuedCertificateRecord.trace`. It is empty until every member supports storing it.
     func traceOfIssued(_ trace: IssuanceTrace) -> IssuanceTrace {
         state.supports(.trustChangeRecords) ? trace : IssuanceTrace()
     }

@@ -13,7 +13,8 @@ extension Step {
         return records
     }
 
-    /// Stores a record in place of any earlier one with the same identity.
+    /// Stores a record in place of any earlier one with the same kind, ID and principals. If the table is full, the
+    /// oldest record is dropped. A `gap` record then notes up to which time records are missing.
     mutating func store(_ change: TrustChangeRecord) {
         var record: TrustChangeRecord = change
         record.changedAt = now
@@ -57,7 +58,8 @@ extension Step {
 }
 
 extension TrustedCertificateRecord {
-    /// What remains of an administrator's certificate after it is deleted or replaced.
+    /// The record that keeps an administrator's certificate identifiable after it is deleted or replaced. Nil for any
+    /// other certificate.
     var remnant: TrustChangeRecord? {
         guard !isRestricted, type == .client else { return nil }
         return TrustChangeRecord(

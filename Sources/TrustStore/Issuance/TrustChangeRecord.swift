@@ -5,6 +5,7 @@ package import Raft
 /// a revocation reports it. The record outlives its resource and the retention of the audit log.
 package struct TrustChangeRecord: Sendable, Equatable {
     package enum Kind: String, Sendable, FieldValue {
+        /// A resource of this kind was added or changed. `backup` is a download, and `revocation` is a withdrawal.
         case authority, issuer, role, key, client, certificate, backup, settings, revocation
         case serverCertificate = "server_certificate"
         /// A join token was redeemed. The trace is the token's.
@@ -71,7 +72,8 @@ extension TrustState {
     /// Oldest first.
     package var trustChanges: AnySequence<TrustChangeRecord> { records(TrustChangeRecord.byAge) }
 
-    /// Changes up to this second can be missing from `trustChanges`. Nil if none is missing.
+    /// Changes up to this second can be missing from `trustChanges`. Nil if none is missing, and `Int64.max` if the
+    /// cluster does not record them yet.
     package var trustChangesMissingUntil: Int64? {
         guard supports(.trustChangeRecords) else { return .max }
         return self[TrustChangeRecord.self][TrustChangeRecord.gapKey]?.changedAt

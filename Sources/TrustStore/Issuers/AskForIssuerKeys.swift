@@ -16,6 +16,8 @@ package struct AskForIssuerKeys: AppliedChange {
     /// The result has the index of the request to wait for. That is an earlier request if one was made recently.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         var record = try step.issuer(issuer)
+        // Keys from a file cannot be fetched. Other requests are rate-limited, because any client can send a token with
+        // an unknown key. `fetch.asked` is the log index of the last accepted request.
         guard record.source != .file, record.fetch.mayAsk(at: step.now) else {
             return CommandResult(id: issuer, index: record.fetch.asked)
         }

@@ -55,6 +55,7 @@ package struct ChangeIssuer: AppliedChange, ConditionalChange {
         visit("name", &name, .issuerName, shown: "issuer")
         visit("audiences", &audiences, .audiences, shown: true)
         visit("client_id", &clientID, .remark, shown: true)
+        // A list with more CAs than version 0.2.0 can decode needs a higher feature level.
         let level = IssuerFeatures.level(ofAuthorities: authorities)
         visit(
             "authorities", &authorities, .issuerAuthoritiesOrNone, max: StateLimits.issuerAuthoritiesMax, since: level)
@@ -97,7 +98,9 @@ package struct ChangeIssuer: AppliedChange, ConditionalChange {
         guard record != former || suppliesKeys else { return step.done(name) }
         if suppliesKeys { record.fetchedAt = step.now }
         record.version = step.index
+        // The new `sourceVersion` rejects the result of a fetch that is in progress.
         record.sourceVersion = step.index
+        // Tokens that were derived from the issuer's tokens before `narrowedVersion` are rejected.
         if record.reducesAccess(comparedWith: former) { record.narrowedVersion = step.index }
         record.fetch = IssuerFetch()
         step.put(record)

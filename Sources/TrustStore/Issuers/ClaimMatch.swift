@@ -25,6 +25,7 @@ package struct ClaimMatch: Sendable, Equatable {
     /// - Parameter path: The parsed form of `claim`.
     func values(at path: ClaimPath?, in claims: JSONObject, version: Int64) -> [String] {
         guard let path else { return [] }
+        // From version 2, a rule also finds claims whose names contain slashes.
         let value: JSON? = version == 1 ? path.value(in: claims) : path.find(claim, in: claims)
         guard let value else { return [] }
         return ClaimPattern.texts(of: value)

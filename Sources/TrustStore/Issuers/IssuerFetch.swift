@@ -6,7 +6,8 @@ package struct IssuerFetch: Sendable, Equatable, Record {
     /// forged `kid`s.
     package static let askSecondsMin: Int64 = 30
 
-    /// The log index and the time of the last fetch request.
+    /// The log index and the time of the last `AskForIssuerKeys` request. Both are zero if there has been none since
+    /// the issuer was configured.
     package var asked = LogIndex.zero
     package var askedAt: Int64 = 0
     /// The log index of the latest request for which a fetch has been attempted.
@@ -33,6 +34,7 @@ package struct IssuerFetch: Sendable, Equatable, Record {
 
 extension Step {
     /// Returns the issuer's record with the result of a fetch. The caller updates the keys and stores the record.
+    /// Rejects the command if the issuer was removed or configured again during the fetch.
     ///
     /// - Parameters:
     ///   - sourceVersion: `IssuerRecord.sourceVersion` when the fetch began.

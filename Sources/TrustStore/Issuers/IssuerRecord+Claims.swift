@@ -5,7 +5,8 @@ package import JOSE
 /// A substitute claim counts only if the standard claim is absent or empty. A token whose `aud` names another service
 /// is therefore always rejected, and a back-channel logout always finds the tokens of its `sub`.
 extension IssuerRecord {
-    /// The token's audiences. The substitute claim may be a string or an array of strings.
+    /// The token's audiences. If `aud` is absent or empty, they come from the substitute claim that `audienceClaim`
+    /// names. That claim may be a string or an array of strings.
     package func audiences(of claims: JWTClaims) -> [String]? {
         if let standard = claims.audiences, !standard.isEmpty { return standard }
         guard let audienceClaim, let substitute = ClaimPath.find(audienceClaim, in: claims.object) else {

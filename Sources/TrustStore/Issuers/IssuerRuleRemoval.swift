@@ -1,7 +1,8 @@
 /// Finds out whether removing an issuer rule could give a token more access.
 ///
-/// The first matching rule sets a token's projects (see `IssuerRecord.grant`). When that rule is removed, the next
-/// matching rule takes its place, and may name other projects or none.
+/// The first matching rule sets a token's projects. Another matching rule adds its scopes only if it covers all of
+/// those projects. When the first rule is removed, the next matching rule takes its place. It may name other projects,
+/// or none, which means all projects.
 package enum IssuerRuleRemoval {
     /// The names of the later rules that would give more access to a token that matches both them and the removed
     /// rule.

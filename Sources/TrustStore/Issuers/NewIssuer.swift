@@ -68,6 +68,7 @@ package struct NewIssuer: AppliedChange {
         visit("issuer", &issuer, .issuer, shown: "url")
         visit("audiences", &audiences, .audiences, shown: true)
         visit("client_id", &clientID, .text, shown: true)
+        // A list with more CAs than version 0.2.0 can decode needs a higher feature level.
         let level = IssuerFeatures.level(ofAuthorities: authorities)
         visit("authorities", &authorities, .issuerAuthorities, max: StateLimits.issuerAuthoritiesMax, since: level)
         visit("source", &source, shown: true)

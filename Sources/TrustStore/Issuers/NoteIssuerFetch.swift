@@ -6,10 +6,13 @@ package struct NoteIssuerFetch: AppliedChange {
     var facts: ChangeFacts { .neutral }
 
     package var issuer = ""
-    /// `IssuerRecord.sourceVersion` and `IssuerFetch.asked` when the fetch began.
+    /// The index of the log entry that had last configured the issuer when the fetch began. The change is rejected if
+    /// the issuer has been configured again.
     package var sourceVersion = LogIndex.zero
+    /// The log index of the last `AskForIssuerKeys` request when the fetch began. The requests up to this index are
+    /// marked as answered, even if the fetch failed.
     package var asked = LogIndex.zero
-    /// Nil if the fetch succeeded.
+    /// The error message, or nil if the fetch succeeded.
     package var fault: String?
 
     init() {}

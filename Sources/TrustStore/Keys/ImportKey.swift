@@ -1,6 +1,7 @@
 import HashTreeCollections
 
-/// Imports another application's HS256 secret.
+/// Imports another application's HS256 secret. With the origin `cluster`, it stores the secret that the cluster
+/// generated to issue tokens in the format of Forest and Lotus.
 package struct ImportKey: AppliedChange {
     static let kind = ChangeKind("import_key", event: "key-imported")
     var facts: ChangeFacts { ChangeFacts(access: .kept, trust: origin == .cluster ? .added : .recorded(.key)) }

@@ -15,9 +15,10 @@ package struct ImportedKeyRecord: Sendable, Equatable {
     package var createdAt: Int64 = 0
     package var createdBy = ""
     package var trace = IssuanceTrace()
-    /// The index of the log entry that stored this record. See `SigningKeyRecord.version`.
+    /// The index of the log entry that imported the secret.
     package var version = LogIndex.zero
-    /// If true, an earlier revocation of all tokens does not apply to the undated tokens of this secret.
+    /// True if the cluster knew at the import that it had never trusted this secret. An earlier revocation of all
+    /// tokens then does not apply to the secret's tokens that have no issue time.
     package var isFirstImport: Bool = false
 
     package var id: String { imported.id }

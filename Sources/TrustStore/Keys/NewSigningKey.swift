@@ -10,7 +10,7 @@ package struct NewSigningKey: AppliedChange {
     package enum Start: Sendable, Equatable {
         /// The key signs immediately. This is safe at bootstrap, when there is no other member that could lack the key.
         case active
-        /// The key is published first, and may be activated after this many seconds.
+        /// The key is published first, and may be activated after this many seconds. Nil sets no minimum delay.
         case pending(activateInSeconds: Int64?)
     }
 

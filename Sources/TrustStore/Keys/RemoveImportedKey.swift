@@ -22,7 +22,8 @@ package struct RemoveImportedKey: AppliedChange {
             throw CommandRefusal(.importedKeyUnknown, "no such imported key")
         }
         step.remove(ImportedKeyRecord.self, id)
-        // Remember the secret, unless it is remembered already or the cluster cannot store the record.
+        // Remember the ID, so that importing the secret again revives no revoked token. `isFirstImport` is false if the
+        // ID is remembered already, or if the cluster cannot store the record.
         if step.isFirstImport(of: id) { step.put(RemovedSecretRecord(id: id)) }
         return step.done(id)
     }

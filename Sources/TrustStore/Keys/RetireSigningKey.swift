@@ -1,4 +1,5 @@
-/// Retires a key after `retiringSeconds`, or immediately if that is 0. An existing deadline can only be moved earlier.
+/// Retires a key after `retiringSeconds`, or immediately if that is 0 or the key is still pending. An existing deadline
+/// can only be moved earlier.
 package struct RetireSigningKey: AppliedChange {
     static let kind = ChangeKind("retire_signing_key", event: "key-retired")
     var facts: ChangeFacts { .removal }

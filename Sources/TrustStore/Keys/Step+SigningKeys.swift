@@ -7,7 +7,8 @@ extension Step {
         return key
     }
 
-    /// Raises the maximum token lifetime that is recorded for each active key.
+    /// Raises the maximum token lifetime that is recorded for each active key. It is never lowered, because the key's
+    /// existing tokens keep their lifetime.
     mutating func tokensMayLive(for seconds: Int64) {
         let keys = state.signingKeys.values
             .filter { $0.state == .active && $0.tokenSecondsMax < seconds }

@@ -6,7 +6,7 @@ package struct Actor: Sendable, Equatable {
     package var method = ""
     /// The source address, if the request came over the network.
     package var address: String?
-    /// The trace of anything that this caller issues. See `recorded(for:atFeatureLevel:)`.
+    /// The trace of anything that this caller issues. The log keeps it only for a change that stores it.
     package var trace = IssuanceTrace()
     /// Set if the caller is not an administrator and acts through a role.
     package var role: ActingRole?

@@ -94,11 +94,12 @@ extension Change {
     /// field that it uses, whichever is higher. Members below that level would stop at the change.
     package var featureLevel: Int64 { applied.fieldLevel(atLeast: kind.featureLevel) }
 
-    /// Whether a cluster at this level may have the change in its log. At the newest level, the fields are not
-    /// inspected.
+    /// Whether a cluster at this level may have the change in its log. `TrustState.featureLevel` is the newest level
+    /// that this binary supports. At that level, the fields are not inspected.
     package func isKnown(at level: Int64) -> Bool { level >= TrustState.featureLevel || featureLevel <= level }
 
-    /// The change with the subject of the record that it refers to, for the audit log. See `nameSubject(in:)`.
+    /// The change with the subject of the record that it refers to by ID, so that the audit log can be searched for
+    /// that subject.
     package func withSubject(in state: TrustState) -> any Change {
         guard state.supports(.changeSubjects) else { return self }
         var change: any AppliedChange = applied

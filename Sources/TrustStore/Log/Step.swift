@@ -22,7 +22,8 @@ struct Step {
     /// One row for the change, plus the rows that every command changes.
     private static let changesCountUsual = 4
 
-    /// The command's time in whole seconds. It is never earlier than the time of a previous entry.
+    /// The command's time in whole seconds. It is never earlier than the time of the previous entry, unless `SetTime`
+    /// sets it back.
     var now: Int64 { state.appliedAtMilliseconds / 1_000 }
     /// The ID of the caller that requested the change.
     var author: String { command.actor.id }
@@ -66,6 +67,7 @@ struct Step {
         for key in state.records(index, below: limit).map(\.key).sorted() { remove(Record.self, key) }
     }
 
+    /// Removes a stored token.
     mutating func removeToken(_ id: String) {
         state.namedTokens.set(nil, for: id)
         note(.namedTokens, id, nil)
@@ -194,6 +196,8 @@ struct Step {
 
     /// Rejects a secret that was encrypted with a previous data key. Members that join later could not decrypt it.
     func checkSealing(_ sealed: [UInt8]) throws(CommandRefusal) {
+        // Every encrypted value starts with the ID of its key. The first key has an empty ID, which every value
+        // matches.
         guard sealed.starts(with: state.cluster?.dataKeyID ?? []) else {
             throw CommandRefusal(
                 .dataKeyChanged, "the cluster's encryption key was changed at the same moment; try again")

@@ -11,10 +11,11 @@ package struct AddJoinToken: AppliedChange {
     package var memberName = ""
     /// SHA-256 of the secret, 32 bytes.
     package var secretHash: [UInt8] = []
-    /// The same expiry as in the encoded token.
+    /// The same expiry as in the encoded token. A token for ephemeral verifiers has the latest possible time.
     package var expiresAt: Int64 = 0
     /// The secret, encrypted with the cluster's data key, so that administrators can view the token until it is used.
     package var sealedSecret: [UInt8]?
+    /// The kind of member that may join with the token, and how many may join.
     package var admission = Admission()
 
     init() {}
@@ -44,6 +45,7 @@ package struct AddJoinToken: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster") }
 
+    /// A copy without `sealedSecret`. It keeps the hash, so the token can still be used but no longer viewed.
     var withoutSecret: Self {
         var token = self
         token.sealedSecret = nil
@@ -66,12 +68,13 @@ package struct AddJoinToken: AppliedChange {
             step.removeAll(JoinTokenRecord.self) { $0.expiresAt <= now }
         }
         try step.checkRoom(step.state.joinTokens.count, below: StateLimits.joinTokensMax, "join tokens")
+        // If the data key was rotated after the proposer encrypted the secret, only the hash is stored.
         let token = step.canStore(sealedSecret: sealedSecret) ? self : withoutSecret
         step.put(JoinTokenRecord(token: token, createdAt: step.now, createdBy: step.author, trace: step.trace))
         return step.done(id)
     }
 
-    /// Removes an earlier token for the same member name. A token for ephemeral verifiers is never replaced.
+    /// Removes an earlier token for the same member name. Rejects the command if that token is for ephemeral verifiers.
     private func cancelEarlierToken(in step: inout Step) throws(CommandRefusal) {
         guard let earlier = step.state.joinToken(forMember: memberName) else { return }
         guard !earlier.admission.isEphemeral else {

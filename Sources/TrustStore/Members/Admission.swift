@@ -32,7 +32,8 @@ package struct Admission: Sendable, Equatable {
         isEphemeral = ephemeral == true
     }
 
-    /// Machines that share a token get a prefix of their ID appended to the name.
+    /// The name of a member that joins with a token named `tokenName`. Machines that share a token get a prefix of
+    /// their ID appended to that name.
     func name(of member: MemberID, after tokenName: String) -> String {
         guard replicas != nil else { return tokenName }
         return "\(tokenName)-\(member.description.prefix(Self.suffixLength))"

@@ -55,6 +55,7 @@ package struct ChangeMember: AppliedChange {
                 .memberChanged, "the member was changed meanwhile; look at it again, then repeat the change")
         }
         let mayBecomeVoter = role == .voter || role == .automatic
+        // A verifier never votes and has no addresses.
         if addresses != nil || mayBecomeVoter { try record.checkIsNoVerifier() }
         if let name, name != record.name {
             try claim(name, in: &step)

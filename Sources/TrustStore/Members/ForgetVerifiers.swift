@@ -1,12 +1,16 @@
 import HashTreeCollections
 package import Raft
 
-/// Removes ephemeral verifiers. Only the leader proposes it.
+/// Removes ephemeral verifiers. Only the leader puts it in the log.
+///
+/// A verifier that is known to have stopped is removed in one step. An unreachable verifier may still accept tokens, so
+/// it takes two. The first change replaces its member record with a `RemovedMemberRecord`. The second change deletes
+/// that record once the verifier is too stale to accept tokens.
 package struct ForgetVerifiers: AppliedChange {
     static let kind = ChangeKind("forget_verifiers", event: "cluster-verifiers-forgotten", since: 5)
     var facts: ChangeFacts { .neutral }
 
-    /// Member IDs. Those that are not ephemeral verifiers are ignored.
+    /// Member IDs. An ID is ignored unless it belongs to a current or a removed ephemeral verifier.
     var members: [String] = []
     /// True if the verifiers are known to accept no more tokens. Otherwise, each leaves a `RemovedMemberRecord`, for
     /// which revocations wait.
@@ -37,6 +41,8 @@ package struct ForgetVerifiers: AppliedChange {
                     step.remove(ephemeral: member)
                 }
             } else if haveStopped, step.state.removedMembers[id]?.isEphemeral == true {
+                // An earlier change removed this verifier while it could still accept tokens. Revocations no longer
+                // need to wait for it, so its record is deleted.
                 step.remove(RemovedMemberRecord.self, id)
             }
         }
@@ -48,6 +54,8 @@ extension Step {
     /// Removes an ephemeral verifier that may still be running, and keeps a record of it.
     mutating func remove(ephemeral member: MemberRecord) {
         remove(MemberRecord.self, member.id)
+        // `keepUntil` has no effect for an ephemeral verifier. Its record is kept until a `ForgetVerifiers` with
+        // `haveStopped` names it.
         put(RemovedMemberRecord(member, at: now, keepUntil: now, index: index))
     }
 }

@@ -91,7 +91,7 @@ package struct JoinMember: AppliedChange {
     }
 
     /// Counts one use of the token, and removes the token after its last use. A token for ephemeral verifiers is never
-    /// used up, but limits how many of them exist at once.
+    /// used up. The command is rejected if that token already has as many verifiers as it allows.
     private func consume(_ token: JoinTokenRecord, in step: inout Step) throws(CommandRefusal) {
         if token.admission.isEphemeral {
             if let refusal = step.state.refusalIfFull(token) { throw refusal }
@@ -106,6 +106,7 @@ package struct JoinMember: AppliedChange {
 
     private func addMember(admittedBy token: JoinTokenRecord, in step: inout Step) {
         var record = MemberRecord(member, joinedAt: step.now, joinedIndex: step.index, joinTokenID: tokenID)
+        // The token decides whether the member is a replica, a verifier or an ephemeral verifier.
         token.admission.restrict(&record)
         // A verifier gets no secret, but it receives all records, so it is traced too. An ephemeral verifier needs no
         // trace, because it is removed with its token.

@@ -12,7 +12,7 @@ package struct MemberRecord: Sendable, Equatable {
     /// DER, signed by the cluster CA.
     package var certificate: [UInt8] = []
     package var joinedAt: Int64 = 0
-    /// The newest command format this member's binary understands; see `TrustState.featureLevel`.
+    /// The highest feature level that the member's binary supported when the member joined.
     package var featureLevel: Int64 = 0
     /// The index of the log entry that added the member. A repeated join returns it.
     package var joinedIndex = LogIndex.zero

@@ -1,8 +1,10 @@
 import HashTreeCollections
 package import Raft
 
-/// A removed member. The record is kept until its certificate expires. If the member reconnects, it is informed of its
-/// removal. The cluster's CRL lists its certificate.
+/// A removed member. If the member reconnects, it is informed of its removal.
+///
+/// The cluster's CRL lists its certificate, and the record is kept until that certificate expires, unless the table is
+/// full. An ephemeral verifier is not listed, and its record is kept only while it may still accept tokens.
 package struct RemovedMemberRecord: Sendable, Equatable {
     package var id = MemberID(high: 0, low: 0)
     package var name = ""
@@ -11,7 +13,7 @@ package struct RemovedMemberRecord: Sendable, Equatable {
     /// DER.
     package var certificate: [UInt8] = []
     package var removedAt: Int64 = 0
-    /// The time after which the record may be deleted.
+    /// The time after which the record may be deleted. It is ignored for an ephemeral verifier.
     package var keepUntil: Int64 = 0
     /// The index of the log entry that removed the member.
     package var index = LogIndex.zero
@@ -22,7 +24,7 @@ package struct RemovedMemberRecord: Sendable, Equatable {
     package var mayBeRunning: Bool = false
     /// The operator has agreed to lose this member's log entries up to this index.
     package var discardThrough: LogIndex = .zero
-    /// The record of an ephemeral verifier is kept exactly until that verifier must be stale (`ForgetVerifiers`).
+    /// True for an ephemeral verifier. `ForgetVerifiers` deletes its record once it is too stale to accept tokens.
     package var isEphemeral: Bool = false
     /// For an ephemeral verifier, the entry that added it. It has applied all earlier settings.
     package var joinedIndex: LogIndex = .zero
@@ -68,7 +70,8 @@ extension RemovedMemberRecord: TableRow {
 
 extension Step {
     /// Deletes the records of removed members whose certificates have expired. With `leavingRoom`, it also deletes the
-    /// oldest records if the table is full, so that removing a member is always possible.
+    /// oldest records if the table is full, so that removing a member is always possible. The records of ephemeral
+    /// verifiers are neither deleted nor counted.
     mutating func forgetRemovedMembers(leavingRoom: Bool) {
         let now = now
         // Also sort by ID, because one entry may remove many members and the order of a hash map differs between

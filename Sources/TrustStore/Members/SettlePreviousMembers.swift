@@ -10,7 +10,8 @@ package struct SettlePreviousMembers: AppliedChange {
     package private(set) var members: [String] = []
     /// True if they have reported that they stopped verifying tokens, or if an operator has declared it.
     var haveStopped: Bool = false
-    /// See `RemovedMemberRecord.discardThrough`.
+    /// The operator has agreed to lose these members' log entries up to this index, including any revocations in them.
+    /// Zero keeps the stored value.
     var discardThrough: LogIndex = .zero
 
     /// A value for `discardThrough` that covers every entry, because no log reaches this index.
