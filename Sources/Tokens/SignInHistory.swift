@@ -16,6 +16,10 @@ package struct SignInHistory: Sendable, Equatable {
         self.tokenIDs = tokenIDs
     }
 
+    /// Whether the sign-in was revoked by one of its IDs, or by a revocation of the subject, the issuer or all tokens
+    /// that covers its start.
+    ///
+    /// - Parameter token: the refreshed ID token.
     package func isRevoked(renewedBy token: VerifiedToken, in view: TokenView) -> Bool {
         let state = view.state
         if tokenIDs.contains(where: { state.revokedTokens.contains($0) }) { return true }

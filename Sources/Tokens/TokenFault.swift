@@ -2,7 +2,9 @@
 /// `reason`.
 enum TokenFault: Equatable {
     // Invalid claims. These faults do not depend on when the token is used.
+    /// The names of the required claims that the token lacks.
     case missing([String])
+    /// The claims `scope` and `Allow` list different scopes.
     case scopesDiffer
     case idNotRevocable
     /// A lineage claim, such as `parent_jti`, is malformed.
@@ -11,6 +13,7 @@ enum TokenFault: Equatable {
     case unreadableTrace
     case unreadableClientCertificate
     /// These apply only to tokens of a trusted issuer.
+    /// `outlivesSession` means that a token with a `sid` lives longer than the revocation of a session is stored.
     case logoutToken, subjectNotRevocable, outlivesSession
 
     // Origin.
@@ -21,6 +24,7 @@ enum TokenFault: Equatable {
     case parentSignerRefused(String, RejectionReason)
 
     // Validity period.
+    /// `early` refers to `nbf`. `datedAhead` means that the `iat` of a trusted issuer's token is too far in the future.
     case certificateNotValid, expired, early, datedAhead
 
     // Revocations.
@@ -29,6 +33,7 @@ enum TokenFault: Equatable {
     case ancestorRevoked
     /// Unlike a revocation, these can be lifted.
     case subjectSuspended, keyDisabled
+    /// A CRL causes the rejection of a certificate on which the token depends.
     case refusedByList(certificate: String, RejectionReason)
     /// The role through which the token was issued has been removed or narrowed.
     case roleChanged

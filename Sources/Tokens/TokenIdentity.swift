@@ -12,13 +12,19 @@ struct TokenIdentity {
     private(set) var scopes = ScopeSet([])
     private(set) var audiences: [String]?
     private(set) var lineage = TokenLineage()
+    /// Nil unless a trusted issuer signed the token.
     private(set) var foreign: ForeignOrigin?
+    /// The `client_id` of a token that the cluster issued.
     private(set) var client: String?
+    /// The certificate of `client`, if a trusted CA admitted it without a trust store entry.
     private(set) var authorityClient: AuthorityClient?
+    /// The fingerprints of the certificates whose revocation also revokes the token.
     private(set) var certificates: [String] = []
+    /// The `kid` of a token that a certificate or a trusted issuer signed. It identifies no key of the cluster.
     private(set) var unknownKeyID: String?
     private(set) var certificateValidity: ClosedRange<Int64>?
 
+    /// - Parameter faults: receives each fault of the claims. If there is one, the token must be rejected.
     init(_ claims: borrowing JWTClaims, by signer: TokenSigner, id tokenID: String, faults: inout [TokenFault]) {
         audiences = claims.audiences
         switch signer {

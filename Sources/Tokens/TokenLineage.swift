@@ -3,6 +3,8 @@ internal import TrustStore
 
 /// The tokens, keys and clients that a cluster token was derived from, according to its claims. If any of them is
 /// revoked, retired or removed, the token is rejected too.
+///
+/// A trusted issuer's token has no parents. Its lineage holds only the time of the sign-in.
 package struct TokenLineage: Sendable {
     /// The IDs of the parent tokens, oldest first.
     package private(set) var tokenIDs: [String] = []
@@ -10,7 +12,8 @@ package struct TokenLineage: Sendable {
     package private(set) var keyIDs: [String] = []
     /// The clients that obtained or signed the parent tokens, as certificate fingerprints or OAuth client IDs.
     package private(set) var clients: [String] = []
-    /// When the oldest parent token was issued. Nil if the token has no parent or does not state the time.
+    /// When the oldest parent token was issued, or when the user signed in at a trusted issuer. Nil if the token states
+    /// neither time.
     package private(set) var issuedAt: Int64?
 
     /// The name of the trusted issuer that issued the oldest parent token.

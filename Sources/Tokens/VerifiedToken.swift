@@ -5,10 +5,11 @@ package import Raft
 internal import Synchronization
 internal import TrustStore
 
-/// A token whose signature was valid when it was checked, with its claims parsed into types.
+/// A token whose signature was valid when it was checked, with its claims parsed into types. An API key or another
+/// stored token can also be built from its record, without a signature.
 ///
-/// It does not show that the token is accepted now. `TokenRules` checks the times, the revocations, the state of the key
-/// and the scopes at each use. The signature cache and every verdict share one object, whose claims never change.
+/// It does not show that the token is accepted now. `TokenRules` checks the times, the revocations, the state of the
+/// key and the scopes at each use. The signature cache and every verdict share one object, whose claims never change.
 package final class VerifiedToken: Sendable {
     /// The client that may present the token (RFC 8705 §3).
     enum Binding: Sendable, Equatable {
@@ -23,6 +24,7 @@ package final class VerifiedToken: Sendable {
     /// A `kid`, or the fingerprint of the certificate whose key signed.
     package let keyID: String
     /// The version of the key's record when the signature was checked.
+    /// It is zero for a token that is built from its record.
     package let keyVersion: LogIndex
     package let issuer: String?
     package let subject: String
@@ -38,11 +40,12 @@ package final class VerifiedToken: Sendable {
     package let issuedAt: Int64?
     /// All claims, as signed.
     package var claims: JSONObject { signedClaims ?? apiKeyClaims }
-    /// Nil for an API key. Keys are not cached, so their claims are built only on request.
+    /// Nil for a token that is built from its record. API keys are not cached, so their claims are built only on
+    /// request.
     private let signedClaims: JSONObject?
     let binding: Binding
     package let lineage: TokenLineage
-    /// Empty for a token that the cluster did not sign, and for one from a version before 0.3.0.
+    /// Empty for a token that a certificate or a trusted issuer signed, and for one from a version before 0.3.0.
     let trace: IssuanceTrace
     /// Nil unless the cluster issued the token through a role or for the holder of one.
     let roles: TokenRoles?
@@ -73,6 +76,7 @@ package final class VerifiedToken: Sendable {
     let strangeKeyID: String?
     /// The validity period of the certificate that signed the token, in Unix seconds. Nil for other signers.
     let certificateValidity: ClosedRange<Int64>?
+    /// Nil unless the token is an API key.
     let apiKey: PresentedAPIKey?
     /// The day on which `UseRecorder` last handled this object, in days since 1970. It never affects a verdict.
     let recordedDay: Atomic<Int64> = Atomic(-1)
@@ -182,6 +186,7 @@ package final class VerifiedToken: Sendable {
         certificateValidity = nil
         certificates = Fingerprint.isValid(subject) ? [subject] : []
         certificateRevocationNames = certificates.map(RevocationTarget.name(ofCertificate:))
+        // The record already has the use on this day, so `UseRecorder` can skip it.
         if let day: UTCDay = previous == nil ? record.lastUsedOn : previous?.lastUsedOn {
             recordedDay.store(day.daysSince1970, ordering: .relaxed)
         }

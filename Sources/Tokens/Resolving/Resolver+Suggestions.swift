@@ -30,6 +30,7 @@ extension Resolver {
             allItems.filter { !$0.kind.isShared && !$0.isDeleted } + tokens.prefix(Self.namesakesMax).map(view.item)
 
         var ownerNames: [String] = credentials.flatMap { [$0.owner] + Identifier.names(ofID: $0.id, in: view.state) }
+        // Only a caller without limiting roles may see issuers.
         if roles == nil { ownerNames += view.state.issuers.keys }
         var suggestions: [String] = near(ownerNames)
         // A token's name reaches only that token, so it is suggested only if no owner is similar.
@@ -66,6 +67,7 @@ extension Resolver {
     /// Warnings for a request that takes the text literally as a subject or an owner.
     package func warnings(forSubject text: String) -> [String] {
         let found: [Match] = matches(of: text)
+        // The text is the exact name of a known owner, so taking it literally needs no warning.
         guard !found.contains(where: { $0.kind == .owner && $0.way == .name }) else { return [] }
         let unaffected: [Match] = found.filter {
             !$0.standing.hasEnded && $0.kind != .certificate && $0.kind != .client

@@ -33,7 +33,8 @@ package struct Resolver: Sendable {
 
     private func isVisible(_ item: AccessItem) -> Bool { Self.isVisible(item, to: roles, in: view.state) }
 
-    /// Applies the rules for ambiguity. See `[Match].isAmbiguous` for the result.
+    /// Returns the matches that remain after the rules of precedence. Several matches mean that the user must choose,
+    /// unless they are secrets or certificates that the text itself contains.
     ///
     /// - Parameters:
     ///   - kind: restricts the result to one kind.
@@ -42,6 +43,7 @@ package struct Resolver: Sendable {
     package func resolve(
         _ text: String, kind: Match.Kind? = nil, acceptsUnseen: Bool = false, withDescendants: Bool = false
     ) -> [Match] {
+        // A text that contains a certificate is searched for certificates and secrets. It is never a name or an ID.
         if !LeakedText.certificates(in: text).isEmpty {
             return secrets(among: Self.candidates(in: text)).filter { kind == nil || $0.kind == kind }
         }
@@ -62,6 +64,7 @@ package struct Resolver: Sendable {
             // The exact name wins over the same name at an issuer.
             let takesTextLiterally = acceptsUnseen || found.contains { $0.way == .name }
             if takesTextLiterally { found.removeAll { $0.way != .name } }
+            // An API key is never taken as a subject, because the ID of a match must not be a secret.
             if found.isEmpty, acceptsUnseen, isVisible(text), !view.isAPIKey(text) {
                 return [Match(kind: .owner, id: text, name: text, way: .format)]
             }
@@ -90,6 +93,7 @@ package struct Resolver: Sendable {
         }
     }
 
+    /// Whether the match can appear in the issuance trace of another credential.
     private func canIssue(_ match: Match) -> Bool { match.principal(in: view.state) != nil }
 
     /// A match for a text that only has the format of a fingerprint or a token ID. A caller with roles gets none.

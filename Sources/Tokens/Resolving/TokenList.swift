@@ -16,6 +16,7 @@ package struct TokenList: Sendable {
         func isVisible(_ record: NamedTokenRecord) -> Bool {
             Resolver.isVisible(view.item(of: record), to: roles, in: view.state)
         }
+        // The entries that resolved to a stored token, and that are also revoked exactly as they were given.
         var literalIDs: [String] = []
         ids = entries
         for (position, text) in entries.enumerated() where Self.needsResolving(text, in: view.state) {

@@ -19,6 +19,7 @@ package struct RoleEffect: Sendable, Equatable {
         tokens: some Sequence<NamedTokenRecord>,
         at now: Int64
     ) {
+        // A removal affects every credential. A change affects those that fit the current role but not the new one.
         func isAffected(_ fits: (RoleRecord) -> Bool) -> Bool {
             guard let changed else { return true }
             guard let current: RoleRecord = before.state.roles[id] else { return false }

@@ -6,6 +6,7 @@ package import TrustStore
 package enum RoleWarnings {
     package static let countMax: Int = 8
 
+    /// Returns one sentence for each such administrator, and at most `countMax` sentences.
     package static func all(for limits: RoleLimits, in view: TokenView, at now: Int64) -> [String] {
         guard limits.allow.contains(.revoke) else { return [] }
         let state: TrustState = view.state

@@ -23,6 +23,7 @@ final class TokenRoles: Sendable {
         self.held = held?.arrayValue?.compactMap(\.stringValue) ?? []
     }
 
+    /// For a token that is built from its stored record.
     init(issuedThrough id: String) {
         issuedThrough = id
         held = []
@@ -96,6 +97,7 @@ extension VerifiedToken {
 
     /// The lifetime that a role limits. For an exchanged token, it counts from the issue time of the first token.
     fileprivate var lifetimeSeconds: Int64 {
+        // A missing issue time or expiry counts as the longest possible lifetime.
         let start: Int64 = max(0, min(issuedAt ?? 0, lineage.issuedAt ?? .max))
         let end: Int64 = apiKey?.expiresAt ?? expiresAt ?? .max
         return max(end, start) - start
@@ -110,6 +112,7 @@ extension MintRequest {
 
     /// Throws unless `role` allows this request. The minter checks the finished token again.
     package func check(against role: RoleRecord) throws(CommandRefusal) {
+        // A request without a lifetime gets the default later. Zero passes every limit until then.
         try role.checkToken(subject: subject, scopes: scopes, audiences: audiences, seconds: lifetimeSeconds ?? 0)
         guard claims.members.isEmpty else { throw role.refusal(Self.claimsRefusal) }
     }

@@ -1,7 +1,8 @@
 /// A set of signature digests with a size limit: a hash table with open addressing and linear probing.
 ///
 /// Entries leave only when the table is rebuilt, which happens when it is three quarters full. A rebuild drops expired
-/// tokens and leaves the table half full, so a digest takes 32 to 48 bytes.
+/// tokens and leaves the table half full, so a digest takes 32 to 48 bytes. A table at its size limit cannot grow, so
+/// its rebuild may also evict unexpired entries.
 struct SignatureDigestTable: Sendable {
     /// The digest's words are stored inline, because a nested struct would be padded to 32 bytes.
     private struct Slot: Sendable {
@@ -29,6 +30,8 @@ struct SignatureDigestTable: Sendable {
 
     func contains(_ digest: SignatureDigest) -> Bool { !slots.isEmpty && slots[place(of: digest)].expiresAt != 0 }
 
+    /// Does nothing if the token has expired, or if the size limit leaves no room for any entry.
+    ///
     /// - Parameter expiresAt: Unix seconds, or nil for a token that does not expire.
     mutating func insert(_ digest: SignatureDigest, expiresAt: Int64?, now: Int64) {
         let expiresAt = UInt32(clamping: expiresAt ?? .max)

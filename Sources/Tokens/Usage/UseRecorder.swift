@@ -15,6 +15,7 @@ package final class UseRecorder: Sendable {
         /// Uses from this member's previous run. Their records may not be applied here yet either.
         var restored: [UsedCredential: UTCDay] = [:]
 
+        /// Adds the use only if the credential is stored, and the state has no use on this day or later.
         mutating func addUseIfNews(_ credential: UsedCredential, on day: UTCDay, in state: TrustState) {
             guard credential.isNews(on: day, in: state) else { return }
             used[credential] = max(day, used[credential] ?? day)
@@ -30,9 +31,11 @@ package final class UseRecorder: Sendable {
     /// Records the token, and every stored credential whose revocation or removal would invalidate it.
     package func record(_ token: VerifiedToken, in view: TokenView, now: Int64) {
         let today = UTCDay(containing: now)
+        // The signature cache shares the token object between requests, so `recordedDay` skips repeated work.
         guard view.tracksUse, token.recordedDay.load(ordering: .relaxed) != today.daysSince1970 else { return }
         recordSources(of: token, in: view, now: now)
         switch token.method {
+        // These tokens are never stored, so only their sources have a last use.
         case .issuer, .certificate:
             break
         case .cluster, .imported:

@@ -8,6 +8,7 @@ internal import TrustStore
 /// removes the key, the issuer is removed, or the access that it grants is reduced.
 struct IssuerKeyName: Sendable, Equatable {
     let issuer: String
+    /// Changes when the issuer's access is reduced, so that all earlier names stop matching.
     private let narrowedVersion: LogIndex
     private let hash: String
 

@@ -16,5 +16,6 @@ struct IssuerKeySet: Sendable {
             uniquingKeysWith: { first, _ in first })
     }
 
+    /// Nil if this member cannot parse the key.
     subscript(key: IssuerKey) -> PublicKey? { keys[key.publicKey] }
 }

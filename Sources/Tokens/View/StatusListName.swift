@@ -3,6 +3,8 @@ internal import HashTreeCollections
 internal import Notation
 internal import TrustStore
 
+/// The last path segment of a status list's URL, in the form `NUMBER` or `NUMBER.TAG`.
+///
 /// A status list's subject must equal the URL that tokens give for it (IETF Token Status List, §5.1). The path
 /// therefore identifies the base URL. It has no tag for the cluster's first issuer URL, and a hash as the tag for any
 /// other URL.

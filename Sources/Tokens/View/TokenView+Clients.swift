@@ -24,6 +24,7 @@ extension TokenView {
         guard let client = state.oauthClients[id] else { return .unknownClient }
         let permitted = ScopeSet(client.scopes)
         guard token.scopes.names.allSatisfy(permitted.permits) else { return .insufficientScope }
+        // There is no limit if the client lists no audiences and the cluster does not require any.
         guard let limit = AudienceLimit(listed: client.audiences, in: state) else { return nil }
         return limit.allows(token.audiences(obtainedBy: id), in: self) ? nil : .audienceMismatch
     }

@@ -59,7 +59,8 @@ extension TokenView {
         return (IssuerKeyName(first, of: record), verification)
     }
 
-    /// A SPIFFE JWT-SVID may have the `typ` JOSE. No other signer may use it.
+    /// Throws if the `typ` header is not acceptable. A trusted issuer's token may also have the type JOSE, as a SPIFFE
+    /// JWT-SVID can. No other signer may use that type.
     func checkType(of jws: JWSCompact) throws(RejectionReason) {
         do { try TokenRules.checkType(jws.header) } catch {
             guard ["jose", "application/jose"].contains(jws.header.type?.lowercased()),

@@ -8,6 +8,7 @@ extension TokenView {
     /// member's address and no member has that address, the address of `member` is used.
     package func documentsURL(at member: MemberID) -> String? {
         guard let cluster = state.cluster else { return nil }
+        // `foundingIssuer` is nil until the issuer URL is changed.
         guard cluster.foundingIssuer == nil, !isOwnAddress(cluster.issuer) else { return cluster.issuer }
         return state.members[member]?.addresses.first.map { "https://\($0)" } ?? cluster.issuer
     }

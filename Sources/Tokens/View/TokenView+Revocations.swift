@@ -22,6 +22,8 @@ extension TokenView {
 
     /// The revocation of another certificate of the same entry. Revoking one of them revokes all.
     func revocation(beforeRenewalsOf fingerprint: String) -> BroadRevocationRecord? {
+        // An entry has a `renewal` after its owner replaced the certificate, and a `history` after the cluster CA
+        // renewed it.
         guard let record = state.certificateEntry(everNamed: fingerprint),
             record.renewal != nil || record.history != nil
         else { return nil }
@@ -46,12 +48,15 @@ extension TokenView {
     /// trust store entry, or if the path contains a CA that was revoked and then removed.
     func isBarred(_ path: VouchedPath, leaf fingerprint: String) -> Bool {
         if state.issuedCertificates[fingerprint]?.isSuperseded == true { return true }
+        // The twin is the same certificate with another form of its issuer's signature, and so with another
+        // fingerprint.
         if let twin = path.leafTwin, state.issuedCertificates[twin]?.isSuperseded == true { return true }
         let revocations = state.broadRevocations
         guard !revocations.isEmpty else { return false }
         let hadEntry: Bool = [fingerprint, path.leafTwin].compactMap(\.self).contains {
             revocations[RevocationTarget.name(ofFormerCertificate: $0)] != nil
         }
+        // `strangers` are the names of the intermediate CAs in the path that are not trusted CAs themselves.
         return hadEntry || path.strangers.contains { revocations[RevocationTarget.name(ofFormerAuthority: $0)] != nil }
     }
 }

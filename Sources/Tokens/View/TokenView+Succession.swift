@@ -11,8 +11,12 @@ package import TrustStore
 extension TokenView {
     private var storesRestrictions: Bool { state.supports(.removalRestrictions) }
 
+    /// The commands that remove an entry, in the order in which they must be applied.
+    ///
+    /// - Parameter version: The version that the entry must have, or nil to remove it unconditionally.
     package func removal(of record: TrustedCertificateRecord, expecting version: LogIndex?) -> [any Change] {
         let revokes: [any Change] = revocations(ofRenewing: record, expecting: version)
+        // Without a trusted CA, nothing could accept the revoked certificates again.
         let areRevocationsEnough: Bool = !revokes.isEmpty && state.authorities.isEmpty
         let needsRestriction: Bool = storesRestrictions && !areRevocationsEnough
         let removal = RemoveCertificate(
@@ -75,6 +79,9 @@ extension TokenView {
         request.publicKey.spki == (try? new.publicKey)?.spki && request.commonName == fingerprint
     }
 
+    /// The limit that the entry's certificate sets for its owner's renewals. The successor of a self-signed certificate
+    /// may have the same lifetime again. Any other successor must not expire later. Nil if the certificate cannot be
+    /// parsed.
     private static func allowance(renewing record: TrustedCertificateRecord) -> Renewal.Allowance? {
         guard let certificate = try? Certificate(der: record.certificate) else { return nil }
         // A role limits the lifetime, so renewing must not extend it.

@@ -26,6 +26,7 @@ extension TokenView {
 
     private func isUnusable(_ record: SigningKeyRecord) -> Bool {
         let key: TokenKey? = keys.key(for: record)
+        // `hasSecrets` is false on a verifier, which never signs.
         let mustSign: Bool = keys.hasSecrets && record.state != .retiring
         if mustSign { return key?.signing == nil }
         // A member without secrets can load only a public key.
