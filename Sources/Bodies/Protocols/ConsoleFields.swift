@@ -4,12 +4,16 @@ package struct ConsoleSessionFields: Fields {
     package let token = NullableField(
         "token", .string, "A short-lived access token, or null if the user is signed out.")
     package let cluster = Field("cluster", .string)
+    /// The lifetime of `token` in seconds.
     package let expiresIn = OptionalField("expires_in", .integer)
+    /// When the session expires.
     package let endsAt = NullableField("ends_at", .time, mayBeOmitted: true)
     package let user = OptionalField("user", .string)
     package let scopes = OptionalField("scopes", .strings)
     package let roles = OptionalField("roles", .objects(RoleFields.self), "The roles that the session holds.")
+    /// Whether the identity provider's refresh token can extend the session.
     package let renewable = OptionalField("renewable", .boolean)
+    /// The console page to show after a sign-in at an identity provider.
     package let page = OptionalField("page", .string)
     package let refused = NullableField(
         "refused", .string, "When signed out: the reason why the session was rejected.", mayBeOmitted: true)

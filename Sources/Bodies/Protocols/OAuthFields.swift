@@ -55,6 +55,7 @@ package struct OAuthTokenRequestFields: Fields {
         "requested_token_type", .string,
         "An access token or JWT type, as for subject_token_type. Use \(OAuthName.jwtType) for applications that accept only typ JWT."
     )
+    /// Declared only so that the token endpoint can reject it.
     package let actorToken = OptionalField("actor_token", .string, isDocumented: false)
 
     package init() {}

@@ -6,9 +6,13 @@ package struct AuditHeadFields: Fields {
     package let index = Field("index", .integer)
     package let term = Field("term", .integer)
     package let chain = Field("chain", .string)
+    /// The first index after the last gap. The member has every entry from here to `index`.
     package let fromIndex = Field("from_index", .integer)
+    /// The last index in the archive. Later entries are still in the Raft log.
     package let archivedThrough = Field("archived_through", .integer)
+    /// Why the archive cannot be written, or null if it can.
     package let trouble = NullableField("trouble", .string)
+    /// The number of requests that this member denied because the caller lacked a scope.
     package let refusedCalls = Field("refused_calls", .integer)
     package let missing = OptionalField(
         "missing", .objects(AuditGapFields.self), "The entries that this member lacks. Absent if it has all of them.")
@@ -22,7 +26,9 @@ package struct AuditPageFields: Fields {
 
     package let entries = Field("entries", .objects(AuditEntryFields.self))
     package let base = NullableField("base", .object(AuditPositionFields.self), mayBeOmitted: true)
+    /// The last index that the request examined, even if a filter omitted that entry.
     package let through = OptionalField("through", .integer)
+    /// The value of `after` for the next page, or null on the last page.
     package let nextAfter = NullableField("next_after", .integer, mayBeOmitted: true)
     package let nextBefore = NullableField("next_before", .integer, mayBeOmitted: true)
     package let missing = OptionalField(

@@ -67,6 +67,7 @@ package struct AuthorityChangeFields: Fields {
         "URL (http://HOST[:PORT]/PATH) from which the leader fetches the CRL, in DER or PEM. If empty (default), you import the CRL manually."
     )
 
+    /// - Parameter secondsMin: zero in an update, where that value restores the default interval.
     fileprivate static func crlRefresh(from secondsMin: Int64) -> OptionalField<Int64> {
         let range: ClosedRange<Int64> = AuthorityRecord.listRefreshRange
         return OptionalField(

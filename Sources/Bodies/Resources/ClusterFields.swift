@@ -25,6 +25,7 @@ package struct ClusterStatusFields: Fields {
         "stored_tokens", .integer, "The number of API keys and named tokens, including those that have ended.")
     package let outOfService = NullableField("out_of_service", .string)
     package let time = NullableField("time", .time)
+    /// How far the log's time is ahead of the cluster's time. It is zero if the log is not ahead.
     package let logAheadMs = NullableField("log_ahead_ms", .integer)
     package let recovering = Field("recovering", .boolean)
     package let snapshot = NullableField("snapshot", .object(SnapshotProgressFields.self))

@@ -43,6 +43,7 @@ package struct SkippedIssuerKeyFields: Fields {
     package static let summary: String = "A published key that Credence does not use."
 
     package let reason = Field("reason", .string)
+    /// True for a key with another purpose, such as encryption. Skipping such a key is normal.
     package let otherUse = Field("other_use", .boolean)
 
     package init() {}
@@ -77,6 +78,7 @@ package struct IssuerSettingsFields: Fields {
         "keys", .any.documented(as: .anyObject),
         "Public keys of an issuer that no member can reach, as a JWKS object or a string of PEM keys.")
     package let refreshSeconds = OptionalField(
+        // Zero selects the default interval.
         "refresh_seconds", .integer(0...IssuerRecord.refreshRange.upperBound),
         "Interval between key fetches in seconds, 10 to 604800. Default: \(IssuerRecord.refreshSecondsDefault).")
 
@@ -120,6 +122,7 @@ package struct SignInProviderFields: Fields {
     package let scopes = Field("scopes", .strings)
     package let ca = OptionalField("ca", .string)
     package let discoveryURL = OptionalField("discovery_url", .string)
+    /// True if an administrator chose the scopes. They are then requested even if the provider does not list them.
     package let exactScopes = OptionalField("exact_scopes", .boolean)
 
     package init() {}

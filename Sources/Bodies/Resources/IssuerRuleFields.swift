@@ -8,6 +8,8 @@ package struct IssuerRuleFields: Fields {
     package let match = Field("match", .map(.strings), "The patterns for each claim.")
     package let scopes = Field("scopes", .strings)
     package let projects = Field("projects", .strings)
+    /// Selects how the conditions are read. Version 2 also finds claim names that contain slashes, and compares `scope`
+    /// and `scp` word by word.
     package let version = Field("version", .integer, absent: 1)
     package let audiences = OptionalField("audiences", .strings, "If empty, the setting client_audiences decides.")
 

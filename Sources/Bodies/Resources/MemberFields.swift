@@ -80,6 +80,7 @@ package struct MembershipFields: Fields {
 
     package let endorsements = Field(
         "endorsements", .strings, "Certificates that link previous cluster CAs to the current one.")
+    /// Whether the member that the query names is in this cluster's member list.
     package let isMember = OptionalField("is_member", .boolean)
 
     package init() {}

@@ -81,6 +81,7 @@ package enum ExpiringKind: String, Sendable, CaseIterable {
 }
 
 package enum RenewalStatus: String, Sendable, CaseIterable {
+    /// A certificate is `automatic` if its holder can renew it, and `manual` otherwise.
     case manual, automatic
     /// It is renewable, but its holder has used up half of the time in which it should renew.
     case overdue

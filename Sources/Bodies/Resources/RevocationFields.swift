@@ -112,6 +112,8 @@ package struct MemberEffectFields: Fields {
     package static let summary: String = "Whether one member enforces a revocation."
 
     package let name = Field("name", .string)
+    /// With `stale`, the staleness bound has passed, so the member either has the change or rejects all tokens. With
+    /// `waiting`, the bound has not passed yet. With `unknown`, the member may still accept the credential.
     package let reason = Field("reason", .values(["applied", "stale", "unknown", "waiting"]))
     package let afterMs = NullableField(
         "after_ms", .integer, "Milliseconds that the member took to apply the revocation.", mayBeOmitted: true)
