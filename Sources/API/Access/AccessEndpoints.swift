@@ -19,6 +19,7 @@ enum AccessEndpoints {
         async throws(Problem) -> Body<AccessRevocationResultFields>
     {
         let extent = extent(of: request)
+        // Without `since`, all descendants are revoked, whenever they were issued.
         let since = request.since ?? 0
         guard request.since == nil || extent != .own else {
             throw request.problem(\.since, "requires with_descendants")
@@ -42,11 +43,13 @@ enum AccessEndpoints {
         result.of = request.of
         result.complete = !remaining.contains(where: run.revocation.includes)
         result.revoked = AccessReport.list(revoked.map(\.afterRevocation), in: after.state)
+        // `total` can exceed the number of items, because one item can stand for many similar API keys.
         result.revokedCount = revoked.total
         result.remaining = AccessReport.list(remaining, in: after.state)
         result.remainingCount = remaining.total
 
         var warnings: [String] = []
+        // `isMade` marks a descendant, so this means that the owner has no stored credential of its own.
         if extent != .descendants, run.before.graph.items.allSatisfy(\.isMade) {
             warnings.append(AccessReport.unknownHolderWarning(request.of))
         }

@@ -11,6 +11,7 @@ enum BootstrapEndpoint {
         .postJSON(BootstrapRequest.path, document, parsing: BootstrapRequest.init(json:)) {
             (exchange, request) async throws(Problem) in
             try exchange.limitStrangers()
+            // `bootstrap` is nil if this member has no cluster secret.
             guard let admission = exchange.settings.bootstrap else { throw refusal }
             let connection = exchange.request.connection
             let proof = try serverProof(answering: request, on: connection, secret: admission.secret)

@@ -35,6 +35,7 @@ struct ClusterFormation {
             } catch {
                 switch error {
                 case .joinRefused, .joinUnreachable, .joinTokenExpired:
+                    // A token from a peer can be requested again. A failure with the operator's own token is final.
                     guard options.member.joinToken == nil else { throw .start(error) }
                     logger.warning("the join failed; querying the listed peers again", metadata: ["reason": "\(error)"])
                     try await pause(Self.joinRetryDelay)
@@ -44,6 +45,7 @@ struct ClusterFormation {
         }
     }
 
+    /// Nil if the data directory already holds a member. The files of an unfinished bootstrap or join are deleted.
     private func lockEmptyDirectory() throws(ServerError) -> EmptyDirectory? {
         do throws(StartError) {
             return try EmptyDirectory.lock(for: options.member)
@@ -96,6 +98,7 @@ struct ClusterFormation {
             switch step {
             case .create where options.member.mayCreateCluster: return nil
             case .create: wait = .creationForbidden
+            // The cluster is created only if the next round gets the same responses.
             case .confirm: continue
             case .wait(let reason): wait = reason
             case .join(let members):

@@ -14,7 +14,8 @@ struct ConsoleCookies {
         "\(name)=\(value); Max-Age=\(max(0, seconds)); HttpOnly; Secure; SameSite=Strict"
     }
 
-    /// Returns nil if several cookies have this name, because another host of the domain may have set one of them.
+    /// Nil if the cookie is missing or empty. Also nil if several cookies have this name, because another host of the
+    /// domain may have set one of them.
     func cookie(named name: String) -> String? {
         let pairs = exchange.request.head.values(of: .cookie).flatMap { $0.split(separator: ";") }.map(\.trimmingSpaces)
         let values = pairs.filter { $0.hasPrefix("\(name)=") }.map { $0.dropFirst(name.count + 1) }
@@ -30,6 +31,7 @@ struct ConsoleCookies {
     /// Whether the console can extend its session through the identity provider.
     var isRenewable: Bool { providerCookie?.renewal != nil }
 
+    /// Sets the provider cookie in the response. If this member cannot encrypt it, the old cookie is deleted instead.
     func keeping(_ cookie: ProviderCookie, seconds: Int64, in answer: Answer) -> Answer {
         guard let text = cookie.text(member: exchange.member) else { return forgettingProvider(in: answer) }
         return answer.with(.setCookie, Self.cookie(providerCookieName, text, seconds: seconds))

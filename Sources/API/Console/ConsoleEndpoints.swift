@@ -66,6 +66,8 @@ extension Answer {
 
     /// Adds the security headers. The page can load scripts from and connect to only its own origin, and cannot be
     /// framed.
+    ///
+    /// - Parameter styles: the CSP hash of the page's inline styles. Nil allows stylesheets from the page's own origin.
     func guardingPage(styles: String?) -> Answer {
         with(.contentSecurityPolicy, Self.contentPolicy(styles: styles)).with(.crossOriginOpenerPolicy, "same-origin")
             .with(.referrerPolicy, "no-referrer")

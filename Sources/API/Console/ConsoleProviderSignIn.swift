@@ -104,6 +104,7 @@ private struct ProviderSignInFlow {
     private func startSession(
         with tokens: ProviderTokens, from provider: String, page: String, after previous: ConsoleRenewal?
     ) async throws -> Answer {
+        // If the provider sends no new refresh token, the previous one stays in use.
         let refreshToken = tokens.refreshToken ?? previous?.refreshToken
         let extraFields = Body<ConsoleSessionFields> {
             $0.renewable = refreshToken != nil
@@ -119,7 +120,8 @@ private struct ProviderSignInFlow {
         return cookies.keeping(.renewable(renewal), seconds: ConsoleSession.secondsMax, in: started.answer)
     }
 
-    /// Returns this request with the ID token as its caller.
+    /// Returns this request with the ID token as its caller. Throws if the token is rejected or its sign-in was
+    /// revoked. If the token may have been signed with a new key, the provider's keys are fetched first.
     private func authenticated(by idToken: String, continuing history: SignInHistory?) async throws -> Exchange {
         var later = exchange
         // The state may have changed during the request to the provider.
@@ -147,6 +149,7 @@ private struct ProviderSignInFlow {
         case .accepted(let token) where history?.isRevoked(renewedBy: token, in: later.view.tokens) == true:
             throw Problem.badRequest("the sign-in was revoked; sign in again")
         case .accepted(let token): later.caller = .token(token)
+        // Such a reason means that this member cannot decide, for example because it is stale.
         case .rejected(let reason, _) where reason.isOfMember: throw Problem(ofMember: reason)
         case .rejected(let reason, _):
             var problem = Problem.badRequest(

@@ -30,6 +30,7 @@ struct ConsoleRenewal: Equatable {
         id = previous?.id ?? Base64URL.encode(SecureRandom.bytes(Self.idByteCount))
         sessionID = session.tokenID
         subject = session.subject
+        // An unknown time counts as zero, so that every revocation of the subject covers the sign-in.
         startedAt = session.lineage.issuedAt ?? 0
         expiresAt = now + ConsoleSession.secondsMax
     }
@@ -58,6 +59,7 @@ struct ConsoleRenewal: Equatable {
         self.expiresAt = expiresAt
     }
 
+    /// Nil if this member cannot encrypt the cookie.
     func cookie(member: Member) -> String? {
         let json: JSON = [
             "provider": .string(provider), "refresh_token": .string(refreshToken), "id": .string(id),

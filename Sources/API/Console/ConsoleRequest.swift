@@ -5,6 +5,7 @@ import HTTPTypes
 struct ConsoleRequest {
     let exchange: Exchange
 
+    /// Throws unless the console is enabled, and the browser states that a page of this origin sent the request.
     func requireOwnPage() throws(Problem) {
         try requireConsole()
         guard exchange.request.head.values(of: .secFetchSite) == ["same-origin"] else {

@@ -9,6 +9,7 @@ enum ConsoleSession {
     /// The client ID in tokens with which the console acts for a user.
     static let client = "console"
     static let secondsMax: Int64 = 8 * 3_600
+    /// The lifetime of the access token that the page keeps in memory.
     static let pageSeconds: Int64 = 600
     /// Browsers silently drop larger cookies.
     static let cookieBytesMax = 4_000

@@ -22,7 +22,10 @@ struct ConsoleSessions {
         let session: VerifiedToken
     }
 
+    /// Issues a session token for the caller, and a first access token for the page.
+    ///
     /// - Parameter extraFields: The values of `renewable` and `page` for the response.
+    /// - Parameter history: The sign-in that this session renews, or nil for a new sign-in.
     func beginSession(_ extraFields: Body<ConsoleSessionFields> = Body(), continuing history: SignInHistory? = nil)
         async throws -> Started
     {
@@ -61,6 +64,7 @@ struct ConsoleSessions {
     /// The session never has more scopes or a longer lifetime than the caller's credential, and is revoked with it.
     private func sessionRequest() throws(Problem) -> MintRequest {
         let scopes: [String] = ConsoleSession.scopes(of: exchange.caller, in: exchange.view.tokens)
+        // `isOfMember` means that this member cannot decide, for example because it is stale.
         if case .untrusted(let reason?) = exchange.caller, reason.isOfMember { throw Problem(ofMember: reason) }
         guard !scopes.isEmpty else { throw .notAuthorized(.missing) }
         let now = exchange.member.time.roughSeconds
@@ -132,10 +136,11 @@ struct ConsoleSessions {
         // A session that has only roles ends when the last of them is removed.
         let hasAccess: Bool = !ConsoleSession.scopes(of: .token(session), in: view.tokens).isEmpty
         guard !hasAccess else { return verdict }
+        // A stale member may have missed the creation of the role, so it reports its own staleness instead.
         return .rejected(exchange.member.freshness(of: view).isFresh ? .insufficientScope : .memberStale, session)
     }
 
-    /// Returns the short-lived access token and the session details that the page uses.
+    /// Issues a short-lived access token, and returns it with the session details that the page uses.
     private func page(of session: VerifiedToken, in view: MemberView, _ extraFields: Body<ConsoleSessionFields>)
         throws -> Answer
     {
@@ -167,6 +172,8 @@ struct ConsoleSessions {
     }
 
     /// Being signed out is a successful response, because a browser would log an error status.
+    ///
+    /// - Parameter reason: Why the session was rejected, or nil if the browser sent none.
     private func signedOut(refused reason: RejectionReason?) -> Answer {
         var certificate: Body<ConsoleCertificateFields>?
         if case .certificate(let record, nil) = exchange.caller,

@@ -9,8 +9,9 @@ import TrustStore
 /// Ends a console session and its renewal, in the cluster and at the identity provider.
 struct ConsoleSignOut {
     let exchange: Exchange
-    /// Nil if the session token has already expired.
+    /// Nil if the browser sent no session token, or if the token is rejected, for example because it has expired.
     let session: VerifiedToken?
+    /// Nil unless the browser sent a valid cookie with the provider's refresh token.
     let renewal: ConsoleRenewal?
 
     /// Returns whether the cluster stored all revocations. The browser deletes its cookies in either case.

@@ -4,8 +4,10 @@ import Health
 import Raft
 import TrustStore
 
-/// The doctor's checks that one cluster, and only one, serves the members' addresses.
+/// The doctor's checks that one cluster, and only one, serves the members' addresses, and that the server certificate
+/// includes the service addresses.
 enum DeploymentFindings {
+    /// - Parameter mayCreateFromPeers: true if this member has a cluster secret and is allowed to create a cluster.
     static func all(of member: Member, _ status: ClusterStatus, mayCreateFromPeers: Bool) -> [Finding] {
         let cluster: ClusterRecord? = member.view.state.cluster
         let voters: [MemberStatus] = status.members.filter { $0.role == .voter }
@@ -17,6 +19,7 @@ enum DeploymentFindings {
         if mayCreateFromPeers, !isProtected {
             findings.append(peerList(member.listedPeers, voters: voters.map { ($0.name, $0.addresses) }))
         }
+        // A server certificate that an operator supplied is not checked here.
         if let cluster, !cluster.isServerCertificateOperators, let der = cluster.serverCertificate.first,
             let certificate = try? Certificate(der: der)
         {
@@ -25,6 +28,7 @@ enum DeploymentFindings {
         return findings.compactMap { $0 }
     }
 
+    /// Reports a member from before a restore or a recovery that is still running.
     static func previous(_ member: PreviousMember) -> Finding {
         guard !member.hasLostRevocations else {
             return Finding(
@@ -41,6 +45,7 @@ enum DeploymentFindings {
             advice: "stop it, run credence member wipe on it, and join it again", alarm: "a-previous-member-is-running")
     }
 
+    /// Warns about members from before a restore or a recovery that are not known to have stopped.
     static func unconfirmed(in state: TrustState) -> Finding? {
         let names: [String] = state.previousMembers.filter(\.mayBeRunning).map(\.name)
         guard !names.isEmpty else { return nil }

@@ -54,6 +54,7 @@ enum DoctorEndpoint {
     private static func certificateFindings(_ exchange: Exchange) async -> [Finding] {
         let view = exchange.view.tokens
         let now = exchange.member.time.roughSeconds
+        // Without certificates there is no long scan, so the check can stay on the request loop.
         guard !view.state.certificates.isEmpty || !view.state.issuedCertificates.isEmpty else {
             return AdministratorFindings.all(in: view, at: now)
         }

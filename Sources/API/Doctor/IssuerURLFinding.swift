@@ -14,6 +14,7 @@ struct IssuerURLFinding {
     let isDefault: Bool
     /// The addresses of each member that serves clients, by name.
     let members: [String: [String]]
+    /// The server certificate. Nil if there is none, or if it cannot be parsed.
     let certificate: Certificate?
     let isCertificateCustom: Bool
 

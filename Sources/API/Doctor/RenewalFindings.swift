@@ -19,6 +19,7 @@ extension RenewalStatus {
         if hasConflict {
             self = .conflict
         } else if let lifetime {
+            // A renewal is due when a third of the lifetime is left, and overdue when half of that third has passed.
             let isInLastSixth = expiresAt - now < lifetime / 6
             self = isInLastSixth ? .overdue : .automatic
         } else {

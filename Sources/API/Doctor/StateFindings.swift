@@ -52,6 +52,7 @@ enum StateFindings {
     }
 
     private static func backup(of state: TrustState) -> Finding? {
+        // A rotation of the encryption key sets this index until a backup contains the rotation.
         guard state.cluster?.backupNeededFrom != nil else { return nil }
         return Finding(
             check: StateCheck.backup, outcome: .warning,

@@ -14,6 +14,7 @@ enum LifecycleEvent {
         switch outcome {
         case .refused: return nil
         case .done(let done):
+            // A repeated command has the result of its first application, with that earlier index.
             let isRepetition = done.index < index
             if isRepetition { return nil }
             result = done
@@ -33,6 +34,7 @@ enum LifecycleEvent {
         metadata["role"] = actor.role.map { .string($0.name) }
         if outcome == nil { metadata["outcome"] = "unknown" }
         return Event(
+            // `NoteUse` only records the last use of credentials.
             command.change is NoteUse ? .usage : .lifecycle, index: index, time: command.stampedAtMilliseconds,
             location: location, metadata: metadata)
     }

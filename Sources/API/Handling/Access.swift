@@ -60,6 +60,7 @@ enum Access: Sendable, Equatable {
         }
     }
 
+    /// The value of `x-credence-needs`.
     var documented: String {
         switch self {
         case .open: "none"

@@ -17,6 +17,7 @@ struct Availability: OptionSet, Sendable {
     /// On the Unix socket of a verifier.
     static let onVerifierSocket = Availability(rawValue: 1 << 4)
 
+    /// Whether a verifier serves the endpoint on its plain HTTP listener (`inPlaintext`), or else on its Unix socket.
     func includesVerifier(inPlaintext: Bool) -> Bool {
         !isDisjoint(with: inPlaintext ? [.inPlaintext, .onVerifier] : [.inPlaintext, .onVerifier, .onVerifierSocket])
     }

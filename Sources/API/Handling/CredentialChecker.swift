@@ -13,6 +13,7 @@ protocol CredentialChecker {
     var ownUserID: UInt32 { get }
 
     func verdict(on token: [UInt8], expecting expectation: Expectation) -> Verdict
+    /// - Parameter sent: the intermediate certificates that the client sent.
     func entry(for certificate: Certificate, sent: [Certificate]) throws(RejectionReason) -> TrustedCertificateRecord
     func client(with credentials: ClientCredentials) throws(RejectionReason) -> OAuthClientRecord
 }
@@ -49,6 +50,7 @@ extension CredentialChecker {
         if let issuer: String = view.state.cluster?.issuer { expectation.audience = .namedIfAny(issuer) }
 
         switch verdict(on: token, expecting: expectation) {
+        // A token that a client signed with its certificate's key authenticates the caller as that certificate.
         case .accepted(let accepted) where accepted.method == .certificate:
             guard let record = view.state.certificateEntry(presented: accepted.keyID) else {
                 return .untrusted(refused: .unknownCertificate)
@@ -71,7 +73,9 @@ extension CredentialChecker {
         }
     }
 
-    /// Nil if there is no certificate, or if it is not trusted. The request is then anonymous.
+    /// Nil if there is no certificate, if it is not trusted, or if it is a metrics certificate on another route. The
+    /// request is then anonymous. If this member cannot decide, for example because it is stale, the result is an
+    /// untrusted caller with that reason.
     private func certificateCaller(of request: IncomingRequest, to endpoint: borrowing Endpoint) -> Caller? {
         guard let certificate: Certificate = request.connection.clientCertificate else { return nil }
         do throws(RejectionReason) {

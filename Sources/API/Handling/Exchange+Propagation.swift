@@ -3,7 +3,9 @@ import Cluster
 import Tokens
 
 extension Exchange {
-    /// Whether every member enforces all changes that this member has applied.
+    /// Reports whether every member enforces all changes that this member has applied.
+    ///
+    /// - Parameter wait: "everywhere" first waits for the other members. Any other value, including nil, does not wait.
     func effect(wait: String? = "everywhere") async -> Body<ChangeEffectFields> {
         let report: Body<RevocationEffectFields> = await RevocationEffect.report(
             id: "", index: member.view.index, waitsEverywhere: wait == "everywhere", at: member)

@@ -47,6 +47,7 @@ struct OperationHeaders {
         if case .forwardAuth = endpoint.work { true } else { false }
     }
 
+    /// Whether the operation may change the state. `.waiting` is the kind of endpoint whose handler is asynchronous.
     private var isChange: Bool {
         guard case .waiting = endpoint.work, endpoint.method != .get else { return false }
         return endpoint.isUnderAPI
@@ -66,6 +67,7 @@ struct OperationHeaders {
     private var ofSuccess: [Header] {
         let verifiesCredential: Bool =
             isForwardAuth || ["verifyToken", "introspectToken", "reviewToken"].contains(endpoint.document.id)
+        // A resource has an ETag if another operation on its path accepts If-Match, and so declares the status 412.
         let isVersioned: Bool =
             endpoint.method == .get
             && EndpointTable.all.endpoints.contains { $0.path.template == path && $0.document.statuses.contains(412) }

@@ -5,8 +5,8 @@ import Logging
 import Tokens
 import TrustStore
 
-/// Checks the credentials of a real request. It requires a fresh state, uses the request loop's caches, records each
-/// use and counts the verdicts.
+/// Checks the credentials of a real request. It requires a fresh state, unless the route accepts a stale one. It uses
+/// the request loop's caches, records each use and counts the verdicts.
 struct RequestChecker: CredentialChecker {
     let handler: APIHandler
     let memberView: MemberView
@@ -50,6 +50,7 @@ struct RequestChecker: CredentialChecker {
     /// The client learns no reason, so the log has it, in the words of `credence trust explain`.
     private func logRejection(of certificate: Certificate, sent: [Certificate], _ reason: RejectionReason) {
         let now: Int64 = handler.member.time.roughSeconds
+        // This limits how often one certificate is logged, and how many are logged in total.
         guard handler.workspace.value.strangersTold.isNews(certificate.fingerprint, at: now) else { return }
         let cause: String =
             CertificateExplainer.refusal(of: certificate, sent: sent, in: view, now: now) ?? reason.rawValue

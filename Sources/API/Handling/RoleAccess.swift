@@ -15,6 +15,7 @@ struct RoleAccess {
     var isAdministrator: Bool { exchange.caller.holds(.admin) }
 
     /// Returns the exchange with which to make these changes.
+    /// Throws unless the caller is an administrator, or one of its roles allows all of them within its quota.
     func acting(_ permission: RolePermission, making changes: [any Change]) async throws(Problem) -> Exchange {
         let now: Int64 = exchange.member.time.roughSeconds
         let author: String = exchange.caller.id

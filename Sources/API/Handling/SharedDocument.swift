@@ -6,6 +6,7 @@ import HTTPTypes
 enum SharedDocument {
     private static let roots = ["/.well-known/", "/statuslists/", "/crl/"].map { Array($0.utf8) }
 
+    /// Whether the request is for one of these documents.
     static func isMeant(by head: HTTPHead) -> Bool {
         let path = head.bytes[head.pathRange]
         return roots.contains(where: path.starts)

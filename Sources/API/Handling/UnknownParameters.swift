@@ -34,6 +34,7 @@ struct UnknownParameters: Sendable {
     /// The value of a `Warning` header. It omits the names, because a misplaced secret could be one.
     var warning: String? { names.isEmpty ? nil : "299 - \"unknown query parameters were ignored; \(supported)\"" }
 
+    /// Throws if an unknown parameter resembles a filter of this list, or is a common word for a filter.
     func requireNoMisspelledFilter() throws(Problem) {
         for name in names where !filters.isEmpty {
             let word: String = Self.folded(name)

@@ -5,7 +5,7 @@ import TrustStore
 
 /// `ETag` and `If-Match` for a resource whose version is the log index of its last change.
 struct VersionCondition {
-    /// The version that the log must still find when it applies the change.
+    /// The version that the log must still find when it applies the change. Nil makes the change unconditional.
     private let expected: LogIndex?
 
     /// Fails unless `If-Match` is absent or names this version. Older members cannot repeat the comparison in the log, so in a

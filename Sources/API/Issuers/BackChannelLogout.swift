@@ -31,6 +31,7 @@ enum BackChannelLogout {
     ]
 
     /// A replayed logout token writes nothing to the log.
+    /// A stale member cannot tell that the logout is already stored, so it always proposes the change.
     private static func revoke(_ target: Revoke.Target, of token: LogoutToken, _ exchange: Exchange)
         async throws(ProposeError)
     {

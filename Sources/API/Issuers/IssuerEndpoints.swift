@@ -71,6 +71,7 @@ enum IssuerEndpoints {
         },
         .post(path + "/{name}/rules", addition, reading: NewIssuerRuleFields.self) {
             (exchange, body) async throws(Problem) in
+            // `asNew` gives the rule the newest version that every member supports.
             let new = try IssuerRule(body).asNew(in: exchange.state)
             let issuer = try named(exchange)
             let rule = try await exchange.propose(AddIssuerRule(new, to: issuer.name)).result.id

@@ -13,11 +13,13 @@ struct IssuerRuleTest {
         statuses: [200, 400, 404])
 
     private let claims: JWTClaims
+    /// A rule from the request that is tested as if it had been added. Nil tests only the stored rules.
     private let draft: IssuerRule?
 
     init(_ body: Body<IssuerTestRequestFields>) throws(Problem) {
         let token: [UInt8] = Array(body.token.utf8)
         do {
+            // The closure turns off the parsing of scopes, because an issuer's token gets its scopes from rules.
             claims = try JWTClaims(parsing: try JWSCompact(parsing: token.span).payload) { _ in false }
         } catch {
             throw body.problem(\.token, "must be a JWT: \(error)")

@@ -12,6 +12,7 @@ struct IssuerSettingsBody {
     let fields: Body<IssuerSettingsFields>
     /// The DER of the certificates in `ca`. An empty list selects the system's CAs.
     let authorities: [[UInt8]]?
+    /// The static keys in the field `keys`. Nil if the request has none.
     let keys: IssuerKeyList?
 
     init(_ fields: Body<IssuerSettingsFields>, audiences: [String]?) throws(Problem) {
@@ -49,6 +50,9 @@ struct IssuerSettingsBody {
 
     /// The audiences to store. They include the sign-in client ID, because it is the audience of users' ID tokens. A
     /// replaced client ID is removed from the existing audiences.
+    ///
+    /// - Parameter former: the stored issuer in an update.
+    /// - Returns: nil if the request has no audiences and there is no client ID.
     func allAudiences(beside former: IssuerRecord? = nil) -> [String]? {
         guard let clientID = fields.clientID ?? former?.clientID else { return audiences }
         let kept = former?.audiences.filter { $0 == clientID || $0 != former?.clientID }

@@ -33,7 +33,9 @@ struct IssuerUpdate {
             published = try await keys(by: fetch)
             source = keysURL == nil ? .discovery : .url
         }
+        // This omits the fields that older members cannot decode.
         let list = published.storable(atFeatureLevel: exchange.state.featureLevel)
+        // Zero selects the default interval, which is stored as nil.
         let refreshSeconds = fields.refreshSeconds == 0 ? nil : fields.refreshSeconds
         var new = NewIssuer(
             name: name, issuer: issuer, audiences: settings.allAudiences() ?? [],

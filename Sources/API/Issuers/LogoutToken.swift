@@ -23,6 +23,7 @@ struct LogoutToken {
     }
 
     let issuer: IssuerRecord
+    /// The subject's tokens up to `iat`, or the session if the token has no `sub`.
     let target: Revoke.Target
     /// The session, if the token names one in addition to the subject.
     let session: Revoke.Target?

@@ -14,6 +14,7 @@ enum StaticIssuerKeys {
 
     private static func jwk(_ key: IssuerKey) -> JSON? {
         let algorithm: JWSAlgorithm? = key.algorithm
+        // `JWK` requires an algorithm. RS256 is only a placeholder for a key without one, and is removed again below.
         guard let publicKey = try? PublicKey(spki: key.publicKey),
             var object = (try? JWK(publicKey, algorithm: algorithm ?? .rs256, keyID: key.keyID))?.json.objectValue
         else { return nil }

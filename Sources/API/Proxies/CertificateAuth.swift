@@ -26,6 +26,7 @@ struct CertificateAuth {
     let request: IncomingRequest
     let label: RequestLabel
 
+    /// Whether this type serves the request. That excludes `boundPath`.
     static func isMeant(by head: HTTPHead) -> Bool {
         let path = head.bytes[head.pathRange]
         return path.starts(with: prefix) || path.starts(with: envoyPrefix)
@@ -78,6 +79,7 @@ struct CertificateAuth {
         guard !Self.isOfMember(certificate, in: view.state) else {
             throw refusal(.insufficientScope, certificate, "it belongs to a member")
         }
+        // `authority` is the trusted CA that admitted the certificate, or nil if it has its own trust store entry.
         let verdict: (record: TrustedCertificateRecord, authority: String?, freshness: Freshness)
         do throws(RejectionReason) {
             verdict = try handler.member.verify(certificate: certificate, in: view, paths: workspace.paths)
@@ -92,10 +94,12 @@ struct CertificateAuth {
         if let project, !Self.mayUse(project, record) {
             throw refusal(denial, certificate, "it is restricted to other projects")
         }
+        // Records the duration of the accepted request in this loop's histogram.
         handler.vouched.addAlone(.now() - request.requestStart)
         var fields = handler.commonFields(view, label: label, verdict.freshness)
         Self.appendFields(record, authority: verdict.authority, to: &fields)
         Self.appendAlternativeNames(of: verdict.authority == nil ? nil : certificate, to: &fields)
+        // `trustedUntil` is set only for the previous certificate of a renewed entry, and is the end of its overlap.
         let expiresAt: Int64 = min(certificate.notAfterAt, record.trustedUntil ?? .max)
         Validity(expiresAt: expiresAt, verdict.freshness, in: view, time: handler.member.time, judgedAt: .now())
             .appendField(to: &fields)
@@ -107,7 +111,8 @@ struct CertificateAuth {
         !record.isRestricted || record.projects.contains { $0.utf8.elementsEqual(project.utf8) }
     }
 
-    /// Every member certificate has a URI name, so most clients need no search.
+    /// Whether this is the certificate of a cluster member. Every member certificate has a URI name, so most clients
+    /// need no search.
     private static func isOfMember(_ certificate: Certificate, in state: TrustState) -> Bool {
         certificate.uriNames.contains { $0.hasPrefix("credence://") }
             && state.members.values.contains { $0.certificate == certificate.der }
@@ -147,6 +152,8 @@ struct CertificateAuth {
         append("X-Auth-Email: ", certificate?.emailNames)
     }
 
+    /// Counts the rejection and returns its response. `reason.isOfMember` means that this member cannot decide, for
+    /// example because it is stale.
     private func refusal(_ reason: RejectionReason, _ certificate: Certificate, _ why: String) -> Problem {
         handler.settings.counters.refused(reason, since: request.requestStart)
         guard !reason.isOfMember else { return Problem(ofMember: reason) }

@@ -58,6 +58,7 @@ enum ForwardedCertificate {
 
     /// The thumbprint to which `/auth/bound/HEADER` requires a token to be bound. It is that of the certificate in the header,
     /// because the certificate of the connection is the proxy's own.
+    /// Nil if the header is absent or holds no readable certificate.
     static func thumbprint(in head: HTTPHead, after prefix: [UInt8]) throws(Problem) -> String? {
         let name = try header(namedBy: head, after: prefix)
         guard let value = try value(of: name, in: head), let der = der(in: value) else { return nil }

@@ -17,6 +17,7 @@ struct AuditBackwards {
     private var scanned = 0
     private var isAtBeginning = false
 
+    /// - Parameter before: nil starts at the newest entry.
     init(_ query: AuditQuery, before: LogIndex?, gaps: AuditGaps, _ exchange: Exchange) {
         self.query = query
         self.gaps = gaps
@@ -48,6 +49,7 @@ struct AuditBackwards {
 
     /// Reads the entries just before `end`, and moves `end` back past them and past any gap in the audit log.
     private mutating func readWindow() async throws {
+        // A filter may omit most entries, so it reads the largest window.
         let size = UInt64(query.isFilter ? AuditQuery.limitMax : query.limit)
         guard end.rawValue > 1 else {
             isAtBeginning = true

@@ -28,11 +28,13 @@ struct AuditQuery: Sendable {
     /// Selects the entries before this index, newest first. `.some(nil)` starts at the newest entry. Nil selects the
     /// default order, oldest first.
     let before: LogIndex??
-    /// Lowercased.
+    /// A lowercased string that the entry's actor or target must contain.
     let about: String?
     let subject: String?
     let limit: Int
     let actor: Identifier?
+    /// The IDs of the deleted clients and certificates that had the name in `actor`. The endpoint sets them after
+    /// parsing.
     var deletedActors: Set<String> = []
     let kind: String?
     /// Unix seconds.
@@ -99,6 +101,7 @@ struct AuditQuery: Sendable {
         if let kind, item.kind != kind, !item.kind.hasPrefix(kind + "_") { return false }
         if let about, !item.mentions(about, state) { return false }
         if let subject, !item.subjects(state).contains(subject) { return false }
+        // An entry that is not a command has no time. It counts as too late for `until`, and as -1 for `since`.
         if let until, (item.seconds ?? .max) > until { return false }
         if let since { return (item.seconds ?? -1) >= since }
         return true

@@ -10,6 +10,7 @@ extension AuditTimeSearch {
         self.init(since: query.since, until: query.until, orderedAfter: revocation?.index ?? .zero)
     }
 
+    /// Returns the first entry from `first` towards `last` that must be read, by probing this member's audit log.
     mutating func skip(from first: LogIndex, to last: LogIndex, on member: Member) async throws -> LogIndex {
         try await skip(from: first, to: last) { (index) async throws -> Probe? in
             let run: AuditRun? = try await member.auditRun(

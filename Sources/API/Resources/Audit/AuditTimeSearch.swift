@@ -7,7 +7,7 @@ struct AuditTimeSearch {
     /// What a search needs to know of one entry.
     struct Probe: Sendable {
         let term: Term
-        /// Nil for entries that are not commands. They never pass a time filter.
+        /// Nil for entries that are not commands. They pass no time filter, except for a negative `since`.
         let seconds: Int64?
     }
 

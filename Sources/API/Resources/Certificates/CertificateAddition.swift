@@ -59,6 +59,8 @@ struct CertificateAddition {
         return !name.isEmpty && name.utf8.count <= StateLimits.textBytesMax && !hasControlCharacter
     }
 
+    /// Creates an enrollment token. The caller must be an administrator, or hold a role that allows the resulting
+    /// entry.
     func createAddToken(_ body: CertificateBody) async throws -> Answer {
         let exchange: Exchange = try await RoleAccess(exchange: exchange).acting(.certificates) {
             (role, _) throws(CommandRefusal) in

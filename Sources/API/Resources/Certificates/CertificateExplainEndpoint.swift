@@ -18,6 +18,7 @@ enum CertificateExplainEndpoint {
             let member = exchange.member
             return try await exchange.list {
                 let freshness = member.freshness(of: view)
+                // A rejection is final if it holds regardless of the changes that a stale member has missed.
                 let isFinal: Bool = FinalRejection.applies(to: leaf, at: member.time.roughSeconds)
                 return CertificateExplainer.explain(
                     leaf, sent: Array(chain.dropFirst()), in: view.tokens, now: member.time.roughSeconds
@@ -35,6 +36,7 @@ enum CertificateExplainEndpoint {
         result: ExplanationFields.schema,
         summary: "Explain why a client certificate is accepted or rejected: each check in order, and the likely cause")
 
+    /// The certificates in the text, leaf first. A fingerprint yields the certificate of its trust store entry.
     private static func certificates(_ text: String, in state: TrustState) throws(Problem) -> [Certificate] {
         if let fingerprint = FingerprintText.whole(text) {
             guard let record = state.certificateEntry(presented: fingerprint),

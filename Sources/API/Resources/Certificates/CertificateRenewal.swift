@@ -11,6 +11,8 @@ struct CertificateRenewal {
 
     /// A replacement requires the old certificate on this connection. A token signed with its key is not enough, because it
     /// may have been signed long ago.
+    ///
+    /// - Parameter proof: the request's `certificate_request`, a CSR in PEM.
     func checkSelfRenewal(_ change: ChangeCertificate, of record: TrustedCertificateRecord, proof: String?)
         throws(Problem)
     {
