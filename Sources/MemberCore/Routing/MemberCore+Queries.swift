@@ -24,6 +24,7 @@ extension MemberCore {
     /// Returns the cluster's time in Unix milliseconds, or nil if this member does not know it.
     package func clusterTime(at instant: MonotonicInstant) -> Int64? { timekeeper.clock.now(at: instant) }
 
+    /// - Parameter judged: The numbers of tokens that this member has accepted and rejected since it started.
     package func status(judged: JudgedTotals, at clocks: ClockReading) -> ClusterStatus {
         StatusBuilder(
             context: context, raft: raft.status, reports: reports.table, clock: timekeeper.clock,
@@ -54,6 +55,7 @@ extension MemberCore {
         return Leadership.obstacleToStopping(reportsSince: since, reports.table, context)
     }
 
+    /// Returns the audit log entries that would be lost with this member, or nil if the remaining members have them.
     package func auditLoss(byRemoving member: MemberID, at clocks: ClockReading) -> AuditLoss? {
         context.clocks = clocks
         return backfill.loss(byRemoving: member, reports.table, context)

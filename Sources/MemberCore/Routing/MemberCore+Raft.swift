@@ -39,6 +39,7 @@ extension MemberCore {
             leadership.leaderChanged(to: leader, context, &effects)
             integrity.leaderChanged()
             effects.append(.later(.retry))
+        // In a sparse cluster, replicas connect only to voters, so a change of voters changes the peers.
         case .configurationChanged: if context.isSparse { peersChanged() }
         case .stopped(let alarm): halt("the Raft log is inconsistent (\(alarm)); stop this member and replace it")
         case .steppedDown, .configurationCommitted, .truncated, .peerNeedsSnapshot, .snapshotInstalled, .compacted,
@@ -102,6 +103,7 @@ extension MemberCore {
 
     /// Every new state becomes visible here, before any caller or peer is informed of it.
     private func publish(_ source: StateUpdate.Source) {
+        // The copy for readers omits the index of request IDs, which is needed only to apply entries.
         let state = machine.state.forReaders
         context.published(state, at: machine.applied.index)
         let update = StateUpdate(

@@ -29,6 +29,8 @@ extension MemberCore {
     }
 
     func relayReports(to replica: MemberID) {
+        // A member's trouble is a condition that its peers cannot observe, such as a full disk. Older members reject a
+        // report that contains it.
         let withTrouble: Bool = reports.table.understandsTrouble(replica, now: context.now)
         let all =
             reports.table.reportsToRelay(now: context.now, withTrouble: withTrouble)

@@ -4,6 +4,9 @@ import TrustStore
 
 /// Routes the periodic tick.
 extension MemberCore {
+    /// Handles one firing of the timer, which is called a turn. On a replica, a turn counts as several Raft ticks.
+    ///
+    /// - Parameter judged: The numbers of tokens that this member has accepted and rejected since it started.
     func tick(_ judged: JudgedTotals) {
         guard !context.lifecycle.isStopped else { return }
         needsFlush = true
@@ -31,6 +34,7 @@ extension MemberCore {
 
     private func keepTime() {
         let mayHavePaused = timekeeper.tick(isStarting: monitor.isCatchingUp, context, &effects)
+        // An age that was measured across a pause of the machine is too small, so the state counts as stale.
         if mayHavePaused { reads.doubtAge(&effects) }
         effects.append(.setClusterTime(offset: timekeeper.clock.carriedOffset, isKnown: timekeeper.clock.isKnown))
         // A replica realigns its timer at every turn.
@@ -56,6 +60,7 @@ extension MemberCore {
     private func performDuties() {
         guard leadership.isRoundDue(appliedTerm: machine.applied.position.term, context, &effects) else { return }
         var memberToRemove: MemberID?
+        // A leaving member is not removed while it may still report uses of credentials.
         let awaited: Set<MemberID> = uses.awaitedMembers(in: context.state, now: context.now)
         switch leadership.nextMembershipStep(raft.status, reports.table, keeping: awaited, context, &effects) {
         case .setVoters(let voters): step(proposals.proposeVoters(voters))

@@ -36,6 +36,7 @@ package final class MemberCore {
     var useSteps = Throttle(.milliseconds(180))
     var backfillSteps: Throttle = Throttle(.milliseconds(180))
     var removalSaves = Throttle(.seconds(5))
+    /// Generates the request IDs with which the leader proposes the uses of credentials.
     var useRequestIDs: SplitMix64
 
     /// - Parameters:

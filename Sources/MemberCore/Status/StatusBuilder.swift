@@ -3,14 +3,16 @@ import Instants
 import Raft
 import TrustStore
 
-/// Builds the `ClusterStatus` of one moment.
+/// Builds the `ClusterStatus` of one moment. It leaves `certificateExpiresAt` nil, and `Member.status` fills it in.
 struct StatusBuilder {
     let context: MemberContext
     let raft: RaftStatus
     let reports: ReportTable
     let clock: ClusterClock
     let freshness: Freshness
+    /// The numbers of tokens that this member has accepted and rejected since it started.
     let judged: JudgedTotals
+    /// When each member last reported its uses of credentials to a leader, in Unix seconds.
     let useReportedAt: [MemberID: Int64]
 
     func build() -> ClusterStatus {

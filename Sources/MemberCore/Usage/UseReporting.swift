@@ -27,7 +27,8 @@ package struct UseReporting {
     package static let urgentInterval: Duration = .seconds(1)
 
     private let own: MemberID
-    /// At most one entry for each credential that was stored when it was added.
+    /// The latest day of use of each credential, until the state has that day. It has at most one entry for each
+    /// credential that was stored when it was added.
     private var pending: [UsedCredential: UTCDay] = [:]
     /// The pending credentials that the current round has not handled yet.
     private var round = UseRound([])
@@ -73,6 +74,7 @@ package struct UseReporting {
             if sender.isLeaving { departures.noteReport(of: member, isEmpty: note.credentials.isEmpty) }
             guard note.day <= UTCDay(containing: time) else { return }
             let day: UTCDay = max(note.day, UTCDay(containing: time - Self.reportedDaysMax * UTCDay.seconds))
+            // A use is news if the credential is stored and the state has no use on that day or later.
             for credential in note.credentials where credential.isNews(on: note.day, in: state) {
                 pending[credential] = max(day, pending[credential] ?? day)
                 if sender.isLeaving { hasUrgentUses = true }
