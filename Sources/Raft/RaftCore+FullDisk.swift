@@ -21,6 +21,7 @@ extension RaftCore {
     /// that are known to be committed are kept, because a majority has them and elects no member that lacks them.
     mutating func letGoOfUnwritten() {
         let kept = max(disk.durable, commitIndex)
+        // An incoming snapshot holds the log from its verification on. Nothing else may change the log then.
         guard isDiskFull, !isLeader, incoming?.holdsLog != true, kept < lastIndex else { return }
         truncate(from: kept.next)
         disk.dropAcknowledgements(beyond: kept)
@@ -53,6 +54,7 @@ extension RaftCore {
     mutating func handOverToWriter() {
         guard waitsForSpace || isOutpaced, transfer == nil, clock.now >= reign.handOverDueAt else { return }
         let wanted: LogIndex = waitsForSpace ? lastIndex : max(commitIndex, disk.durable.next)
+        // `reign` is the state that only a leader has. A peer's `match` is the last entry that it has acknowledged.
         let writers = reign.peers.filter { peer in
             guard peer.isVoter, peer.match >= wanted else { return false }
             let isActive = peer.isProvenActive(at: clock.now, within: settings.electionTicks)

@@ -32,6 +32,7 @@ extension RaftCore {
         for slot in reign.peers.indices where !reign.peers[slot].isVoter {
             let peer = reign.peers[slot]
             let holdsAll = peer.match >= max(commitIndex, configurations.current.index)
+            // A peer is at rest if nothing is in flight to it and no response is outstanding.
             let isIdle = holdsAll && peer.isAtRest
             if !isIdle || clock.now >= peer.heartbeatDueAt { sendHeartbeat(to: slot) }
         }
