@@ -10,6 +10,8 @@ struct SigningKeyFactory {
 
     init(_ shared: SharedMemberState) { self.shared = shared }
 
+    /// - Parameter seconds: The minimum delay before the key may be activated, or nil for no delay. The key starts as
+    ///   pending in either case.
     func generate(_ algorithm: JWSAlgorithm, activateIn seconds: Int64?) async throws(ProposeError) -> NewSigningKey {
         let key: JWSSigningKey
         do {

@@ -42,10 +42,11 @@ package final class FreshnessPoint: Sendable {
         nanoseconds.store(latest.nanoseconds, ordering: .releasing)
     }
 
-    /// See `Effect.doubtAge`.
+    /// Makes the view count as stale until the next confirmation, whatever its age. The machine may have been paused,
+    /// so the measured age may be too small.
     func doubtAge() { nanoseconds.bitwiseOr(Self.doubtBit, ordering: .releasing) }
 
-    /// Makes the view count as never confirmed, and therefore stale. See `Effect.withdrawFreshness`.
+    /// Makes the view count as never confirmed, and therefore stale.
     package func clear() {
         nanoseconds.store(0, ordering: .releasing)
     }

@@ -61,6 +61,8 @@ struct StateApplier {
         if hasNewCluster || hasNewCertificate { publishServerIdentity() }
     }
 
+    /// Records that the current view was up to date at this instant. It also adds the age that the view had reached to
+    /// the staleness histogram.
     func confirmFreshness(at instant: MonotonicInstant) {
         let point = shared.view.proven
         if let previous = point.instant { shared.staleness.addAlone(.now() - previous) }

@@ -2,7 +2,8 @@ import Raft
 import Storage
 import TrustStore
 
-/// Computes the two SHA-256 chains that are stored in `state.db` and compared between members.
+/// Computes the two SHA-256 chains that are stored in `state.db` and compared between members. `chain` covers the log
+/// entries, and `effects` covers the rows that applying them changed.
 struct StoredDigests: DigestFunction {
     func digest(after previous: AppliedDigest, entry: Entry, changes: [StateChange]) -> AppliedDigest {
         AppliedDigest(

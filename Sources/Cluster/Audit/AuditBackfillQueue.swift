@@ -8,6 +8,7 @@ final class AuditBackfillQueue {
     static let freeBytesMin: UInt64 = 256 << 20
 
     private let stores: MemberStores
+    /// Runs one job at a time on another thread. That job has exclusive use of the state file and the audit archive.
     private let side: SideWork
     private let retention: AuditRetention
     private let deliver: (AuditEvent) -> Void
@@ -38,6 +39,7 @@ final class AuditBackfillQueue {
     /// Reports the gaps if they have changed. `side` must be free.
     func reportGaps() {
         let gaps: AuditGaps = stores.archive.gaps(with: stores.log)
+        // The entries that this member's retention would delete are missing, but are not wanted.
         let expired = AuditGaps(through: stores.archive.expiredThrough)
         let report: AuditEvent = .gapsChanged(gaps, wanted: gaps.subtracting(expired))
         guard report != lastReport else { return }

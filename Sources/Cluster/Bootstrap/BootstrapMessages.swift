@@ -6,6 +6,7 @@ import TrustStore
 /// The body of `POST /1.0/cluster/bootstrap`. Unknown fields are ignored, so that later versions can add some.
 package struct BootstrapRequest: Equatable, Sendable {
     package static let path = "/1.0/cluster/bootstrap"
+    /// The limit for parsing. A valid proof is an HMAC-SHA256, which has 32 bytes.
     static let proofBytesMax = 64
 
     package let proof: [UInt8]

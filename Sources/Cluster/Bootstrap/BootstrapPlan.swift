@@ -33,6 +33,7 @@ package struct BootstrapPlan: Sendable {
         case create
         /// This member creates the cluster if the next round has the same responses.
         case confirm
+        /// A cluster exists, and its members responded at these addresses.
         case join(through: [String])
         case wait(BootstrapWait)
     }

@@ -22,6 +22,7 @@ struct ReplacementWatch {
         let firstRequestAt = firstRequests[old.id] ?? now
         firstRequests[old.id] = firstRequestAt
         guard now - firstRequestAt >= Self.unreachableMin else { return false }
+        // There is no last contact if this member has received no report from the old member.
         guard let lastContact = old.lastContactMilliseconds else { return true }
         return .milliseconds(lastContact) >= Self.unreachableMin
     }

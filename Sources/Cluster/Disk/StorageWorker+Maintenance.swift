@@ -3,6 +3,9 @@ import Raft
 import Storage
 
 /// Keeps the state file and the audit archive up to date with the log, one maintenance task at a time.
+///
+/// Changes are first saved to the state file, through `storedThrough`. A later sync makes them durable, through
+/// `syncedThrough`. `isDead` is true after a permanent disk error, and no task starts after that.
 extension StorageWorker {
     /// A maintenance task that needs the state file or the archive, and can wait in a queue.
     enum MaintenanceTask {
@@ -14,6 +17,7 @@ extension StorageWorker {
         guard point.position.index > storedThrough else { return }
         self.changes.append(contentsOf: changes)
         changesThrough = point
+        // The retry timer is scheduled after a temporary write failure, and while the disk is short of space.
         if !retryTimer.isScheduled {
             let backlog: Int = self.changes.count
             if backlog >= Self.stateChangesMax { return beginSavingAtOnce() }
@@ -96,6 +100,7 @@ extension StorageWorker {
         queue([.backfill])
     }
 
+    /// The reserve is disk space that is set aside, so that essential writes succeed on a full disk.
     private var isSpaceShort: Bool { reserve.isReleased || reserve.isShort }
 
     private func queue(_ due: [MaintenanceTask]) {
@@ -140,6 +145,7 @@ extension StorageWorker {
                 syncedThrough = applied
                 deliver(.stateDurable(applied))
                 if let excess { deliver(.logTooLarge(excess)) }
+            // A reader prevented the sync. A later round of housekeeping tries again.
             case .success(false): break
             case .failure(let error): failed(error, isLogWaiting: false)
             }

@@ -44,7 +44,8 @@ extension MemberDriver {
     nonisolated func propose(
         _ change: any Change, by actor: TrustStore.Actor, requestID: RequestID, timeout: Duration
     ) async throws(ProposeError) -> Committed {
-        // Every change passes through here, so no mistake in a route can put a rehearsed change into the log.
+        // Every change from a route passes through here, so no mistake in a route can put a rehearsed change into the
+        // log. The leader's duties send most of their changes directly to the core, and are never rehearsed.
         guard Rehearsal.current == nil else { throw .refused(Rehearsal.unsupportedChange) }
         let proposal = TrustStore.Proposal(
             requestID: requestID, proposedAfter: shared.view.index, actor: actor, change: change)
@@ -133,6 +134,7 @@ extension MemberDriver {
         }
     }
 
+    /// Asks the core to replace this member's log and state with the leader's snapshot.
     nonisolated func heal() async throws(HealError) {
         if case .healFailed(let error) = await call(.heal) { throw error }
     }

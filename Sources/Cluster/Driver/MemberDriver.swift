@@ -25,7 +25,8 @@ actor MemberDriver {
     private var tickTimer: LoopTimer?
     private var batchTimer: LoopTimer?
     private var progress: ProgressReport?
-    /// Nil once the wait is over.
+    /// Keeps a restarted voter unready until the other running voters have connected to it. Nil if this member does not
+    /// wait, or once the wait is over.
     private var inboundWait: InboundWait?
 
     private var callers: [CallID: CheckedContinuation<CallResult, Never>] = [:]
@@ -72,7 +73,8 @@ actor MemberDriver {
         transport.closeAll()
     }
 
-    /// See `Input.superseded`.
+    /// Stops verifying tokens and closes all peer connections, because a restored or recovered cluster has replaced
+    /// this member's cluster.
     func supersede(_ reason: String) {
         handle(.superseded(reason))
         transport.closeAll()
@@ -163,6 +165,7 @@ actor MemberDriver {
     /// Passes the uses of credentials that the request loops have recorded to the core.
     private func collectUses() {
         let view: MemberView = shared.view
+        // The view has every change that was committed before this Unix second. `.min` means that it is unconfirmed.
         var upToDateAt: Int64 = .min
         if let ageMilliseconds = view.freshness(now: .now()).ageMilliseconds {
             // One more second is subtracted, because the division rounds the age down.
@@ -172,7 +175,9 @@ actor MemberDriver {
         if !used.isEmpty { handle(.credentialsUsed(used)) }
     }
 
-    /// See `MemberCore.handOverUses`.
+    /// Passes on the pending uses of credentials before this member stops. A follower sends them to the leader.
+    ///
+    /// - Returns: The changes that the caller must propose if this member is the leader.
     func handOverUses() -> [NoteUse] {
         handle(.credentialsUsed(shared.uses.remaining))
         return query { core, clocks in core.handOverUses(at: clocks) }

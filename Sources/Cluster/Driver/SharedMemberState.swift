@@ -14,9 +14,11 @@ final class SharedMemberState: Sendable {
     let bootstrapPeers: [Peer]
     /// The addresses from `--peer`, at which any member may be listening.
     let seedAddresses: [String]
-    /// See `MemberOptions`.
+    /// The addresses at which other members and clients reach this member.
     let advertisedAddresses: [String]
+    /// False if `advertisedAddresses` is a guess, which must not replace the addresses that the cluster has stored.
     let announcesAddresses: Bool
+    /// The addresses from `--service-address`, which lead to any ready member.
     let serviceAddresses: [String]
     /// True if the data directory was restored with `--test-copy`.
     let isTestCopy: Bool
@@ -31,8 +33,9 @@ final class SharedMemberState: Sendable {
     let judged = JudgedSource()
     let uses = UseRecorder()
     let previousMembers = PreviousMembers()
-    /// See `MemberDurations`.
+    /// The time from proposing a change on this member until this member has applied it.
     let commits = DurationCounts()
+    /// The age of the state each time it was confirmed to be up to date.
     let staleness = DurationCounts()
     /// This has a lock because request loops read it for readiness checks.
     private let currentLifecycle = Mutex(Lifecycle())
@@ -57,7 +60,7 @@ final class SharedMemberState: Sendable {
 
     var view: MemberView { views.view }
 
-    /// See `InboundWait`.
+    /// True while this restarted voter is unready because other running voters have not connected to it yet.
     var awaitsInboundConnections: Bool {
         get { isAwaitingInbound.load(ordering: .relaxed) }
         set { isAwaitingInbound.store(newValue, ordering: .relaxed) }

@@ -15,6 +15,7 @@ struct ActivateSigningKeys: Duty {
         for key in pending {
             let since = seenAt[key.kid] ?? round.now
             seenAt[key.kid] = since
+            // A key without `activateAfter` has no minimum delay.
             let isTime = round.logTime >= (key.activateAfter ?? 0)
             guard isTime else { continue }
             guard round.isAppliedEverywhere(key.version) || round.areLaggingMembersStale(keySeenAt: since) else {
@@ -38,6 +39,7 @@ extension Round {
     /// this leader saw the key. One extra second covers the errors of both clocks. A member that has not reported
     /// applying the current staleness bound may still use an older one, so the maximum is assumed in that case.
     fileprivate func areLaggingMembersStale(keySeenAt seenAt: MonotonicInstant) -> Bool {
+        // `freshnessSince` is the index of the last change to the staleness bound or policy.
         let isBoundKnown = isAppliedEverywhere(state.cluster?.freshnessSince ?? .zero)
         let bound =
             isBoundKnown ? state.settings.maxStalenessMilliseconds : ClusterSettings.maxStalenessRange.upperBound

@@ -64,6 +64,7 @@ struct FetchIssuerKeys: Duty {
             return [SetIssuerKeys(keys, skipped: skipped, of: issuer)]
         }
         let isOld = issuer.fetchedAt.map { now - $0 >= IssuerRecord.fetchedAtSeconds } ?? true
+        // `isAsked` means that a member's request for a fetch is pending. `fault` is the error of the last fetch.
         guard isOld || issuer.fetch.isAsked || issuer.fetch.fault != nil else { return [] }
         return [NoteIssuerFetch(fault: nil, of: issuer)]
     }

@@ -29,7 +29,7 @@ struct FetchRevocationLists: Duty {
                     return []
                 }
             }
-            // The CA's source has just changed, and a fetch from the previous source is still running.
+            // A job for this CA is still running or has just ended, for example because the CA's source has changed.
             if !isSent { schedule.ended(authority, source, .failed, now: round.now, chance: .random(in: 0..<1)) }
         }
     }

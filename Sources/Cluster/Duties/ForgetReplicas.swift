@@ -23,6 +23,7 @@ struct ForgetReplicas: Duty {
         var silentVerifiers: [MemberID] = []
         for member in round.state.members.values {
             let isOtherReplica = member.role == .replica && !member.isLeaving && member.id != round.identity.id
+            // A setting of zero disables the removal of offline replicas. Ephemeral verifiers have a fixed limit.
             let hasTimeLimit = forgetAfterSeconds > 0 || member.isEphemeral
             guard isOtherReplica, hasTimeLimit else { continue }
 
@@ -49,6 +50,9 @@ struct ForgetReplicas: Duty {
 
 extension Round {
     /// Proposes one change that removes ephemeral verifiers, except those whose removal may still take effect.
+    ///
+    /// - Parameter haveStopped: True if the verifiers are known to accept no more tokens. Otherwise, revocations wait
+    ///   for them until they must be stale.
     mutating func forget(_ verifiers: [MemberID], haveStopped: Bool) {
         let due: [MemberID] = verifiers.sorted().prefix(ForgetVerifiers.countMax).filter {
             proposals.begin("forget \($0)", now: now)

@@ -34,6 +34,7 @@ struct RenewCertificates: Duty {
         // The server certificate is checked once per scan.
         var dueServer: Certificate?
         if beginsScan, let der = cluster.serverCertificate.first, let server = try? Certificate(der: der) {
+            // The cluster cannot renew a certificate that an operator supplied.
             if cluster.isServerCertificateOperators {
                 logIfExpiring(custom: server, round)
             } else if Self.isDue(server: server, cluster, at: round.time) {

@@ -6,6 +6,7 @@ enum SigningKeySchedule {
     /// Returns the algorithms whose newest active key pair has signed for `seconds` and that have no pending key.
     static func dueForRotation(_ keys: [SigningKeyRecord], after seconds: Int64, at now: Int64) -> [SigningKeyAlgorithm]
     {
+        // A period of zero disables automatic rotation.
         guard seconds > 0 else { return [] }
         return SigningKeyAlgorithm.allCases.filter { algorithm in
             let keyPairs = keys.filter { $0.algorithm == algorithm && algorithm.hasPublicKey }

@@ -9,7 +9,7 @@ struct AuthorityEndorsements: Sendable {
     /// The public keys of the CAs that the token's CA has endorsed, directly or through other endorsed CAs.
     private var endorsedKeys: Set<[UInt8]> = []
 
-    /// - Parameter endorsements: See `ClusterRecord.endorsements`.
+    /// - Parameter endorsements: Certificates in DER, with the oldest rotation first. Invalid pairs are ignored.
     init(of fingerprint: String, _ endorsements: [[UInt8]] = []) {
         self.fingerprint = fingerprint.lowercased()
         // The list consists of pairs: a CA, and its certificate for the next CA's key.

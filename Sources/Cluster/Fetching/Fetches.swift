@@ -27,7 +27,8 @@ struct Fetches: Sendable {
 
     /// Asks the leader to fetch an issuer's keys, or joins the refresh that is already in progress.
     ///
-    /// - Returns: Nil if the issuer has no key URL, or was asked less than `IssuerFetch.askSecondsMin` ago.
+    /// - Returns: Nil if the issuer is unknown or its keys come from a file. Also nil if the last request has been
+    ///   answered and is less than `IssuerFetch.askSecondsMin` old.
     func keyRefresh(for name: String) -> KeyRefresh? {
         guard let issuer = shared.view.state.issuers[name], issuer.source != .file else { return nil }
         let now = shared.time.roughSeconds
@@ -54,6 +55,7 @@ struct Fetches: Sendable {
         while true {
             let view = shared.view
             guard let issuer = view.state.issuers[name] else { return }
+            // `answered` is the log index of the latest request for which the leader has attempted a fetch.
             let isAnswered = issuer.fetch.answered >= request.result.index
             if isAnswered { return }
             let now = MonotonicInstant.now()

@@ -13,6 +13,7 @@ extension Member {
         var request: MintRequest = request
         request.trace = actor.trace
         request.roleID = actor.role?.id
+        // `afterRevocation` supplies an up-to-date view and the cluster's time, and fails if either is unavailable.
         let record: RecordToken = try await afterRevocation { [request] (view, now) throws(MintError) in
             try APIKeyMinter.record(request, secret: secret, metadata: metadata, in: view.tokens, now: now)
         }
@@ -24,7 +25,7 @@ extension Member {
         return record
     }
 
-    /// Proposes a change that gives a key this secret.
+    /// Proposes a change that gives a key this secret. Throws if the key has another secret afterwards.
     package func store(
         _ secret: APIKeySecret, of id: String, with change: any Change, by actor: TrustStore.Actor,
         requestID: RequestID?

@@ -13,7 +13,7 @@ extension Member {
     package var listedPeers: [String] { shared.seedAddresses }
     /// The addresses from `--service-address`.
     package var serviceAddresses: [String] { shared.serviceAddresses }
-    /// See `InboundWait`.
+    /// True while this restarted voter is unready because other running voters have not connected to it yet.
     package var awaitsInboundConnections: Bool { shared.awaitsInboundConnections }
 
     /// Returns true if the address is meant to lead to this cluster: it is a member's, a service address or the issuer's.

@@ -21,10 +21,12 @@ extension Member {
                 record = try CertificateVerifier.vouched(certificate, sent: [], in: view.tokens, now: now, paths: paths)
             }
         } catch {
+            // A stale member reports `memberStale` instead, unless a newer state could not change the rejection.
             throw reported(error, about: certificate, in: view)
         }
         let freshness = freshness(of: view)
         guard freshness.vouches else { throw .memberStale }
+        // A certificate without an entry gets a temporary record, whose `createdBy` is the fingerprint of its CA.
         guard hasEntry else { return (record: record, authority: record.createdBy, freshness: freshness) }
         uses.record(record, in: view.tokens, now: now)
         return (record: record, authority: nil, freshness: freshness)

@@ -54,6 +54,8 @@ package final class Rehearsal: Sendable {
         }
     }
 
+    /// Updates the parsed certificates, CAs or issuer keys that a change affects. Signing keys and imported keys are
+    /// not updated.
     private static func keys(_ before: KeyRing, after subject: Subject, in state: TrustState) -> KeyRing {
         var keys: KeyRing = before
         switch subject.collection {

@@ -53,6 +53,7 @@ struct LaterRevocations {
 
     /// Applies a command to `latest`. If it takes effect, notes which parts of it are repeated and which are lost.
     private mutating func follow(_ command: Command, at index: LogIndex) {
+        // `changes` are what the restore applies in place of the command, and `lost` is the part that it omits.
         let repetition: Repetition = command.repetition(in: latest)
         let effects = latest.apply(command, at: index)
         guard !effects.isRepeat, case .done(let result) = effects.outcome else { return }
@@ -69,6 +70,7 @@ struct LaterRevocations {
         let oldFingerprint: String = renewal.subject(nil).id ?? ""
         let backupFingerprint: String? =
             backupFingerprints.removeValue(forKey: oldFingerprint) ?? backup.certificates[oldFingerprint]?.fingerprint
+        // A forced renewal means that the previous key may have leaked.
         if !renewal.terms.isForced { backupFingerprints[newFingerprint] = backupFingerprint }
     }
 
@@ -85,6 +87,7 @@ struct LaterRevocations {
     /// Returns the fingerprints in the backup whose owners have renewed, and could still renew at the end of the
     /// export. These clients regain access without an operator.
     private func stillRenewing(now: Int64) -> Set<String> {
+        // `conflictAt` is set if a superseded certificate has tried to renew with another key.
         let trusted: [String: String] = backupFingerprints.filter { current, _ in
             guard let entry = latest.certificates[current], entry.history?.conflictAt == nil else { return false }
             switch CertificateRenewalRules.obstacle(to: entry, on: RenewalTerms(), in: latest, at: now) {
@@ -133,6 +136,7 @@ struct LaterRevocations {
 
     /// Returns nil if the key is still in use, or if the backup already has its retirement.
     private func retirementTime(of key: SigningKeyRecord, now: Int64) -> Int64? {
+        // A key that was deleted after the backup is retired immediately.
         guard let later = latest.signingKeys[key.kid] else { return now }
         let isUnchanged = later.state == key.state && later.retireAfter == key.retireAfter
         if isUnchanged { return nil }

@@ -10,9 +10,12 @@ package struct RebuildPlan: Sendable {
     /// The last entry that is kept, and the log's time at that entry in Unix seconds.
     package let lastIndex: UInt64
     package let changedAt: Int64
+    /// The number of entries that are replayed on top of the backup or of the surviving member's state.
     package let replayedCount: Int
-    /// See `ReplayedHistory`.
+    /// The replayed changes that add an administrator or a source of trust. The operator must check that they are
+    /// genuine.
     package let grants: [LoggedChange]
+    /// The changes after `--until` that took access away. They are not replayed, so that access returns.
     package let undone: [LoggedChange]
     /// The credentials that work at the last entry, and that the rebuild invalidates.
     package let loss: CredentialLoss
@@ -20,6 +23,8 @@ package struct RebuildPlan: Sendable {
     package let unconfirmedMembers: [String]
     /// The secrets that are replaced, because they cannot be decrypted or must not be used again.
     package var replacedSecrets: [EncryptedSecret] = []
+    /// The outcome of repeating the revocations and removals from after the backup. Nil unless this is a restore with
+    /// `--audit-export`.
     package var repeated: RepeatedRevocations?
 
     init(_ history: ReplayedHistory, _ rebuilding: Rebuilding) {
@@ -29,6 +34,9 @@ package struct RebuildPlan: Sendable {
         replayedCount = history.keptEntries.count
         grants = history.grants
         undone = history.undone
+        // The loss is computed from stored records, so no signature is checked and no secret is needed. It uses the
+        // ring only for the parsed client certificates and client CAs. A rebuild adds neither, so the ring of the
+        // earlier state serves both states.
         let keys: KeyRing = KeyRing.of(before, unseal: { _ in nil }, unsealImported: { _ in nil })
         loss = CredentialLoss(
             from: TokenView(state: before, keys: keys), to: TokenView(state: rebuilding.state, keys: keys),

@@ -45,6 +45,7 @@ package struct RepeatedRevocations: Sendable {
 
     /// Returns true if the restored cluster does not trust the change's target, although it rejected the change.
     private static func isHarmless(_ refusal: CommandRefusal, of change: any Change) -> Bool {
+        // A removal has a `name` only if it also revokes the CA.
         // A CA above a revoked CA may still accept the revoked CA's clients.
         if let removal = change as? RemoveAuthority, removal.name != nil { return false }
         return unknownTargets.contains(refusal.code)

@@ -21,6 +21,7 @@ struct RestoredSecrets {
     private let backupCustody: KeyCustody
     private let history: ReplayedHistory
     private let cluster: ClusterRecord
+    /// True for `--test-copy`. Such a copy gets its own encryption key, CA and signing keys.
     private let isTestCopy: Bool
     /// The secrets that were replaced, along with the encryption key, by entries that the restore undoes.
     private let compromised: Set<EncryptedSecret>
@@ -140,6 +141,7 @@ struct RestoredSecrets {
     {
         guard let key = rebuilding.state.signingKeys[secret.id] else { return }
         let isLost = signingKey(key.kid) == nil
+        // A symmetric key has no public key, so it cannot verify without its secret.
         let cannotVerify = isLost && key.publicKey == nil
         let mustStopSigning = isLost || isTestCopy
         if compromised.contains(secret) || cannotVerify {

@@ -56,7 +56,8 @@ struct ClusterListSigner: Sendable {
         return isOld || hasWrongRows || state.clusterList?.hash != hash(of: wanted, cluster)
     }
 
-    /// Takes as many changes as one log entry holds, beginning with the oldest revocations.
+    /// Takes as many changes as one log entry holds, beginning with the oldest revocations. A revision whose `list` is
+    /// nil only changes the stored entries, and leaves the signed CRL as it is.
     private func revision(toward wanted: [ClusterListEntry], _ cluster: ClusterRecord) throws -> ReviseClusterList {
         let stored = Set<ClusterListEntry>(state.clusterListEntries)
         let wantedSerials = Set<[UInt8]>(wanted.map(\.serial))

@@ -17,6 +17,7 @@ struct Generation: Comparable, Sendable {
     ///
     /// Both values are maximums, so that a rebuild follows those in its own log even if the log's time was set back.
     static func recorded(in state: TrustState) -> Generation? {
+        // A rebuild marks each member that it removes as left behind, so those records give its time and index.
         let records: [RemovedMemberRecord] = state.removedMembers.values.filter(\.isLeftBehind)
         guard let time = records.map(\.removedAt).max(), let index = records.map(\.index).max() else { return nil }
         return Generation(rebuiltAt: time, index: Int64(clamping: index.rawValue))

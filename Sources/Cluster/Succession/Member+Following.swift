@@ -25,6 +25,7 @@ extension Member {
         } catch {
             return nil
         }
+        // Nil means that the verifier only asks for the offer. It sends false after it has compared the two logs.
         let wantsJoinToken = request.hasLostRevocations == false
         guard wantsJoinToken else { return offer }
         let admission = Admission(isForVerifiers: true)

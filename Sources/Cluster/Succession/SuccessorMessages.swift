@@ -12,14 +12,15 @@ package struct SuccessorRequest: Equatable, Sendable {
     let name: String
     /// The member certificate in DER.
     let certificate: [UInt8]
-    /// See `SuccessionProof.ofRequest`.
+    /// A signature with the member's key, which covers the channel binding of the TLS connection.
     let proof: [UInt8]
     /// The address that the member dialed.
     let address: String
+    /// The latest restore or recovery that the member's cluster may have had. An earlier one cannot supersede it.
     let generation: Generation
     /// True if the member has already stopped verifying tokens.
     let isSuperseded: Bool
-    /// The applied index of a verifier.
+    /// The applied index of a verifier. Nil for other members.
     var verifierIndex: LogIndex?
     /// Set once a verifier has compared its log with the successor's. False requests a join token.
     var hasLostRevocations: Bool?
@@ -60,7 +61,8 @@ package struct SuccessorResponse: Equatable, Sendable {
 
     let member: MemberID
     let name: String
-    /// See `SuccessionProof.ofSuccessor`. Empty if the responder does not supersede the requester.
+    /// One proof for each key of the responder that the requester may recognize. Empty if the responder does not
+    /// supersede the requester.
     let proofs: [[UInt8]]
     /// Set for a verifier that may follow the successor.
     var offer: FollowOffer?

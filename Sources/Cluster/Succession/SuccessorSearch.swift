@@ -9,7 +9,8 @@ import Raft
 import TLS
 import TrustStore
 
-/// Looks for the successor of this member's cluster, and stops this member if it finds one.
+/// Looks for the successor of this member's cluster, and stops this member if it finds one. A successor is a cluster
+/// that a restore or a recovery has created from this one.
 ///
 /// A member queries only the addresses at which it expects its own cluster. A successor never announces itself, so a copy
 /// that runs elsewhere cannot affect the original.
@@ -35,7 +36,7 @@ package actor SuccessorSearch {
     private var sweeps: Int = 0
     /// The name and address of the successor that this member has found, until they are on disk.
     private var unsavedSuccessor: String?
-    /// The result of this verifier's last comparison with the successor's log.
+    /// Whether this verifier has revocations that the successor lacks. Nil until it has compared the two logs.
     private var hasLostRevocations: Bool?
     private var hasJoinToken: Bool = false
     private let restart: @Sendable () -> Void

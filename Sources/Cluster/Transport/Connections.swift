@@ -13,6 +13,7 @@ final class Connections {
     static let sweepPeriod: Duration = .milliseconds(100)
 
     private(set) var links: [MemberID: PeerLink] = [:]
+    /// Limits how often the links dial the addresses from `--peer`, which they all share.
     var seeds = SeedDialLimiter()
     private var inbound: [MemberID: PeerConnection] = [:]
     /// The connections that have queued frames.

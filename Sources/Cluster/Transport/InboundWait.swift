@@ -12,6 +12,8 @@ struct InboundWait {
     enum Outcome: Equatable {
         case waiting
         case reached
+        /// `missing` lists the running voters that have not connected. It is empty if this member is not fresh yet and
+        /// knows of no such voter.
         case timedOut(missing: [MemberID])
     }
 

@@ -67,7 +67,7 @@ final class PeerTransport {
 
     // MARK: - Dialing
 
-    /// See `Effect.dial`.
+    /// Dials the peers that are due. Those in `preferred` do not wait for other dials to finish. Nil prefers all peers.
     func dial(preferred: [MemberID]?) {
         let now = MonotonicInstant.now()
         guard let preferred else { return connections.dial(Array(connections.links.keys), now: now) }
