@@ -31,6 +31,7 @@ extension AuditArchive {
         guard let newest = end?.position.index, try endsGap(page) else { return .mismatch }
         var base = LogTail(position: page.base, chain: page.baseChain)
         var records: [AuditRecord] = page.records
+        // `isUnwanted` is nil for an entry without a timestamp. Such an entry is dropped only if a later one is.
         let lastExpired: Int? = records.lastIndex {
             Self.isUnwanted($0.entry, retention, newest: newest, now: now) == true
         }

@@ -10,6 +10,7 @@ final class Acknowledgements {
     /// The records that the journal contained when it was opened. They are cleared when the mark file is written.
     private var recordsAtOpen: [JournalRecord] = []
 
+    /// The last acknowledged position, with the member's term at that time. Nil if none has been recorded.
     var mark: AckMark? { journaled ?? markFile.content?.mark }
     /// Term and vote are never in the journal.
     var hardState: HardState? { markFile.content?.hardState }

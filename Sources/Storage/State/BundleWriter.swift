@@ -4,6 +4,8 @@ import TrustStore
 /// Writes rows of one collection to its bundles, within one transaction. The grouping of rows does not depend on
 /// transaction boundaries, so members that have applied the same entries have the same bundles.
 ///
+/// The *origin* of a row is the index of the entry that created it. Each bundle holds the rows of a range of origins.
+///
 /// A damaged bundle is left unchanged, so that a scrub or the next startup detects it.
 final class BundleWriter {
     /// A bundle that is being modified.

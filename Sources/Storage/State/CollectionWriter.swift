@@ -20,6 +20,9 @@ final class CollectionWriter {
     }
 
     /// A nil value removes the row.
+    ///
+    /// - Parameter origin: The log entry that created the row. Only collections that can have millions of rows have
+    ///   origins. Their rows are stored in bundles, which pack consecutively created rows into one value.
     func change(key: Span<UInt8>, to value: Span<UInt8>?, origin: RowOrigin?) throws {
         if let origin {
             let bundles = try bundles ?? BundleWriter(collection, in: db)
