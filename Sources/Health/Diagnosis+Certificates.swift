@@ -9,6 +9,7 @@ extension Diagnosis {
     private static let crlWarningSeconds: Int64 = 86_400
 
     private static let serverCertificateCheck: String = "certificate for clients"
+    /// An alarm is the anchor of the section in docs/operating/alarms.md that explains a finding.
     private static let serverCertificateAlarm: String = "the-certificate-that-clients-see"
     private static let resetAdvice: String =
         "run credence cluster update-certificate --reset; clients that pinned the old certificate must trust the new one"
