@@ -9,11 +9,13 @@ package struct BroadRevocationRecord: Sendable, Equatable {
     package var createdBy = ""
     /// The index of the log entry that created the revocation.
     package var index = LogIndex.zero
-    /// True while another revocation of the same subject is stored under the subject's key. See `StackedRevocations`.
+    /// True while another revocation of the same subject is stored under the subject's key. That one has the same
+    /// cutoff or a later one. This one is kept, so that it still applies if the other is undone.
     var isCovered: Bool = false
-    /// The role in whose share the revocation counts.
+    /// The role whose quota the revocation counts against. Nil if it counts against none.
     package var roleID: String?
-    /// The cutoff for API keys, if a revocation of all tokens has an earlier one for them. Zero keeps all API keys.
+    /// The cutoff for API keys, if a revocation of all tokens has an earlier one for them. Zero keeps all API keys. Nil
+    /// means that the cutoff in `target` applies to them too.
     package var apiKeysBefore: Int64?
 
     package var id: String { String(index.rawValue) }
@@ -37,7 +39,8 @@ extension BroadRevocationRecord: TableRow {
 }
 
 extension TrustState {
-    /// The revocation of all tokens, with the cutoff that applies to this kind of token.
+    /// The revocation of all tokens, with the cutoff that applies to this kind of token. Nil if there is no such
+    /// revocation, or if it keeps all API keys and the token is one.
     package func revocationOfEverything(forAPIKey isAPIKey: Bool) -> BroadRevocationRecord? {
         guard var record = broadRevocations[RevocationTarget.nameOfEverything] else { return nil }
         guard isAPIKey, let before = record.apiKeysBefore else { return record }
@@ -61,6 +64,7 @@ extension Step {
         of target: RevocationTarget, reason: String? = nil, roleID owner: String? = nil
     ) throws(CommandRefusal) {
         if state.broadRevocations[target.name] == nil {
+            // Back-channel logouts cannot use the reserve, so they cannot take all the room from other revocations.
             let mayUseReserve = state.supports(.signOutLimits) && command.actor.method != SignOuts.method
             let limit: Int = mayUseReserve ? SignOuts.tableSizeWithReserve : StateLimits.broadRevocationsMax
             try checkRoom(state.broadRevocations.count, below: limit, "revocations of subjects, keys and certificates")

@@ -1,9 +1,12 @@
 import Raft
 
-/// The entry of a compact revocation in the order of `RevocationTable`.
+/// The entry of a compact revocation in the index that lists revocations in log order.
 ///
-/// It takes 12 bytes, because it stores 16 bits of the ID's hash instead of the ID. Those bits narrow the search to a few lists of one
-/// part, where the place identifies the revocation.
+/// A revocation's *place* is the index of its log entry and its ordinal within that entry. `RevocationTable` is divided
+/// into *parts* by the hash of the token ID, and each part stores its revocations in short lists.
+///
+/// A position takes 12 bytes, because it stores 16 bits of the ID's hash instead of the ID. Those bits narrow the
+/// search to a few lists of one part, where the place identifies the revocation.
 struct CompactPosition: Sendable, Comparable {
     /// The low bits of `hashBits` select lists of `CompactRevocations`. The remaining six bits select the table's part.
     static let listBitsCount: Int = 10

@@ -62,7 +62,8 @@ struct CompactRevocations: Sendable, Sequence {
         count -= 1
     }
 
-    /// The elements at a position. There is at most one, unless several revocations have the same place.
+    /// The elements at a position. There is at most one, unless several revocations have the same log index and
+    /// ordinal.
     func elements(at position: CompactPosition) -> [Element] {
         // A position has only the low bits of the hash, so every list whose number ends with those bits is searched.
         let firstList: Int = position.listBits & (listsCount - 1)

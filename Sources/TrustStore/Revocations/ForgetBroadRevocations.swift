@@ -53,6 +53,8 @@ package struct ForgetBroadRevocations: AppliedChange {
         return sorted.prefix(countMax)
     }
 
+    /// The expired revocations of sessions, and of certificates that no longer have a trust store entry.
+    ///
     /// The margin covers the last token of a session, whose `iat` may be ahead of the time of the logout.
     private static func expired(in state: TrustState, at now: Int64) -> [AnySequence<BroadRevocationRecord>] {
         let cutoff: Int64 = now - Revoke.aheadSecondsMax
@@ -62,6 +64,7 @@ package struct ForgetBroadRevocations: AppliedChange {
         ]
     }
 
+    /// The logouts of subjects that are older than the retention period, plus a margin for clock skew.
     private static func oldLogouts(in state: TrustState, at now: Int64) -> AnySequence<BroadRevocationRecord> {
         let cutoff: Int64 = now - SignOuts.retentionSeconds(in: state) - TrustState.endedSecondsMin
         return state.records(BroadRevocationRecord.logoutsByCutoff, below: cutoff)

@@ -31,6 +31,7 @@ struct RecentRevocations: Sendable {
     ///
     /// - Parameter hash: The hash of the ID's key.
     mutating func append(_ id: CompactTokenID, _ entry: CompactRevocation, hash: UInt64) {
+        // The filter has room for twice the given number of IDs, which is a full buffer.
         if count == 0 { filter = RevocationFilter(twice: Self.countMax / 2) }
         filter.insert(hash)
         if newest.count == Self.runLength { runs.append(exchange(&newest, with: [])) }

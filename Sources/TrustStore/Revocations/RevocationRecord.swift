@@ -5,7 +5,7 @@ package struct RevocationRecord: Sendable, Equatable {
     /// The token's `jti`.
     package var tokenID = ""
     package var reason: String?
-    /// When the token would have expired anyway, if known: after that the record may be pruned.
+    /// When the token would have expired anyway. After that, the record may be pruned. Nil keeps it permanently.
     package var expiresAt: Int64?
     package var createdAt: Int64 = 0
     package var createdBy = ""
@@ -38,6 +38,7 @@ extension RevocationRecord: Row {
 }
 
 extension Step {
+    /// Stores the revocation of a token that is not revoked yet. Throws if the table is full.
     mutating func revokeToken(
         _ tokenID: String, expiresAt: Int64?, reason: String?, ordinal: UInt16 = 0
     ) throws(CommandRefusal) {
@@ -52,6 +53,7 @@ extension Step {
     mutating func prolong(_ earlier: RevocationRecord, until expiresAt: Int64?) {
         var record = earlier
         record.expiresAt = revocationExpiry(ofToken: earlier.tokenID, requested: expiresAt)
+        // A nil expiry means that the revocation is permanent.
         let lastsLonger: Bool = (record.expiresAt ?? .max) > (earlier.expiresAt ?? .max)
         guard state.correctsTokenEnds, lastsLonger else { return }
         put(record, origin: RowOrigin(index: earlier.index, isNew: false))

@@ -103,10 +103,11 @@ package enum RevocationTarget: Sendable, Hashable {
         return issueTime <= before
     }
 
-    /// Whether this target includes every token of another target with the same name.
+    /// Whether this target includes every token of another target with the same name. A target without a cutoff covers
+    /// tokens of any issue time.
     func includes(_ other: RevocationTarget) -> Bool { (before ?? .max) >= (other.before ?? .max) }
 
-    /// A revoked token is never accepted again, so only revocations of subjects, certificates and CAs can be undone.
+    /// Whether the revocation can be undone. That is possible only for subjects, certificates and CAs.
     package var canBeWithdrawn: Bool {
         switch self {
         case .subject, .certificate, .formerCertificate, .formerAuthority: true

@@ -48,6 +48,9 @@ package struct Revoke: AppliedChange {
     }
 
     /// Returns a copy with `latest` as the cutoff. Nil if the revocation already has a cutoff or needs none.
+    ///
+    /// The log's time can be behind the clock of a member that has just issued a token. `latest` is the latest issue
+    /// time that any token can have.
     func dated(_ latest: Int64) -> Revoke? {
         switch target {
         case .subject(let subject, nil): Revoke(.subject(subject, before: latest), reason: reason)
@@ -65,6 +68,7 @@ package struct Revoke: AppliedChange {
         target = flat.target
     }
 
+    /// Validates the fields of the target. The time only fills in defaults, so zero serves as a placeholder.
     func checkWhole() throws(CommandRefusal) { try target(at: 0).checkFields() }
 
     func summarize(to writer: inout RecordWriter) {
@@ -72,6 +76,7 @@ package struct Revoke: AppliedChange {
         if keepsAPIKeys { writer.put("keeps_api_keys", true) }
     }
 
+    /// A restore from an earlier backup keeps the effect of this change without repeating it.
     func repetition(in state: TrustState) -> Repetition { .implied }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("revocations", result?.id) }
@@ -129,6 +134,7 @@ package struct Revoke: AppliedChange {
     /// Neither the cutoff for JWTs nor the one for API keys ever moves back.
     private func revokeEverything(before: Int64, _ step: inout Step) throws(CommandRefusal) -> CommandResult {
         let earlier: BroadRevocationRecord? = step.state.revocationOfEverything(forAPIKey: false)
+        // A cutoff of zero stands for no revocation. Here, "key" means an API key.
         let earlierKeyCutoff: Int64 = step.state.revocationOfEverything(forAPIKey: true)?.target.before ?? 0
         let jwtCutoff: Int64 = max(earlier?.target.before ?? 0, before)
         let keyCutoff: Int64 = keepsAPIKeys ? earlierKeyCutoff : max(earlierKeyCutoff, before)

@@ -4,6 +4,7 @@ import Raft
 package struct RevokeToken: AppliedChange {
     static let kind = ChangeKind("revoke_token", event: "token-revoked")
     var facts: ChangeFacts { .removal }
+    /// The change never modifies the state before it rejects a command, so it needs no copy for a rollback.
     static let refusesFirst = true
 
     /// The token's `jti`, or the hash that is used in its place. Visible ASCII.
@@ -33,12 +34,14 @@ package struct RevokeToken: AppliedChange {
         visit("origin_role_id", &originRoleID, .key, since: Feature.roleShares.level)
     }
 
+    /// A restore from an earlier backup repeats the revocation, without the subject and the role.
     func repetition(in state: TrustState) -> Repetition {
         Repetition(changes: [RevokeToken(tokenID: tokenID, expiresAt: expiresAt, reason: reason)])
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("tokens", tokenID) }
 
+    /// Fills in the subject of a stored token, for the audit log.
     mutating func nameSubject(in state: TrustState) {
         verifiedSubject = verifiedSubject ?? state.namedTokens[tokenID]?.subject
     }

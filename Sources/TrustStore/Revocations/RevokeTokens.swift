@@ -50,6 +50,7 @@ package struct RevokeTokens: AppliedChange {
         writer.put("reason", reason)
     }
 
+    /// A restore from an earlier backup repeats the change as it is.
     func repetition(in state: TrustState) -> Repetition { Repetition(changes: [self]) }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("revocations") }

@@ -26,7 +26,8 @@ package enum SignOuts {
         return isLogout ? name : nil
     }
 
-    /// Whether a stored revocation already rejects every token that `target` names.
+    /// Whether a stored revocation already rejects every token that `target` names. This is unrelated to the flag
+    /// `BroadRevocationRecord.isCovered`.
     package static func isCovered(_ target: Revoke.Target, in state: TrustState, at now: Int64) -> Bool {
         let wanted = Revoke(target, reason: nil).target(at: now)
         guard let stored = state.broadRevocations[wanted.name] else { return false }

@@ -27,6 +27,8 @@ enum StackedRevocations {
 
 extension Step {
     /// Adds a further revocation of a subject. Returns nil if it does not stack, and the caller must store it.
+    ///
+    /// If the author has already made an identical revocation, this returns that one and stores nothing.
     mutating func stackRevocation(of target: RevocationTarget, reason: String?) -> CommandResult? {
         guard StackedRevocations.applies(to: target, in: state) else { return nil }
         guard var widest: BroadRevocationRecord = state.broadRevocations[target.name] else { return nil }

@@ -1,4 +1,4 @@
-/// Undoes a revocation. See `RevocationTarget.canBeWithdrawn` for the kinds that allow it.
+/// Undoes the revocation of a subject, a certificate or a CA. Other revocations are permanent.
 package struct WithdrawRevocation: AppliedChange {
     static let kind = ChangeKind("withdraw_revocation", event: "revocation-deleted")
     var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .recorded(.revocation)) }

@@ -25,6 +25,8 @@ extension Step {
     /// The ID of the role through which this command is made.
     var roleID: String? { command.actor.role?.id }
 
+    /// Throws unless the role allows the change and has room for it. To make room, this can remove obsolete records.
+    ///
     /// The role may have been narrowed or removed since a member accepted the request.
     mutating func check(_ change: any Change, against acting: ActingRole) throws(CommandRefusal) {
         guard let role: RoleRecord = state.roles[acting.id] else {

@@ -84,6 +84,7 @@ extension ResumeSubject: DelegableChange {
 
 extension NoteIssuedToken: DelegableChange {
     func check(against role: RoleRecord, in state: TrustState, _ context: RoleContext) throws(CommandRefusal) {
+        // The change has no issue time, so the lifetime cannot be checked here. Zero passes every limit.
         try role.checkToken(subject: subject, scopes: scopes, audiences: audiences, seconds: 0)
     }
 
@@ -133,6 +134,7 @@ extension RemoveCertificate: DelegableChange {
     }
 
     func additions(in state: TrustState) -> [RoleQuota.Addition] {
+        // `until` is set if a trusted CA could still accept the certificate. The removal then stores a revocation.
         until == nil ? [] : [RoleQuota.Addition(to: .broadRevocations)]
     }
 }
@@ -172,6 +174,7 @@ extension Revoke: DelegableChange {
         // The time affects only the cutoff, which does not matter here.
         let storedTarget: RevocationTarget = target(at: 0)
         let stacks: Bool = StackedRevocations.applies(to: storedTarget, in: state)
+        // A revocation that stacks adds a record beside the earlier ones. Any other adds one only for a new target.
         guard stacks || state.broadRevocations[storedTarget.name] == nil else { return [] }
 
         var additions: [RoleQuota.Addition] = [RoleQuota.Addition(to: .broadRevocations)]

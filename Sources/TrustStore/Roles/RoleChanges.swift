@@ -99,7 +99,8 @@ package struct PutRole: AppliedChange {
         return RoleRecord(id: id, name: name, createdAt: step.now, createdBy: step.author, trace: step.trace)
     }
 
-    /// A client or an issuer rule that has the scope. The smallest is chosen, so that every member names the same one.
+    /// Describes a client or an issuer rule that has the scope, or returns nil if none has it. The first description in
+    /// sort order is chosen, so that every member names the same one.
     private static func user(ofScope scope: String, in state: TrustState) -> String? {
         let clients: [String] = state.oauthClients.values.filter { $0.scopes.contains(scope) }.map { "client \($0.id)" }
         let rules: [String] = state.issuers.values.flatMap { issuer in
@@ -129,6 +130,7 @@ package struct RemoveRole: AppliedChange {
         visit("expected_version", &expectedVersion)
     }
 
+    /// A restore from an earlier backup keeps the effect of this change without repeating it.
     func repetition(in state: TrustState) -> Repetition { .implied }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("roles", name) }

@@ -15,7 +15,7 @@ extension RoleQuota.Table {
         }
     }
 
-    /// Up to this size of the table, any role can add to it.
+    /// Up to this size of the table, any role can add to it. That part of the table is its *common half*.
     func commonLimit(in state: TrustState) -> Int { limit(in: state) / 2 }
 
     func isCommonHalfFull(in state: TrustState) -> Bool { count(in: state) >= commonLimit(in: state) }
@@ -43,7 +43,8 @@ extension RoleQuota.Table {
         }
     }
 
-    /// Throws unless the role may add this many entries, either to the common half or within its share.
+    /// Throws unless the role may add this many entries, either to the common half or within its share. A share is the
+    /// number of entries that one role can have once the common half is full.
     func checkRoom(for added: Int = 1, of roleID: String, in state: TrustState, at now: Int64) throws(CommandRefusal) {
         let commonLimit: Int = commonLimit(in: state)
         let excess: Int = count(in: state) + added - commonLimit
@@ -57,6 +58,7 @@ extension RoleQuota.Table {
                 "roles cannot raise the number of \(rawValue) above \(commonLimit); the rest is reserved for administrators"
             )
         }
+        // No role can add beyond the ceiling, even within its share. The rest is reserved for administrators.
         let ceiling: Int = RoleShare.ceiling(of: self, in: state)
         guard total <= ceiling else {
             throw CommandRefusal(.roleReserveReached, arguments: [rawValue, String(ceiling)])

@@ -75,8 +75,8 @@ package enum RoleQuota {
         }
     }
 
-    /// The IDs of tokens that have expired or whose role was removed. They can never be accepted again, because the ID of a role is
-    /// never reused.
+    /// The IDs of tokens that have expired or whose role was removed. The removal of a role is permanent, because the
+    /// ID of a role is never reused.
     ///
     /// - Parameter countMax: the search stops at this many. Every member selects the same ones.
     static func obsoleteTokens(in state: TrustState, at now: Int64, countMax: Int) -> Set<String> {

@@ -15,7 +15,7 @@ extension RoleRecord {
         try change.check(against: self, in: state, RoleContext(now: now, author: author))
     }
 
-    /// Anyone who can decrypt a backup has every key of the cluster.
+    /// A role cannot choose how a backup is encrypted, because anyone who can decrypt it has every key of the cluster.
     package func checkBackup(_ protection: RecordBackup.KeyProtection) throws(CommandRefusal) {
         try require(.backup)
         guard protection == .keystore else {
@@ -30,7 +30,11 @@ extension RoleRecord {
         try checkLifetime(expiresAt - now, toleranceSeconds: Self.clockToleranceSeconds)
     }
 
-    /// The refusal does not disclose whether a token with this ID is stored, or whose it is.
+    /// Throws unless the token's subject is one of the role's. The refusal does not disclose whether a token with this
+    /// ID is stored, or whose it is.
+    ///
+    /// - Parameter verifiedSubject: the subject of a token whose signature the proposer has verified. Nil if only the
+    ///   ID is known.
     func checkRevocation(
         ofToken tokenID: String, verifiedSubject: String? = nil, in state: TrustState
     ) throws(CommandRefusal) {
@@ -77,7 +81,8 @@ extension RoleRecord {
 }
 
 extension AddTokenRecord {
-    /// An enrollment token of a role adds only what the role would allow now.
+    /// An enrollment token of a role adds only what the role would allow now, and only if the role has room for another
+    /// certificate. A token without a role always passes.
     ///
     /// - Parameter expiresAt: when the certificate expires. Nil counts as never.
     func checkRole(

@@ -42,6 +42,8 @@ extension RoleRecord {
         for project in projects { try check(project, among: limits.projects, "project") }
     }
 
+    /// Throws if the lifetime exceeds the role's maximum. A maximum of zero means that the role has no limit.
+    ///
     /// - Parameter toleranceSeconds: for a lifetime that was measured with another member's clock.
     package func checkLifetime(_ seconds: Int64, toleranceSeconds: Int64 = 0) throws(CommandRefusal) {
         guard limits.secondsMax > 0, seconds > limits.secondsMax + toleranceSeconds else { return }

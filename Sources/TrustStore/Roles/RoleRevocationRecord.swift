@@ -30,6 +30,9 @@ extension TrustState {
 
 extension Step {
     /// Counts a new revocation in the share of the acting role, or else of the role that issued the token.
+    ///
+    /// - Parameter issuingRoleID: the role that issued the token, if the caller knows it. Otherwise, it is taken from
+    ///   the token's record.
     mutating func assignRevocation(ofToken id: String, issuedThrough issuingRoleID: String?) {
         let responsibleRoleID: String? = roleID ?? issuingRoleID ?? state.namedTokens[id]?.roleID
         guard let owner: String = shareOwner(responsibleRoleID) else { return }

@@ -1,8 +1,9 @@
 import HashTreeCollections
 
-/// The part of a table that is kept for one role, so that a role that fills the common half does not block the others.
+/// The part of a table that is kept for one role, so that one role cannot block the others.
 ///
-/// The third quarter of each table is divided equally among the roles that can add to it.
+/// Any role can fill the first half of a table, which is the *common half*. The third quarter is divided equally among
+/// the roles that can add to the table.
 package enum RoleShare {
     /// An upper estimate of the size of one entry in the cluster's CRL.
     private static let listEntryBytes: Int = 48
@@ -21,7 +22,8 @@ package enum RoleShare {
         table.limit(in: state) - table.limit(in: state) / 8
     }
 
-    /// The number of entries that belong to a role. Counting stops at `limit`.
+    /// The number of entries that belong to a role. Counting stops at `limit`. For the cluster's CRL, the result is an
+    /// estimate in bytes.
     static func count(
         in table: RoleQuota.Table, of id: String, upTo limit: Int, in state: TrustState, at now: Int64
     ) -> Int {

@@ -12,6 +12,7 @@ struct APIKeyRow {
         let seconds: Int64
     }
 
+    /// The values that belong to this key alone.
     private var own = NamedTokenRecord()
     private var secret = StoredAPIKey()
     private var steps: [StepTime] = []
@@ -21,6 +22,8 @@ struct APIKeyRow {
     var shared: [UInt8] { profile.bytes }
 
     /// The fields must have the order of `NamedTokenRecord.fields`.
+    ///
+    /// - Parameter key: the row's key in the database, which must equal the ID in the row.
     init?(_ row: Span<UInt8>, key: Span<UInt8>) {
         var text = PlainRecordText()
         guard readNames(&text, row, key: key), share(text.list(after: #","scopes":["#, row), row) else { return nil }

@@ -1,13 +1,17 @@
-/// An order of the stored tokens. Tokens with the same rank are sorted by creation time, and then by ID.
+/// An order of the stored tokens. A token's *rank* is the number by which an index sorts it, such as a time or the hash
+/// of a string. Tokens with the same rank are sorted by creation time and then by ID, unless the index
+/// `ignoresCreation`.
 enum TokenIndex: Int, CaseIterable {
     case id, creation, name, subject, expiry, role, certificate, lastFour
     /// Groups the tokens that have the same creator and the same principals in their traces.
     case issuer
     /// Has only JWTs, because API keys are not in status lists.
     case statusIndex
+    /// Has only the tokens with the admin scope, all with rank zero.
     case administrators
     /// The secrets of rotated keys. The first secret of a key is found by its ID.
     case secret
+    /// Has only the API keys that were imported by a SHA-512 hash, all with rank zero.
     case sha512
 
     /// Takes 12 bytes. A 64-bit field would pad it to 16.
@@ -41,6 +45,7 @@ enum TokenIndex: Int, CaseIterable {
         return Int64(hasher.finalize())
     }
 
+    /// Calls `add` for each entry that the record has in an index. It can have several in `secret` and `lastFour`.
     static func forEachRank(of record: NamedTokenRecord, _ add: (TokenIndex, Int64) -> Void) {
         add(.id, rank(record.id))
         add(.creation, record.createdAt)
@@ -54,7 +59,8 @@ enum TokenIndex: Int, CaseIterable {
         guard let key: StoredAPIKey = record.apiKey else { return add(.statusIndex, record.statusIndex) }
         if key.isSHA512 { add(.sha512, 0) }
         if let text: String = key.lastFour { add(.lastFour, rank(text)) }
-        // Only an imported key that was never rotated has no prefix.
+        // Only rotated keys need further entries. A key without a prefix was imported and never rotated, and testing
+        // that first avoids computing the ID from the hash.
         guard key.prefix != nil, !key.previousSecrets.isEmpty || key.hash.tokenID != record.id else { return }
         for value in Set(key.previousSecrets.map(\.hash.rank) + [key.hash.rank]) { add(.secret, value) }
         for text in Set(key.previousSecrets.compactMap(\.lastFour)) where text != key.lastFour {

@@ -80,6 +80,7 @@ final class TokenProfile: Sendable {
         var record: NamedTokenRecord = template
         let createdAt: Int64 = reader.number()
         record.createdAt = createdAt
+        // `pack` always writes these three strings, so the defaults are never used.
         record.token.id = reader.text() ?? ""
         record.token.name = reader.text() ?? ""
         record.token.subject = reader.text() ?? ""

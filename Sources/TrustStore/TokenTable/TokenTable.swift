@@ -11,7 +11,8 @@ package struct TokenTable: Sendable {
         let rank: Int64
     }
 
-    /// When there are more profiles, the table forgets them. Records keep theirs.
+    /// A profile holds the values that many records share. The table looks profiles up in a cache, which it empties
+    /// when it reaches this size. Existing records keep their profiles.
     static let profilesMax: Int = 8_192
 
     private var packed = PackedTokens()

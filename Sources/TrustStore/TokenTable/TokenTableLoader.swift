@@ -3,9 +3,10 @@ import HashTreeCollections
 /// Fills a table with stored rows. The member rejects requests until the last one is loaded.
 struct TokenTableLoader {
     private var packed = PackedTokens()
+    /// The unsorted entries of each index, by the raw value of the index.
     private var entries = [[TokenIndex.Entry]](repeating: [], count: TokenIndex.allCases.count)
     private var profiles: TreeDictionary<[UInt8], TokenProfile> = .init()
-    /// By `APIKeyRow.shared`.
+    /// The profiles of rows that the fast parser `APIKeyRow` has read, keyed by the text that those rows share.
     private var rowProfiles: TreeDictionary<[UInt8], TokenProfile> = .init()
 
     /// Returns false if no earlier row had the same profile. The caller must then parse the row as JSON.
@@ -22,6 +23,7 @@ struct TokenTableLoader {
         append(record, profiles.shared(TokenProfile.identity(of: record), for: record))
     }
 
+    /// Sorts the entries of each index and builds the table. Throws if two rows have the same ID.
     mutating func finish() throws(StateLoadError) -> TokenTable {
         let packed: PackedTokens = packed
         // Rows usually arrive in this order already.

@@ -111,8 +111,8 @@ package struct APIKeyEdit: Sendable, Equatable, Record {
         return record
     }
 
-    /// A disabled key keeps its first hold, except that an administrator's hold replaces that of a role. The role can
-    /// then no longer enable the key.
+    /// A hold records who disabled a key. A disabled key keeps its first hold, except that an administrator's hold
+    /// replaces that of a role. The role can then no longer enable the key.
     private static func prevailingHold(_ current: Hold?, adding new: Hold) -> Hold {
         guard let current else { return new }
         let overridesRole: Bool = new.isByAdministrator && !current.isByAdministrator

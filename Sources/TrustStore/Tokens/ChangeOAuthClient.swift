@@ -31,9 +31,11 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
     package var name: String?
     package var scopes: [String]?
     package var secret: NewSecret?
-    /// An empty list removes the stored one.
+    /// Patterns for the audiences of the client's tokens. An empty list removes the stored one.
     package var audiences: [String]?
+    /// Patterns for the audiences of the tokens that the client may exchange. An empty list removes the stored one.
     package var exchangeFrom: [String]?
+    /// The change is rejected if the client has another version. Nil skips the check.
     package var expectedVersion: LogIndex?
 
     init() {}
@@ -55,6 +57,7 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
         visit("exchange_from", &exchangeFrom, .rolePatterns, shown: true, since: Feature.clientAudiences.level)
     }
 
+    /// Whether the update may have removed access. Any change to the audience patterns counts.
     private func narrows(from before: TrustState, to after: TrustState) -> Bool {
         guard let old = before.oauthClients[id], let new = after.oauthClients[id] else { return false }
         return new.scopes.lacksAny(of: old.scopes) || new.audiences != old.audiences
@@ -94,7 +97,8 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
         return step.done(id)
     }
 
-    /// A rotation follows the same rules as `RotateAPIKey`.
+    /// Replaces the client's secret. With an overlap, the replaced secret stays valid for that long. Without one, all
+    /// earlier secrets are rejected immediately.
     private static func rotate(
         _ record: inout OAuthClientRecord, to secret: NewSecret, in step: Step
     ) throws(CommandRefusal) {

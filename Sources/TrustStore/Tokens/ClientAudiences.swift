@@ -1,6 +1,7 @@
 /// The lists that limit the audiences of OAuth clients and issuer rules. A missing list is stored as nil.
 package enum ClientAudiences {
-    /// A client without a list may name any audience, so `exchange_from` would give it tokens of users for every service.
+    /// Rejects `exchange_from` without a list of audiences. A client without that list may name any audience, so
+    /// `exchange_from` would give it tokens of users for every service.
     static func check(audiences: [String]?, exchangeFrom: [String]?) throws(CommandRefusal) {
         guard exchangeFrom == nil || audiences != nil else { throw CommandRefusal(.exchangeNeedsAudiences) }
     }

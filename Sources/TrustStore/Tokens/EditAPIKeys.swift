@@ -42,6 +42,7 @@ package struct EditAPIKeys: AppliedChange {
     private func narrows(from before: TrustState, to after: TrustState) -> Bool {
         edits.contains { edit in
             guard let old = before.namedTokens[edit.id], let new = after.namedTokens[edit.id] else { return false }
+            // The arguments are reversed: the key lost access if undoing the edit would widen it.
             let lostAccess: Bool = APIKeyEdit.widens(new, to: old)
             // A key that was widened may since have been revoked as a descendant of its editor.
             return lostAccess || after.revocation(covering: new.trace) != nil

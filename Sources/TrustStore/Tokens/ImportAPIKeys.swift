@@ -31,6 +31,7 @@ package struct ImportAPIKeys: AppliedChange {
 
         package var hash: APIKeyHash { secret.hash }
 
+        /// Throws if the key exceeds the role's limits. Without a role, every key passes.
         package func check(against role: RoleRecord?, at now: Int64) throws(CommandRefusal) {
             try role?.checkToken(subject: subject, scopes: scopes, audiences: audiences, seconds: expiresAt - now)
         }
@@ -46,6 +47,7 @@ package struct ImportAPIKeys: AppliedChange {
 
         func checkWhole() throws(CommandRefusal) {
             try StoredAPIKey.checkGrant(scopes: scopes, audiences: audiences)
+            // This rejects a key that is disabled, as well as one that has replaced secrets.
             guard secret.isNew else { throw .invalid("previous", "must be empty") }
         }
 
@@ -84,7 +86,7 @@ package struct ImportAPIKeys: AppliedChange {
     private static let bytesMax: Int = Proposal.encodedBytesMax - (32 << 10)
 
     package private(set) var keys: [Key] = []
-    /// The role that gets the keys.
+    /// The role that gets the keys. Nil if they belong to no role.
     private var roleID: String?
 
     init() {}

@@ -1,12 +1,12 @@
-/// An API key, or a token that was given a name when it was issued, so that it can be listed and revoked. The token
-/// itself is not stored.
+/// The record of an API key, or of a JWT that has a name or the admin scope. It lets the token be listed and revoked.
+/// The token itself is not stored.
 package struct NamedTokenRecord: Sendable, Equatable {
     /// The token's own fields, in the form of the change that stores them.
     var token = RecordToken()
     package var createdAt: Int64 = 0
     package var createdBy = ""
     package var trace = IssuanceTrace()
-    /// The token's index in the cluster's status lists.
+    /// The token's index in the cluster's status lists. It is zero and unused for an API key.
     package var statusIndex: Int64 = 0
     package var lastUsedOn: UTCDay?
     /// The role through which it was issued.
@@ -55,6 +55,8 @@ extension NamedTokenRecord: Row {
 
 extension Step {
     /// Removes expired tokens from a full table, and throws if it is still full.
+    ///
+    /// - Parameter isAdministrator: whether the new token has the admin scope. Only such a token can use the reserve.
     mutating func makeRoomForToken(isAdministrator: Bool = false) throws(CommandRefusal) {
         let limit: Int = state.namedTokensMax
         if state.namedTokens.count >= limit {

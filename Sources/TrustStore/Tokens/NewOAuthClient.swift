@@ -14,7 +14,8 @@ package struct NewOAuthClient: AppliedChange {
     /// The SHA-256 of the secret. The secret is 256 random bits, so it cannot be recovered from the hash. Only the
     /// client has the secret.
     package var secretHash: [UInt8] = []
-    /// Patterns for the audiences of its tokens. Nil allows any audience.
+    /// Patterns for the audiences of its tokens. Nil allows any audience, or only the cluster itself if the setting
+    /// `client_audiences` requires a list.
     package var audiences: [String]?
     /// Patterns for the audiences of the tokens that it may exchange for one of its own audiences.
     package var exchangeFrom: [String]?

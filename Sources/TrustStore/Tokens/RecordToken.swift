@@ -1,6 +1,7 @@
 import HashTreeCollections
 
-/// Stores a named record of an issued token. The token itself is not in the command.
+/// Stores the record of an API key, or of a JWT that has a name or the admin scope. The token itself is not in the
+/// command.
 package struct RecordToken: AppliedChange {
     static let kind = ChangeKind("record_token", event: "token-created")
     var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .granting(scopes)) }
@@ -12,6 +13,7 @@ package struct RecordToken: AppliedChange {
     package var name = ""
     package var subject = ""
     package var scopes: [String] = []
+    /// The ID of the key that signed the token.
     package var keyID = ""
     /// The token's `iat`.
     package var issuedAt: Int64 = 0

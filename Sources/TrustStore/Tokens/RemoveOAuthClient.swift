@@ -7,6 +7,7 @@ package struct RemoveOAuthClient: AppliedChange, ConditionalChange {
     var facts: ChangeFacts { .removal }
 
     package var id = ""
+    /// The change is rejected if the client has another version. Nil skips the check.
     package var expectedVersion: LogIndex?
 
     init() {}
@@ -18,9 +19,11 @@ package struct RemoveOAuthClient: AppliedChange, ConditionalChange {
         visit("expected_version", &expectedVersion, since: Self.conditionLevel)
     }
 
+    /// A restore from an earlier backup repeats the removal without the version check.
     func repetition(in state: TrustState) -> Repetition { Repetition(changes: [RemoveOAuthClient(id: id)]) }
 
-    /// Only a client with the admin scope or a role's scope leaves a record behind.
+    /// The record that keeps the client identifiable after its deletion. Only a client with the admin scope or a role's
+    /// scope leaves one behind.
     func remnant(in state: TrustState) -> TrustChangeRecord? {
         guard let client = state.oauthClients[id] else { return nil }
         if client.scopes.contains("admin") {

@@ -1,4 +1,5 @@
-/// Lifts the hold of the acting role. An administrator lifts all holds.
+/// Ends the suspension of a subject, once no holds remain. A hold records that a role or an administrator suspended the
+/// subject. A role lifts only its own hold, and an administrator lifts all holds.
 package struct ResumeSubject: AppliedChange {
     static let kind = ChangeKind("resume_subject", event: "subject-resumed", since: 5)
     var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .recorded(.resumption)) }
@@ -21,6 +22,7 @@ package struct ResumeSubject: AppliedChange {
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         guard var record: SuspensionRecord = step.state.suspension(of: subject) else { return step.done("") }
+        // An actor without a role is an administrator.
         if let roleID: String = step.roleID {
             record.holds.removeAll { $0.roleID == roleID }
         } else {

@@ -65,7 +65,8 @@ package struct RotateAPIKey: AppliedChange {
         return step.done(id)
     }
 
-    /// Whether the key has expired, or is revoked by its ID or as a descendant.
+    /// Whether the key has expired, or is revoked by its ID or as a descendant. A revocation of the subject does not
+    /// prevent a rotation, because it covers the new secret too.
     private static func hasEnded(_ record: NamedTokenRecord, in step: Step) -> Bool {
         if step.state.revokedTokens.contains(record.id) { return true }
         // A rotation adds the caller to the trace. A newer step of the same principal would move the trace out of a

@@ -60,6 +60,7 @@ package struct StoredAPIKey: Sendable, Equatable {
         ["read", "write", "sign", "admin"].contains(scope) || RoleScope.isRole(scope)
     }
 
+    /// Throws unless there is at least one audience, and none of the scopes is forbidden for an API key.
     static func checkGrant(scopes: [String], audiences: [String]) throws(CommandRefusal) {
         guard !audiences.isEmpty else { throw .invalid("audiences", "must not be empty for an API key") }
         guard !scopes.contains(where: isForbidden) else {
@@ -97,7 +98,8 @@ extension NamedTokenRecord {
         }
     }
 
-    /// Makes the key a descendant of a caller, so that a revocation of that caller's descendants covers it.
+    /// Makes the key a descendant of a caller, so that a revocation of that caller's descendants covers it. Throws if
+    /// the trace becomes too long.
     mutating func descend(from caller: IssuanceTrace) throws(CommandRefusal) {
         trace = trace.merging(caller)
         guard trace.steps.count <= IssuanceTrace.stepsMax else { throw CommandRefusal(.apiKeyTraceFull) }

@@ -1,4 +1,5 @@
-/// Adds a hold of the acting role, or of the administrators, to a subject. Repeating it changes nothing.
+/// Suspends a subject by adding a hold, which records who suspended it. Each role has its own hold, and all
+/// administrators share one. Repeating the change has no effect.
 package struct SuspendSubject: AppliedChange {
     static let kind = ChangeKind("suspend_subject", event: "subject-suspended", since: 5)
     var facts: ChangeFacts { ChangeFacts(access: .edited(narrows: narrows), trust: .unchanged) }
@@ -22,6 +23,7 @@ package struct SuspendSubject: AppliedChange {
         before.suspension(of: subject) == nil && after.suspension(of: subject) != nil
     }
 
+    /// A restore from an earlier backup keeps the effect of this change without repeating it.
     func repetition(in state: TrustState) -> Repetition { .implied }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("subjects/suspended") }

@@ -8,12 +8,14 @@ package struct SuspensionRecord: Sendable, Equatable, TableRow {
     static let collection = StateCollection("suspensions")
     static var table: WritableKeyPath<TrustState, TreeDictionary<String, Self>>? { \.suspensions }
     static let indexes: [TableIndex<Self>] = [byKey, byRole]
+    /// All records have the same rank, so this index sorts them by their keys.
     static let byKey = TableIndex<Self>("suspensions by key") { _ in IndexRank(0) }
     /// A suspension counts in the share of the role that has its oldest hold.
     static let byRole = TableIndex<Self>("suspensions by role") { $0.holds.first?.roleID.map(IndexRank.init(hashing:)) }
 
     package var subject: String = ""
-    /// Oldest first. There is at most one hold for each role, and one for all administrators.
+    /// Who suspended the subject, oldest first. There is at most one hold for each role, and one for all
+    /// administrators. A stored record has at least one hold.
     package var holds: [Hold] = []
 
     var key: String { RevocationTarget.name(ofSubject: subject) }

@@ -4,6 +4,7 @@ import HashTreeCollections
 package struct NoteUse: AppliedChange {
     static let kind = ChangeKind("note_use", event: "credentials-used", since: Feature.useTracking.level)
     var facts: ChangeFacts { .neutral }
+    /// The change never modifies the state before it rejects a command, so it needs no copy for a rollback.
     static let refusesFirst: Bool = true
 
     /// This many IDs fit into one log entry, even if each has the maximum length.
@@ -48,6 +49,7 @@ package struct NoteUse: AppliedChange {
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         // A day in the future would hide every use until then.
         let day = min(day, UTCDay(containing: step.now))
+        // `isNews` is true for a stored credential whose last known use is before this day.
         for credential in credentials where credential.isNews(on: day, in: step.state) {
             switch credential.kind {
             case .token: noteUse(ofToken: credential, on: day, in: &step)

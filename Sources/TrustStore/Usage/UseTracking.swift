@@ -19,6 +19,7 @@ package struct UseTracking: Sendable {
     }
 
     package func lastUse(of client: OAuthClientRecord) -> LastUse {
+        // A rotation clears `lastUsedOn`, so the period begins when the current secret was set.
         var use: LastUse = lastUse(client.lastUsedOn, createdAt: client.secretSince)
         use.previousSecretDay = withinPeriod(client.formerSecrets.compactMap(\.lastUsedOn).max())
         return use
@@ -50,7 +51,8 @@ struct UseTrackingRecord: TableRow {
 extension TrustState {
     package var tracksUse: Bool { supports(.useTracking) && cluster?.settings.trackUse == true }
 
-    /// Tracking first starts together with issuance traces, when the cluster reaches feature level 3.
+    /// Tracking first starts together with issuance traces, when the cluster reaches feature level 3. The result is
+    /// zero for a cluster that has always had traces, and has never restarted tracking.
     fileprivate var useTrackingStartedAt: Int64 {
         self[UseTrackingRecord.self][UseTrackingRecord.onlyKey]?.seconds ?? untracedUntil ?? 0
     }
