@@ -13,13 +13,16 @@ package enum FinalRejection {
         expecting expectation: Expectation
     ) -> Bool {
         switch reason {
+        // An edit can extend an API key, even after it has expired.
         case .expired: verified?.isExpiryFinal ?? true
-        // The revocation of a token, an issuer, a session or an ancestor cannot be undone.
+        // The algorithm and the binding are part of the token. The revocation of a token, an issuer, a session or an
+        // ancestor cannot be undone.
         case .unsupportedAlgorithm, .tokenRevoked, .certificateBindingMismatch: true
         // The cluster may have imported its first API keys, which have no format of their own.
         case .malformed where APIKeyLookup.mayBeImported(token): false
         // An external issuer's settings and keys decide how its tokens are read.
         case .malformed, .missingClaim, .algorithmMismatch: !mayBeOfExternalIssuer(token, in: view)
+        // The right key may be one that an external issuer has added, or that the cluster has imported since.
         case .badSignature: !mayBeOfExternalIssuer(token, in: view) && !TokenVerifier.isForImportedKeys(token)
         // With a valid signature, this reason is about the key of a parent token, which may be new.
         case .keyRetired: verified == nil
@@ -44,6 +47,7 @@ package enum FinalRejection {
         }
     }
 
+    /// Whether the token has an asymmetric algorithm, and does not name one of the cluster's signing keys.
     private static func mayBeOfExternalIssuer(_ token: Span<UInt8>, in view: TokenView) -> Bool {
         guard let jws = try? JWSCompact(parsing: token), jws.header.algorithm?.isSymmetric == false else {
             return false

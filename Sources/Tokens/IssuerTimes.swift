@@ -1,6 +1,9 @@
 internal import TrustStore
 
-/// The verification rules for the `iat` of external issuers. `IssuerClock` explains why they exist.
+/// The verification rules for the `iat` of external issuers, whose clocks may run ahead of the cluster's.
+///
+/// A token whose `iat` is further ahead than an allowance is not accepted yet, and a revocation "until now" extends
+/// that far into the future. No token that was accepted before a revocation is therefore accepted after it.
 enum IssuerTimes {
     /// Whether an external token is dated further ahead than a revocation would reach.
     ///
@@ -19,6 +22,7 @@ enum IssuerTimes {
     /// This revocation cannot simply have a later cutoff, because that would also stop the cluster from issuing tokens.
     static func isWithinAllowance(_ token: VerifiedToken, of record: BroadRevocationRecord, in view: TokenView) -> Bool
     {
+        // The name is set if an external issuer signed the token or its oldest parent.
         guard token.issuerRevocationName != nil, let before = record.target.before else { return false }
         let isUntilNow = before >= record.createdAt - TokenClock.stampToleranceSeconds
         guard isUntilNow, let issuedAt = [token.issuedAt, token.lineage.issuedAt].compactMap(\.self).min() else {

@@ -40,6 +40,7 @@ package struct APIKeyBatches: Sendable {
     package var count: Int { entries.count }
 
     mutating func add(_ key: ImportAPIKeys.Key, encoded: [UInt8], line: Int) {
+        // Before the first block exists, there are no free bytes.
         let freeByteCount: Int = Self.blockBytes - (blocks.last?.count ?? Self.blockBytes)
         if encoded.count > freeByteCount {
             blocks.append([])
@@ -73,7 +74,8 @@ package struct APIKeyBatches: Sendable {
         return entries.first { $0.hash == sha256 || $0.hash == sha512 }.map { Int($0.line) }
     }
 
-    /// The entries for the next request. The result is empty when all have been taken.
+    /// Takes the entries for the next request. The result is empty when all have been taken. The last entry of a batch
+    /// can take it beyond `bytesMax`.
     package mutating func next(countMax: Int, bytesMax: Int) -> [JSON] {
         var batch: [JSON] = []
         var byteCount: Int = 0

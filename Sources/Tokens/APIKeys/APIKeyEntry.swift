@@ -14,7 +14,8 @@ package enum APIKeyEntry {
     /// A shorter name or subject is not checked for being the key itself.
     private static let checkedKeyBytesMin: Int = 16
 
-    /// - Parameter secondsMax: the setting `api_key_seconds_max`.
+    /// - Parameter secondsMax: the longest lifetime that the setting `api_key_seconds_max` and the role allow. Zero
+    ///   means no limit.
     package static func key(_ json: JSON, secondsMax: Int64, now: Int64) throws(JSONFieldError) -> ImportAPIKeys.Key {
         var reader = try JSONObjectReader(json)
         guard json.objectValue?.members.allSatisfy({ fieldNames.contains($0.name) }) == true else {
@@ -58,6 +59,7 @@ package enum APIKeyEntry {
         if entry["metadata"] != nil, key.secret.metadata != record.apiKey?.metadata {
             edit.metadata = key.secret.metadata ?? []
         }
+        // After a rotation, the entry's last four characters belong to an earlier secret.
         if record.apiKey?.hash == key.hash, key.secret.lastFour != record.apiKey?.lastFour {
             edit.lastFour = key.secret.lastFour
         }
@@ -120,6 +122,7 @@ package enum APIKeyEntry {
         return try APIKeyMinter.encoded(object)
     }
 
+    /// An entry without an expiry gets the longest lifetime that is allowed. If there is no limit, it never expires.
     private static func expiry(_ value: JSON?, secondsMax: Int64, now: Int64) throws(JSONFieldError) -> Int64 {
         guard let value, value != "infinity" else {
             return secondsMax > 0 ? now + secondsMax : StoredAPIKey.neverExpiresAt

@@ -30,7 +30,7 @@ package struct APIKeyFile: Sendable {
     private var columns: [String] = []
     private var batches = APIKeyBatches()
 
-    /// - Parameter secondsMax: the longest lifetime of a key, or zero.
+    /// - Parameter secondsMax: the longest lifetime of a key. Zero means no limit.
     package init(defaults: JSONObject = [:], secondsMax: Int64, now: Int64) {
         self.defaults = defaults
         self.secondsMax = secondsMax
@@ -108,6 +108,7 @@ package struct APIKeyFile: Sendable {
         }
     }
 
+    /// Rejects a row whose backslashes were evidently escaped. The first doubtful row is recorded for a warning.
     private mutating func check(_ escaping: BackslashEscaping) throws(Flaw) {
         switch escaping {
         case .absent: break
@@ -153,6 +154,7 @@ package struct APIKeyFile: Sendable {
             entry[column] = isMissing ? .null : .string(text)
         }
         if rows?.separator == UInt8(ascii: "\t") {
+            // The hash columns are skipped, because PostgreSQL writes binary values with the prefix `\x`.
             let texts: [String] = entry.members.filter { !$0.name.hasPrefix("sha") }.compactMap(\.value.stringValue)
             try check(BackslashEscaping(tabSeparated: texts, subject: entry["subject"]?.stringValue))
         }

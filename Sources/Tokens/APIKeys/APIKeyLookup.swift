@@ -8,7 +8,9 @@ enum APIKeyLookup {
     case found(VerifiedToken, NamedTokenRecord)
     /// The secret belonged to this key until a rotation.
     case replaced(NamedTokenRecord)
+    /// The text could be an API key, but no stored key has this secret.
     case unknown
+    /// The text has Credence's key format, but its checksum is wrong.
     case wrongChecksum
 
     static let keyBytesMax: Int = 512

@@ -28,6 +28,7 @@ package enum APIKeyMinter {
         record.audiences = request.audiences
         record.apiKey = stored
         try view.checkCanIssue(with: request.trace)
+        // An API key is not signed. These claims serve only to reject a key that a revocation would already cover.
         let claims: JSONObject = [
             "sub": .string(record.subject), "jti": .string(record.id), "iat": .integer(now),
             "exp": .integer(record.expiresAt),
@@ -49,7 +50,7 @@ package enum APIKeyMinter {
 }
 
 extension MintRequest {
-    /// - Parameter secondsMax: the setting `api_key_seconds_max`.
+    /// - Parameter secondsMax: the setting `api_key_seconds_max`. Zero means no limit.
     package func checkForAPIKey(secondsMax: Int64) throws(JSONFieldError) {
         try check(lifetimeSecondsMax: secondsMax > 0 ? secondsMax : StateLimits.secondsMax)
         guard !audiences.isEmpty else {

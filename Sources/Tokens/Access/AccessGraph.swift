@@ -10,8 +10,10 @@ internal import TrustStore
 package struct AccessGraph: Sendable {
     /// API keys that agree in these facts are counted together.
     private struct KeyClass: Hashable {
+        /// True for a descendant, and false for one of the holder's own keys.
         let isMade: Bool
         let standing: CredentialStanding
+        /// Whether the caller's roles may see the key.
         let isVisible: Bool
     }
 
@@ -28,7 +30,8 @@ package struct AccessGraph: Sendable {
     private(set) var spellings: [String]
     /// The fingerprint that the holder was given as, if it was given in full. A CA may admit it without an entry.
     let fingerprint: String?
-    /// The principals whose descendants count, by digest.
+    /// The principals whose descendants count, by digest. A principal is a name under which credentials are issued,
+    /// such as a subject or a fingerprint. Each source has the first second from which its descendants count.
     private(set) var sources: [String: RevokeDescendants.Source]
 
     /// The caller's roles, or nil for an administrator.
@@ -105,6 +108,7 @@ package struct AccessGraph: Sendable {
         return candidates.filter(isOwn) + view.accessItems(at: now)
     }
 
+    /// Adds one of the holder's own items. The principals under which it can issue credentials become sources.
     private mutating func addOwn(_ item: AccessItem, of holder: String, since: Int64, in state: TrustState) {
         items.append(item)
         let name: String = item.owner
@@ -115,6 +119,7 @@ package struct AccessGraph: Sendable {
 
         guard item.kind == .certificate || item.kind == .oauthClient else { return }
         let firstName: String = Identifier.names(ofID: item.id, in: state).first ?? item.name
+        // In a long chain of successors, traces contain only the credential's first name, and not its ID.
         if Principal.isTracedByName(firstName, trace: item.trace) {
             addSource(firstName, since: max(since, item.createdAt - Self.clockToleranceSeconds))
         }

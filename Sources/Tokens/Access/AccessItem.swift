@@ -27,14 +27,15 @@ package struct AccessItem: Sendable, Equatable {
     package let createdBy: String
     let trace: IssuanceTrace
     package var expiresAt: Int64?
-    /// True for a descendant of the principal, false for one of the principal's own credentials.
+    /// True for a descendant of the holder, and false for one of the holder's own credentials.
     package var isMade = false
-    /// True for one of the principal's own credentials that the principal also issued.
+    /// True for one of the holder's own credentials that the holder also issued.
     var isSelfIssued: Bool = false
     /// True if its record was deleted. Other software accepts such a certificate until it is in the cluster's CRL.
     package var isDeleted: Bool = false
     /// The fingerprint of a deleted certificate before its first renewal.
     var firstFingerprint: String?
+    /// True for a member that is a verifier.
     var isVerifier: Bool = false
     /// More than 1 for an API key that also stands for similar keys, which were too many to list.
     package internal(set) var count: Int = 1

@@ -54,6 +54,9 @@ package struct AccessRevocation: Sendable {
         }
     }
 
+    /// Returns the changes of the next round, in the order in which they must be applied. The result is empty when
+    /// nothing is left to revoke.
+    ///
     /// - Parameter plan: the plan for the same view, if the caller has it.
     package mutating func nextRound(in view: TokenView, at now: Int64, plan: RevocationPlan? = nil) -> [Action] {
         let graph: AccessGraph = plan?.graph ?? graph(in: view, at: now)
@@ -117,6 +120,7 @@ package struct AccessRevocation: Sendable {
             targets = [.key(kid: holder.id)]
         case .token:
             var change = RevokeToken(tokenID: holder.id, expiresAt: holder.token?.expiresAt, reason: reason)
+            // A role needs the subject to revoke a token that is not stored. An administrator does not.
             if roles != nil { change.verifiedSubject = holder.token?.subject }
             return [Action(change: change)]
         case .certificate, .addToken, .joinToken:
@@ -161,12 +165,13 @@ package struct AccessRevocation: Sendable {
 }
 
 extension TokenView {
-    /// If tokens without a trace can still be valid, the last second in which one can have been issued.
-    /// `Int64.max` while the cluster is below the feature level of traces.
+    /// The last second in which a token without a trace can have been issued. Nil if no such token can still be valid.
+    /// It is `Int64.max` while the cluster is below the feature level of traces.
     package func untracedTokensIssuedUntil(at now: Int64) -> Int64? {
         guard let until = state.untracedUntil else { return nil }
         guard until != .max else { return until }
 
+        // The value -1 is earlier than any time, and stands for no revocation of all tokens.
         let allRevokedUntil: Int64 = state.broadRevocations[RevocationTarget.nameOfEverything]?.target.before ?? -1
         guard allRevokedUntil < until else { return nil }
         let longestLifetime: Int64 = state.signingKeys.values.map(\.tokenSecondsMax)

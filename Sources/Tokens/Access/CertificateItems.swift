@@ -21,7 +21,7 @@ struct CertificateItems: Sendable {
         items(Set(view.state.certificates.keys).union(view.state.issuedCertificates.keys).union(deletedEntries.keys))
     }
 
-    /// Pass an item through `judged` before you read its standing.
+    /// The item of a trust store entry has the placeholder standing `works`. `TokenView.judged` computes the real one.
     func items(_ fingerprints: Set<String>) -> [AccessItem] { fingerprints.compactMap(item) }
 
     /// Includes every certificate that the text identifies by a name or by a fingerprint.
@@ -38,8 +38,11 @@ struct CertificateItems: Sendable {
         return found
     }
 
-    /// The certificates that may descend from a principal which their traces do not name. The traces of deleted
-    /// entries have no index, so those are included too.
+    /// The certificates that may descend from a principal which their traces do not name. The traces of deleted entries
+    /// have no index, so those are included too.
+    ///
+    /// - Parameter time: the last second in which a trace can be incomplete. A certificate with an empty trace is
+    ///   included regardless of its age.
     func untraced(through time: Int64) -> Set<String> {
         var found = Set<String>(deletedEntries.keys)
         for trace in view.state.certificateTraces {

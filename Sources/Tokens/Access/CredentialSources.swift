@@ -19,6 +19,7 @@ package struct CredentialSources: Sendable, Equatable {
         var fingerprints: Set<String> = Set(token?.allCertificates ?? [])
         if let certificate { fingerprints.insert(certificate.fingerprint) }
         certificates = fingerprints.filter { state.certificates[$0] != nil }.sorted()
+        // The token's client has no trust store entry. A trusted CA admitted it, but the token does not say which.
         if token?.authorityClient != nil {
             authorities = state.authorities.keys.sorted()
         } else if let certificate, state.certificates[certificate.fingerprint] == nil {

@@ -3,7 +3,8 @@ internal import TrustStore
 /// The items that `AccessGraph` still has to test while it searches for a holder's descendants.
 ///
 /// There are too many stored tokens and certificates to test them all. Indexes group them by the principals above them,
-/// and the items of a group become candidates only once the search has reached one of those principals.
+/// and the items of a group become candidates only once the search has reached one of those principals. The principals
+/// that it has reached are the *sources*, which are keyed by digest.
 struct DescendantSearch {
     struct Candidate {
         let item: AccessItem
@@ -69,6 +70,8 @@ struct DescendantSearch {
 
     // MARK: Admin tokens that expired before traces began
 
+    /// The lifetime of a token that expired before traces began, or nil for any other item.
+    ///
     /// Such a token issued only untraced items. Others may share its subject, so only its own lifetime counts.
     func lifetime(ifExpiredBeforeTraces item: AccessItem) -> ClosedRange<Int64>? {
         guard item.kind == .token, item.standing == .expired else { return nil }

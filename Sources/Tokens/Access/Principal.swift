@@ -59,6 +59,7 @@ extension TokenView {
     /// A token acts for its subject, and for every client that obtained or signed it or a token it was exchanged from.
     package func trace(ofCaller token: VerifiedToken, at now: Int64) -> IssuanceTrace {
         var trace = token.trace
+        // For a token that a client signed itself, `keyID` is the fingerprint of the client's certificate.
         let ownClient: String? = token.method == .certificate ? token.keyID : token.client
         let clients = (token.lineage.clients + [ownClient].compactMap(\.self)).filter {
             Fingerprint.isValid($0) || OAuthClientID.isValid($0)

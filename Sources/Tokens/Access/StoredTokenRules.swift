@@ -13,7 +13,7 @@ enum StoredTokenRules {
         "preferred_username", "name",
     ]
 
-    /// The value for `RecordToken.originClaims`.
+    /// The claims that tie a token to its client and its parents, encoded as JSON for the token's record.
     static func originClaims(of claims: JSONObject) -> [UInt8] {
         var kept = claims
         for name in omittedClaims { kept[name] = nil }

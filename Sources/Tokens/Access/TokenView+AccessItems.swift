@@ -24,7 +24,8 @@ extension TokenView {
             expiresAt: record.neverExpires ? nil : record.expiresAt)
     }
 
-    /// Adds the facts that are too expensive to compute for every item of the cluster.
+    /// Adds the facts that are too expensive to compute for every item of the cluster: the standing of a stored token,
+    /// and the standing and expiry of a trust store entry. Until then, their standing is the placeholder `works`.
     func judged(_ item: AccessItem, at now: Int64) -> AccessItem {
         var item: AccessItem = item
         if item.kind == .certificate, let record = state.certificates[item.id] {
@@ -117,7 +118,8 @@ extension TokenView {
 }
 
 extension AccessItem {
-    /// A credential that could issue others, and of which only this record is left.
+    /// A credential that could issue others, and of which only this record is left. The record has no scopes, so the
+    /// item is given the admin scope. Its creation time and its creator are unknown.
     init(deleted kind: Kind, _ record: TrustChangeRecord) {
         self.init(
             kind: kind, id: record.id, name: record.name, subject: record.subject, scopes: [ScopeSet.administration],

@@ -7,6 +7,7 @@ extension TokenView {
         if let token: VerifiedToken = StoredTokenRules.token(of: record, in: self, at: now) {
             return standing(of: token, at: now)
         }
+        // The token's signing key is retired or removed, or its record is unreadable.
         return TokenRules.isExpired(record.expiresAt, at: now) ? .expired : .revoked
     }
 
@@ -28,7 +29,8 @@ extension TokenView {
         return listener.faults
     }
 
-    /// Whether the fault comes from a revocation or a removal. There is no default, so a new fault must choose.
+    /// Whether the fault ends the token: it comes from invalid claims, a revocation or a removal. There is no default,
+    /// so a new fault must choose.
     private func ends(_ token: VerifiedToken, _ fault: TokenFault, at now: Int64) -> Bool {
         switch fault {
         case .missing, .scopesDiffer, .idNotRevocable, .unreadableLine, .unreadableParentTime, .unreadableTrace,

@@ -12,10 +12,11 @@ package struct AudienceLimit: Sendable {
     private let includesCluster: Bool
     /// The longest lifetime of a token. Only a role sets it.
     package private(set) var secondsMax: Int64?
-    /// A role's limit also applies after an exchange has changed the audience.
+    /// Whether the limit comes from a role. Such a limit also applies after an exchange has changed the audience.
     package private(set) var isOfRole: Bool = false
 
-    /// - Parameter list: the audiences of an OAuth client or of an issuer rule.
+    /// - Parameter list: the audiences of an OAuth client or of an issuer rule. Nil allows any audience, or only the
+    ///   cluster itself if the cluster's settings require a list.
     package init?(listed list: [String]?, in state: TrustState) {
         guard list != nil || state.requiresClientAudiences else { return nil }
         patterns = list ?? []

@@ -13,7 +13,8 @@ extension TokenView {
         return (fingerprint, limit)
     }
 
-    /// The limit of a certificate that the token exceeds. Older members do not check this, so it starts at their upgrade.
+    /// The limit of a certificate that the token exceeds, or nil if it exceeds none. Older members do not check this,
+    /// so the check begins only once all members are upgraded.
     func exceededLimit(of token: VerifiedToken) -> AudienceLimit? {
         guard let (fingerprint, limit) = limitingCertificate(of: token),
             state.supports(.clientAudiences)
@@ -33,6 +34,7 @@ extension TokenView {
     package func scopes(ofExternal token: VerifiedToken, for audiences: [String]) -> ScopeSet? {
         var scopes: ScopeSet = token.scopes
         for audience in audiences.isEmpty ? [state.cluster?.issuer ?? ""] : audiences {
+            // A rule without a limit allows every audience.
             let allowing: [IssuerRule] = matchingRules(of: token).filter {
                 AudienceLimit(listed: $0.audiences, in: state)?.allows([audience], in: self) ?? true
             }

@@ -46,6 +46,7 @@ package final class AuthorityClient: Sendable {
     /// The reason to reject a token of this client that has these scopes, or nil if there is none.
     func refusal(of scopes: ScopeSet, in view: TokenView, at now: Int64) -> RejectionReason? {
         do throws(RejectionReason) {
+            // The result describes the certificate as if it had a trust store entry.
             let record = try CertificateVerifier.vouched(
                 certificate, by: try path(in: view.keys.authorities, at: now), in: view, at: now)
             guard record.type == .client else { return .unknownCertificate }

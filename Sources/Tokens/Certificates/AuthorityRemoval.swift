@@ -29,6 +29,7 @@ extension TokenView {
     package func removal(ofAuthority fingerprint: String, at now: Int64) -> AuthorityRemoval {
         var removal = AuthorityRemoval()
         let authorities = keys.authorities
+        // The chain begins with the CA itself, and continues with the trusted CAs above it.
         let chain = authorities.certificates(from: fingerprint)
         guard let removed = chain.first else { return removal }
         if revocation(ofCertificate: fingerprint) != nil {

@@ -6,7 +6,9 @@ package import TrustStore
 package struct RenewalPermit: Sendable {
     /// Why a certificate is due. The names are part of the API.
     package enum Cause: String, Sendable, CaseIterable {
+        /// The certificate is renewed on its usual schedule.
         case age
+        /// The current cluster CA did not sign the certificate.
         case newAuthority = "new_authority"
         /// A restore lost the renewal that issued the certificate.
         case restore
@@ -17,12 +19,16 @@ package struct RenewalPermit: Sendable {
     /// The stored entry.
     package let record: TrustedCertificateRecord
     package let cause: Cause
+    /// When the client should renew. It is now, unless the cause is `age`.
     package let dueAt: Int64
     /// Not nil if the certificate is too new to be renewed now.
     package let earliestAt: Int64?
     package let terms: RenewalTerms
     private let presented: Certificate
+    /// The lifetime of the next certificate in seconds. It is zero if the entry can no longer be renewed.
     private let lifetime: Int64
+    /// The serial number of the next certificate, which identifies its entry. Nil while the cluster has members that do
+    /// not support such numbers. The serial number is then random.
     private let serial: RenewalSerial?
 
     private static let commonNameBytesMax: Int = 64

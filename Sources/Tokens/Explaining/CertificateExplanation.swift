@@ -2,6 +2,8 @@ package import JOSE
 
 /// The result of each check on a client certificate, in order. It helps an operator find out why a client is rejected.
 package struct CertificateExplanation: Sendable, Equatable {
+    /// `list` is the lookup in the trust store, and `authority` is the chain to a trusted CA. `rights` reports what an
+    /// accepted certificate may do.
     package enum Check: String, Sendable, CaseIterable {
         case list, authority, validity, revocation, crl, rights, freshness
     }
@@ -36,7 +38,8 @@ package struct CertificateExplanation: Sendable, Equatable {
 
     /// Appends the last check: whether this member's state is fresh enough to accept any client.
     ///
-    /// - Parameter isRejectionFinal: Whether `FinalRejection` applies to the certificate.
+    /// - Parameter isRejectionFinal: Whether no later state of the cluster accepts the certificate. A stale member then
+    ///   keeps the reason, and does not replace it with `member_stale`.
     package func judged(byMemberFresh isFresh: Bool, ageMilliseconds: Int64?, isRejectionFinal: Bool)
         -> CertificateExplanation
     {

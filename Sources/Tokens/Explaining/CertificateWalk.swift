@@ -23,10 +23,12 @@ struct CertificateWalk {
             CertificateExplanation.Step(check: check, outcome: outcome, detail: detail, hint: hint))
     }
 
+    /// Adds a step for each check, except for `rights` and `freshness`, which the caller adds.
     mutating func run() {
         if let record = view.state.certificateEntry(presented: certificate.fingerprint) {
             add(.list, .pass, "in the trust store as \(QuotedText.quoted(record.name))")
             add(.authority, .skipped, "not needed, because the certificate has its own trust store entry")
+            // `trustedUntil` is set for a certificate that a renewal has replaced.
             if let end = record.trustedUntil, certificate.isValid(at: now) {
                 checkOverlap(endingAt: end)
             } else {
@@ -82,6 +84,7 @@ struct CertificateWalk {
             hint: "to undo the revocation, run: credence revoke undo \(revocation.id)")
     }
 
+    /// Checks the certificate against the CRLs.
     private mutating func checkLists(of record: TrustedCertificateRecord) {
         switch view.listRefusal(ofEntry: record, at: now) {
         case nil: add(.crl, .pass, "not listed in any of the cluster's CRLs")
@@ -112,6 +115,7 @@ struct CertificateWalk {
             "a different certificate is trusted as \(QuotedText.quoted(name)); if this is its renewal, run: credence trust edit \(record.fingerprint.prefix(12)) --certificate FILE"
     }
 
+    /// Checks the chain to a trusted CA. Depth zero is the client's own certificate, and higher depths are its CAs.
     private mutating func checkAuthority() {
         switch view.keys.authorities.flaw(of: certificate, sent: sent, at: now) {
         case .expired(let depth)?:

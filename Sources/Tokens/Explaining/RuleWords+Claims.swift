@@ -35,6 +35,7 @@ extension RuleWords {
         case .unreadableLine(let line): walk.fail(.claims, .malformed, "\(line) is not a short list of ids")
         case .unreadableTrace: walk.fail(.claims, .malformed, "\(Principal.traceClaim) is not an issuance trace")
         case .unreadableParentTime: walk.fail(.claims, .malformed, "parent_iat is not a Unix time in seconds")
+        // The only remaining fault of this check is `unreadableClientCertificate`.
         default:
             walk.fail(.claims, fault.reason, "\(AuthorityClient.claim) does not contain the client's certificate")
         }

@@ -28,6 +28,7 @@ extension RuleWords {
             walk.fail(
                 .issuer, reason, "\(detail); the token was issued to the client \(client), which \(problem)", hint: hint
             )
+        // `IssuerKeyName` parses only the names of keys of external issuers.
         case .parentKeyGone(let key)? where IssuerKeyName(key) != nil:
             let name = IssuerKeyName(key)?.issuer ?? ""
             walk.fail(
@@ -49,6 +50,7 @@ extension RuleWords {
                 .issuer, reason,
                 "\(detail); the token was derived from a token signed with the key of certificate \(key), which is not currently valid",
                 hint: newTokenHint)
+        // The only remaining fault of this check is that `iss` names another issuer.
         case let fault?:
             let differsInSlash =
                 token.issuer.map { $0 + "/" } == clusterIssuer || clusterIssuer.map { $0 + "/" } == token.issuer

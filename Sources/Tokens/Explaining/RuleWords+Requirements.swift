@@ -23,6 +23,7 @@ extension RuleWords {
 
     mutating func tellAudience(_ fault: TokenFault?) {
         let names = ExplainerWalk.list(token.audiences)
+        // A token of an external issuer must have one of the audiences that are configured for that issuer.
         if let foreign = token.foreign, !foreign.isMeant {
             let wanted = ExplainerWalk.list(view.state.issuers[foreign.issuer]?.audiences)
             let hasNoAudience: Bool = token.audiences?.isEmpty ?? true
@@ -42,6 +43,7 @@ extension RuleWords {
     }
 
     mutating func tellScope(_ fault: TokenFault?) {
+        // A token of an external issuer has no grant if none of the issuer's rules matches it.
         if let foreign = token.foreign, foreign.grant == nil { return tellNoRule(foreign) }
         let names = ExplainerWalk.list(token.scopes.names)
         if case .makerRestricted(let maker)? = fault {
@@ -55,6 +57,7 @@ extension RuleWords {
         }
         let detail = "required scope \(QuotedText.quoted(required)); the token has \(names)"
         guard let fault else { return walk.pass(.scope, detail) }
+        // The ladder consists of the standard scopes: read, write, sign and admin.
         let isAdminWithoutCustomScope = !ScopeSet.ladder.contains(required) && token.scopes.permits("admin")
         fail(
             .scope, fault, detail,

@@ -96,6 +96,7 @@ extension RuleWords {
         var text = "this token has no issue time"
         if let issuedAt: Int64 = token.issuedAt { text = "this token was issued at \(ExplainerWalk.instant(issuedAt))" }
         guard let parentIssuedAt: Int64 = token.lineage.issuedAt else { return text }
+        // Zero stands for a parent without an issue time.
         guard parentIssuedAt > 0 else { return text + ", its parent token has no issue time" }
         return text + ", its parent token at \(ExplainerWalk.instant(parentIssuedAt))"
     }

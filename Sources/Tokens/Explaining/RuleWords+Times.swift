@@ -48,6 +48,7 @@ extension RuleWords {
                 .times, .notYetValid,
                 "\(detail): iat is \((token.issuedAt ?? now) - now) s in the future, and at most \(allowance) s is allowed",
                 hint: "correct the issuer's clock, or raise the setting nbf_leeway_seconds")
+        // The only remaining fault of this check is that `nbf` is in the future.
         case let fault?:
             let ahead = (token.notBeforeAt ?? 0) - now
             fail(

@@ -7,6 +7,9 @@ struct RuleWords: CheckListener {
 
     var view: TokenView { walk.view }
 
+    /// Always returns true, so that the remaining checks run even after one has failed.
+    ///
+    /// - Parameter fault: nil if the check passed.
     mutating func hear(_ check: Explanation.Check, _ fault: TokenFault?) -> Bool {
         switch check {
         case .issuer: tellOrigin(fault)

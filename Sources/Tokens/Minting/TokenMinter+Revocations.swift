@@ -5,6 +5,8 @@ internal import TrustStore
 
 /// The minter does not issue a token that is already revoked, because its recipient could not tell why it is rejected.
 extension TokenMinter {
+    /// Throws if a broad revocation already covers the token.
+    ///
     /// - Parameter claims: The claims of a token that the cluster is about to sign.
     static func checkIsAlive(_ claims: JSONObject, keyID: String, in view: TokenView, at now: Int64) throws(MintError) {
         guard !view.state.broadRevocations.isEmpty, let parsed = try? JWTClaims(parsing: JSON.object(claims).encoded())
@@ -12,6 +14,8 @@ extension TokenMinter {
         try check(parsed, by: .cluster(keyID: keyID, version: .zero), id: parsed.tokenID ?? "", in: view, at: now)
     }
 
+    /// Throws if a broad revocation already covers the token.
+    ///
     /// - Parameter token: A token signed with an imported key.
     static func checkIsAlive(
         _ token: [UInt8], _ claims: JSON, by key: ImportedKeyRecord, in view: TokenView, at now: Int64
@@ -24,8 +28,11 @@ extension TokenMinter {
             in: view, at: now)
     }
 
-    /// The ID of the cluster's own imported key, if a revocation of all tokens or of the key's subject covers it. Its
-    /// tokens have no issue time, so the age of the key is used instead. Throws while a new key would be covered too.
+    /// The ID of the cluster's own imported key, if a revocation of all tokens or of the key's subject covers it. The
+    /// cluster generates that key for tokens in the format of Forest and Lotus.
+    ///
+    /// Those tokens have no issue time, so the age of the key is used instead. Throws while a new key would be covered
+    /// too.
     package static func deadImportedKey(in view: TokenView, now: Int64) throws(MintError) -> String? {
         let ownKeyID: String? = view.state.clusterImportedKey?.id
         if let record = view.state.broadRevocations[RevocationTarget.nameOfEverything] {
@@ -50,6 +57,7 @@ extension TokenMinter {
         guard faults.isEmpty, let reason = TokenRules.broadRevocation(of: token, in: view, at: now)?.reason else {
             return
         }
+        // `until` is the last second in which a new token would be revoked. A certificate's revocation has no cutoff.
         throw .dead(reason, until: reason == .certificateRevoked ? nil : end(of: token, in: view))
     }
 

@@ -20,7 +20,9 @@ extension TokenDraft {
             id: id, name: name, subject: subject, scopes: scopes, keyID: keyID, issuedAt: issuedAt,
             expiresAt: expiresAt,
             certificateFingerprint: certificateFingerprint)
+        // A token that a client obtained stays dependent on that client, so its record keeps the claims that say so.
         if hasOrigin { record.originClaims = StoredTokenRules.originClaims(of: claims) }
+        // The audiences are stored once every member supports them, and always for a token that a role issued.
         if storesAudiences || claims[TokenRoles.issuedClaim] != nil { record.audiences = audiences }
         return record
     }

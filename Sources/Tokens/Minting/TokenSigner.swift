@@ -6,11 +6,15 @@ internal import TrustStore
 /// The signer that a token claims to have. It is unverified and only selects the verification key.
 enum AskedSigner {
     case cluster(keyID: String)
-    /// These cases parse the claims before the signature is checked, because the claims identify the signer.
+    /// A client signed the token with the key of its certificate. This case and `issuer` parse the claims before the
+    /// signature is checked, because the claims identify the signer.
     indirect case certificate(JWTClaims)
+    /// A trusted external issuer signed the token.
     indirect case issuer(IssuerRecord, JWTClaims)
+    /// The token has the format of Forest and Lotus, and does not name its key.
     case imported
 
+    /// Throws if the token names no signer that the cluster could know, or if that signer cannot use the algorithm.
     init(_ jws: JWSCompact, _ algorithm: JWSAlgorithm, in view: TokenView) throws(RejectionReason) {
         let keyID = jws.header.keyID
         if TokenView.isForImportedKeys(jws.header) {
@@ -26,6 +30,7 @@ enum AskedSigner {
                 return
             }
             guard !algorithm.isSymmetric else { throw .unknownKey }
+            // A token that a certificate signed has no `iss`. If it has a `kid`, its subject must be a fingerprint.
             guard CertificateToken.isMeant(by: claims, jws.header) else {
                 let isOfUntrustedIssuer: Bool = TokenRules.isForeign(claims.issuer, jws.header, view.state.cluster)
                 throw isOfUntrustedIssuer ? .issuerMismatch : .unknownKey

@@ -24,9 +24,11 @@ struct Exposure {
         let issuer: IssuerRecord? = holder.kind == .owner ? state.issuer(ofPrefixedSubject: holder.id) : nil
         let nodeSecret: ImportedKeyRecord? = Self.nodeSecret(of: holder, in: state)
 
+        // `isMade` marks descendants, so this reads only the holder's own credentials.
         let firstOwnCreatedAt: Int64? = graph.items.filter { !$0.isMade }.map(\.createdAt).min()
         let existsSince: Int64 = issuer?.createdAt ?? nodeSecret?.createdAt ?? firstOwnCreatedAt ?? 0
         start = max(revocation.since, existsSince)
+        // The omitted kinds have the trace of a credential, and not that of the caller that made the change.
         changes = state.trustChanges.filter {
             ![.deletedCertificate, .deletedClient, .enrollment].contains($0.kind) && graph.covers($0.trace)
         }
@@ -36,6 +38,7 @@ struct Exposure {
         scopes += issuer?.rules.flatMap(\.scopes) ?? []
 
         let hasAdminScope: Bool = scopes.contains(ScopeSet.administration)
+        // A role can resume a subject, so a resumption does not show an administrator's access.
         let hasActedAsAdministrator: Bool = changes.contains { $0.kind != .resumption }
         // The tokens of a node's secret are not stored, and can have the admin scope.
         let hasNodeSecret = nodeSecret != nil
@@ -66,6 +69,7 @@ struct Exposure {
         guard isAdministrator || !roleIDs.isEmpty || !changes.isEmpty else { return [] }
         let review = TrustChangeReview(in: view, at: now, since: start)
         var entries: [PlanEntry] = review.entries(for: changes) + openTokens + redeemedTokens
+        // The gap is a period for which changes to trust may have no record.
         if isAdministrator { entries += review.gap }
         return entries
     }
@@ -80,7 +84,7 @@ struct Exposure {
 
     private func isReadableOpenToken(_ item: AccessItem) -> Bool {
         guard item.kind == .addToken || item.kind == .joinToken, !item.standing.hasEnded else { return false }
-        // The cluster does not store the secret of such a token.
+        // The cluster does not store the secret of a join token for ephemeral verifiers.
         guard view.state.joinTokens[item.id]?.admission.isEphemeral != true else { return false }
         if isAdministrator { return true }
         guard let roleID: String = view.state.addTokens[item.id]?.roleID else { return false }
@@ -92,6 +96,7 @@ struct Exposure {
         view.state.trustChanges.compactMap { change in
             guard change.changedAt >= start, !graph.covers(change.trace) else { return nil }
             switch change.kind {
+            // The `id` of an enrollment is the token's role, and its `name` is the certificate's fingerprint.
             case .enrollment where isAdministrator || roleIDs.contains(change.id):
                 if isHoldersOwnEnrollment(change) { return nil }
                 return PlanEntry(

@@ -1,14 +1,18 @@
 internal import HashTreeCollections
 internal import TrustStore
 
-/// The identities that an owner may have at trusted CAs and issuers. A revocation of the owner's name leaves them alone.
+/// The other identities that a holder may have, which a revocation does not cover. There are two cases:
+///
+/// - An owner may also have identities at trusted CAs and issuers.
+/// - After a restore, an unknown certificate may belong to a trust store entry that has another fingerprint.
 struct OtherIdentities {
     /// A warning lists the names of CAs or issuers only if there are at most this many.
     private static let namesMax: Int = 5
 
-    /// The identities that the cluster has seen.
+    /// The owner's possible identities that the cluster has seen, and that still have access.
     private(set) var entries: [PlanEntry] = []
-    /// These name the sources at which the owner may have an identity that the cluster has not seen.
+    /// At most one warning, about identities that the cluster cannot find. The warning about a restore is only for a
+    /// certificate and the other one is only for an owner, so neither assignment overwrites the other.
     private(set) var warnings: [String] = []
 
     init(of revocation: AccessRevocation, in view: TokenView, at now: Int64) {
@@ -22,6 +26,7 @@ struct OtherIdentities {
         let hasExternalSources = !state.issuers.isEmpty || !state.authorities.isEmpty
         guard holder.kind == .owner, revocation.extent != .descendants, hasExternalSources else { return }
 
+        // A subject of an external issuer has the form `ISSUER:NAME`. This is nil for any other subject.
         let ownIssuer: String? = state.issuer(ofPrefixedSubject: holder.id)?.name
         let otherIssuers: [String] = state.issuers.keys.filter { $0 != ownIssuer }.sorted()
         let resolver = Resolver(in: view, at: now, roles: revocation.roles)
@@ -34,6 +39,7 @@ struct OtherIdentities {
         }
 
         let authorities: [String] = state.authorities.values.map(\.name).sorted()
+        // `roles` is nil for an administrator. A caller with roles may not see CAs and issuers.
         let showsNames = revocation.roles == nil
         let uncovered: [String] = [
             Self.describe("certificates from trusted CAs", names: authorities, showsNames: showsNames),
@@ -46,8 +52,11 @@ struct OtherIdentities {
         }
     }
 
-    /// Whether the holder is a fingerprint of which a restored cluster has no record.
+    /// Whether the holder is a fingerprint of which a restored cluster has no record. It may come from a renewal after
+    /// the backup. The entry then has an older fingerprint, which the revocation does not cover.
     private static func mayBeLostRenewal(_ holder: Match, in state: TrustState) -> Bool {
+        // `isJoint` is set if the user gave the whole certificate. Its serial number identifies the entry, so the
+        // resolver has already matched that too. `rebuild` is set once the cluster has been restored or recovered.
         guard holder.kind == .certificate, !holder.isJoint, state.cluster?.rebuild != nil else { return false }
         return state.certificateEntry(everNamed: holder.id) == nil && state.issuedCertificates[holder.id] == nil
     }

@@ -5,7 +5,7 @@ package struct PlanEntry: Sendable, Equatable {
     package var id: String = ""
     package let summary: String
     package var remedy: Remedy?
-    /// See `AccessItem.count`.
+    /// More than 1 for an API key that also stands for similar keys, which were too many to list.
     package private(set) var count: Int = 1
 
     package init(kind: String, id: String = "", summary: String, remedy: Remedy? = nil) {
@@ -30,6 +30,7 @@ package struct PlanEntry: Sendable, Equatable {
         case .certificate: item.isDeleted ? "Removed certificate" : "Certificate"
         case .oauthClient: "OAuth client"
         case .addToken: "Enrollment token"
+        // Only a join token for ephemeral verifiers has no expiry.
         case .joinToken: item.expiresAt == nil ? "All ephemeral verifiers and their join token" : "Join token"
         case .importedKey: "Imported secret"
         case .authority: "Trusted CA"

@@ -7,6 +7,7 @@ package enum Remedy: Sendable, Equatable {
     case remove(AccessItem.Kind, String)
     /// Removes a member that has a copy of the cluster's secrets, and then replaces those secrets.
     case removeKeyHolder(String)
+    /// Revokes all tokens that were issued up to a time. Nil means now.
     case revokeEverything(before: Int64?)
     /// Lists entries of the audit log. If `since` is zero, the list has no start time.
     case review(kind: String? = nil, since: Int64)

@@ -52,6 +52,8 @@ extension RevocationPlan {
         if holder.kind == .key, let warning: String = warning(ifLastActiveKey: holder.id, in: view.state) {
             return [warning]
         }
+        // `format` means that the text only looks like an ID. `isJoint` is set if the user gave a whole certificate,
+        // whose fingerprint is computed and cannot be mistyped.
         if holder.way == .format, !holder.isJoint {
             return ["The cluster has no record of this credential, so it cannot detect a typing error."]
         }

@@ -2,8 +2,8 @@ internal import HashTreeCollections
 internal import Notation
 internal import TrustStore
 
-/// What a revocation stops, and what it leaves working. A blocked credential is in both lists like one that works,
-/// because it can work again.
+/// What a revocation stops, and what it leaves working. A blocked credential is listed as if it worked, because it can
+/// work again.
 package struct RevocationPlan: Sendable {
     package let stops: [PlanEntry]
     package let stillWorks: [PlanEntry]
@@ -31,6 +31,7 @@ package struct RevocationPlan: Sendable {
         stops = Self.withoutRemedies(unnamedTokens + stopping.map { PlanEntry($0) })
 
         var working: [PlanEntry] = []
+        // `roles` is nil for an administrator.
         if revocation.roles == nil {
             working += Self.limits(of: revocation, in: view, at: now)
             working += Exposure(of: revocation, graph: graph, in: view, at: now).entries
@@ -71,6 +72,7 @@ package struct RevocationPlan: Sendable {
         case .certificate: view.revocation(ofCertificate: holder.id) != nil
         case .key: isRemovedOrRetired(key: holder.id, in: state, at: now)
         case .issuer: state.broadRevocations[RevocationTarget.name(ofIssuer: holder.id)] != nil
+        // These have no revocation record. They are removed, and `isEnforced` checks that no item remains.
         case .addToken, .joinToken: true
         }
     }
@@ -102,6 +104,7 @@ package struct RevocationPlan: Sendable {
         var tokens: [NamedTokenRecord] = certificates.flatMap {
             state.tokens(boundTo: $0) + state.tokens(ofSubject: $0)
         }
+        // Only a token that a client obtained has origin claims. A subject that equals the client's ID is not enough.
         tokens += clients.flatMap { state.tokens(ofSubject: $0).filter { $0.originClaims != nil } }
         var seenIDs: Set<String> = []
         return tokens.filter { seenIDs.insert($0.id).inserted }
@@ -123,6 +126,7 @@ package struct RevocationPlan: Sendable {
         case .owner, .client: add("subject_tokens", "All tokens issued so far with the subject \(holder.id)")
         case .key: add("key_tokens", "All tokens signed with the key \(holder.id)")
         case .issuer: add("issuer_tokens", "All tokens that the issuer \(holder.id) has issued so far")
+        // If `stopping` already lists the token, it needs no second entry.
         case .token where stopping.first?.id != holder.id:
             add("token", "Token \(holder.id)" + (holder.subject.map { " of \($0)" } ?? ""))
         case .certificate where stopping.isEmpty: add("certificate", "Certificate \(holder.id)")

@@ -60,9 +60,10 @@ package struct TrustChangeReview {
         return [others] + entries
     }
 
-    /// An entry if the records do not reach back far enough.
+    /// One entry if changes in the period under review may have no record. Otherwise, it is empty.
     var gap: [PlanEntry] {
         guard let until = view.state.trustChangesMissingUntil, until >= since else { return [] }
+        // The maximum means that the cluster does not record changes yet, because some members are too old.
         let period: String = until == .max ? "before all members are upgraded" : "until \(RFC3339.text(until))"
         return [
             PlanEntry(
@@ -114,6 +115,7 @@ package struct TrustChangeReview {
         }
     }
 
+    /// Describes a change that has no current `AccessItem`. Returns nil if nothing of it is left to review.
     private func entry(withoutItem change: TrustChangeRecord) -> PlanEntry? {
         let time: String = RFC3339.text(change.changedAt)
         func entry(_ summary: String, _ remedy: Remedy) -> PlanEntry {
@@ -139,6 +141,7 @@ package struct TrustChangeReview {
         case .revocation:
             return entry(
                 "The credentials of revocation \(change.id), which was undone at \(time)",
+                // The revocation itself can be older than the period, so the list has no start time.
                 .review(kind: "revoke", since: 0))
         case .resumption:
             return entry(
@@ -150,6 +153,8 @@ package struct TrustChangeReview {
         }
     }
 
+    /// Whether every signing key that is not retired, every imported key, the data key and the CA are newer than
+    /// `time`.
     private func wereSecretsReplaced(after time: Int64) -> Bool {
         let state: TrustState = view.state
         var creationTimes: [Int64] = state.signingKeys.values.filter { !$0.isRetired(at: now) }.map(\.createdAt)

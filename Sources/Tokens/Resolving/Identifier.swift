@@ -89,6 +89,7 @@ package struct Identifier: Sendable {
         let isMatch: Bool =
             fingerprints.contains { $0.hasPrefix(digits) } || storedPrefixes.contains { $0.hasPrefix(firstDigits) }
         guard isMatch else { return nil }
+        // A whole fingerprint that matches here is not the current one, which was handled above.
         return fingerprint == nil ? .fingerprintPrefix : .earlierFingerprint
     }
 

@@ -39,7 +39,8 @@ package struct Match: Sendable {
     package internal(set) var standing: CredentialStanding = .works
     /// The subject of a token, if it is known.
     package internal(set) var subject: String?
-    /// True if the text means all of its matches together, so that they are not ambiguous.
+    /// True if the text was a whole certificate in PEM format. Such a text means all of its matches together, so they
+    /// are not ambiguous. There are two if a restore lost the certificate's renewal: the certificate and its entry.
     var isJoint: Bool = false
     /// Set if the text was a whole token.
     package internal(set) var token: VerifiedToken?
@@ -78,7 +79,8 @@ package struct Match: Sendable {
         }
     }
 
-    /// Other software accepts a certificate that its holder replaced until it is in the cluster's CRL.
+    /// The fingerprints that a certificate had before its renewals. They count as the holder's own, because other
+    /// software accepts a replaced certificate until it is in the cluster's CRL.
     private func earlierFingerprints(in state: TrustState) -> [String] {
         guard kind == .certificate else { return [] }
         return state.certificates[id]?.renewal?.former

@@ -13,6 +13,7 @@ extension Resolver {
         let identifier = Identifier(text)
         var found: [Match] =
             secrets(among: Self.candidates(in: text)) + credentials(identifier, kind: kind) + signers(identifier)
+        // A way is unique if users cannot choose the text, as with a secret or an ID.
         if !found.contains(where: \.way.isUnique) { found += tracedClient(identifier) }
         if let owner: Match = owner(text, way: .name) { found.append(owner) }
         found += view.state.issuers.keys.compactMap { issuer in owner("\(issuer):\(text)", way: .subjectWithoutIssuer) }
@@ -21,7 +22,8 @@ extension Resolver {
         }
     }
 
-    /// The tokens that are current. A million keys can have the same name, so the result is limited.
+    /// The tokens that have not ended, without expired API keys. A million keys can have the same name, so the result
+    /// is limited.
     static func current(_ tokens: some Sequence<NamedTokenRecord>, _ view: TokenView, _ now: Int64)
         -> [NamedTokenRecord]
     {
@@ -106,7 +108,8 @@ extension Resolver {
         return found
     }
 
-    /// A client that was removed. A fingerprint is not matched in this way, because its entry may have been renewed since.
+    /// A client that was removed, but whose ID is still in the trace of something that is stored. A fingerprint is not
+    /// matched in this way, because its entry may have been renewed since.
     private func tracedClient(_ identifier: Identifier) -> [Match] {
         guard OAuthClientID.isValid(identifier.id), isTraced(identifier.id) else { return [] }
         return [Match(kind: .client, id: identifier.id, name: "", way: .id)]

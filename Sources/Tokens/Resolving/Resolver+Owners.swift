@@ -3,7 +3,8 @@ internal import TrustStore
 
 /// Identifies owners. An owner has no record of its own, and is only a name that credentials share.
 extension Resolver {
-    /// An owner is known from a stored credential of its own, or from something that it issued or changed.
+    /// An owner is known from a stored credential of its own, or from something that it issued or changed. Returns nil
+    /// for an unknown owner, and for one that the caller may not see.
     func owner(_ name: String, way: Match.Way) -> Match? {
         guard isVisible(name) else { return nil }
         let identifier = Identifier(name)
@@ -22,6 +23,7 @@ extension Resolver {
             VerifiedToken.importedSubject(keyID: $0) == name
         }
         if hasImportedKey { return match(.works) }
+        // All of the owner's stored credentials have ended. This counts as revoked even if they have only expired.
         if !own.isEmpty { return match(.revoked) }
         return identifier.fingerprint == nil && isTraced(name) ? match(.works) : nil
     }

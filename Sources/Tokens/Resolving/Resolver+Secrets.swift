@@ -63,6 +63,7 @@ extension Resolver {
     /// If a restore lost the renewal that issued this certificate, its entry has another fingerprint. Both are meant.
     private func resolve(_ certificate: Certificate) -> [Match] {
         let entry: TrustedCertificateRecord? = RenewalPermit.entry(ofLostRenewal: certificate, in: view.state)
+        // `acceptsUnseen` also matches a fingerprint of which the cluster has no record.
         var found: [Match] = [entry?.fingerprint, certificate.fingerprint].compactMap(\.self).flatMap {
             resolve($0, kind: .certificate, acceptsUnseen: true)
         }
