@@ -65,6 +65,7 @@ extension Diagnosis {
         let online = voters.filter(\.isOnline)
         let impairedNames = online.filter(\.cannotCommit).map { Self.text($0.json["name"]) }
         let needed = voters.count / 2 + 1
+        // The number of voters that can still fail. It is negative if the quorum is already lost.
         let spare = online.count - impairedNames.count - needed
 
         let exception = impairedNames.isEmpty ? "" : " (\(impairedNames.joined(separator: ", ")) cannot commit)"

@@ -32,6 +32,7 @@ extension Diagnosis {
         var detail = "\(keyCount) keys, last fetched \(Self.text(issuer["fetched_at"]))"
         for key in skippedKeys { detail += "; skipped \(Self.text(key["reason"]))" }
 
+        // `other_use` marks a key that is not meant for signatures. Skipping such a key is normal.
         let hasSkippedSigningKey = skippedKeys.contains { $0["other_use"] != true }
         guard hasSkippedSigningKey else { return Finding(check: check, outcome: .good, detail: detail) }
         return Finding(

@@ -18,6 +18,7 @@ extension Diagnosis {
         return findings
     }
 
+    /// An offline replica that shares a join token is only a warning, because such replicas come and go.
     private func offlineMember(_ member: ListedMember, name: String) -> Finding {
         let detail =
             if let milliseconds = member.json["last_contact_ms"]?.integerValue {

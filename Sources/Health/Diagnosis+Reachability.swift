@@ -23,6 +23,7 @@ extension Diagnosis {
                         "check the member's address (credence cluster address) and that its port is open to this machine",
                     alarm: "members-do-not-reach-each-other")
             case .success(let status):
+                // Replicas that share a join token come and go, so an offline one does not indicate a broken link.
                 let offline = ListedMember.all(in: status).filter { !$0.isOnline && !$0.isReplaceable }
                 return links(of: name, unreachable: offline.compactMap(\.name))
             }

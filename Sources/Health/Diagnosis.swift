@@ -8,7 +8,7 @@ package struct Diagnosis: Sendable {
 
     package init(now: Int64) { self.now = now }
 
-    /// The beginning of the halt reason of a member whose cluster has a successor.
+    /// The beginning of the halt reason of a member whose cluster was restored or recovered without it.
     static let supersededPrefix: String = "this member has been superseded"
 
     /// Formats a field of a response for a finding. A missing field appears as a dash.

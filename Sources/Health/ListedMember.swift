@@ -17,7 +17,8 @@ struct ListedMember {
 
     var isOnline: Bool { json["state"] == "online" }
 
-    /// Whether the member reports a problem that keeps it from counting toward a quorum.
+    /// Whether the member reports a problem that keeps it from counting toward a quorum. A member that is out of
+    /// service still replicates and votes, so it counts.
     var cannotCommit: Bool { json["trouble"] == "storage" || json["trouble"] == "recovering" }
 
     /// Replicas that share a join token are named after their IDs, and are expected to come and go.

@@ -23,7 +23,7 @@ package struct ProcessLimits {
 
     /// The memory of the machine, unless a cgroup has a lower limit.
     package var memoryBytes: Int? {
-        // In an LXC container, only the file shows the container's share.
+        // In an LXC container, only /proc/meminfo shows the container's share.
         let machineBytes = bytes("MemTotal:", in: "/proc/meminfo") ?? PhysicalMemory.bytes
         var limits = cgroupLimits(of: "memory", version1Files: ["memory.limit_in_bytes"]).joined().compactMap(\.self)
         if let machineBytes { limits.append(machineBytes) }
