@@ -15,7 +15,8 @@ package struct DevicePoll: Equatable, Sendable {
 
     package func secondsLeft(now: Int64) -> Int64 { max(0, endsAt - now) }
 
-    /// Returns if the device should poll again. Throws if further polling cannot succeed.
+    /// Handles a poll that returned no tokens, and lengthens the interval if the error calls for that. If it returns,
+    /// the device should poll again. It throws if further polling cannot succeed.
     package mutating func notYet(because error: SignInError, now: Int64) throws(SignInError) {
         switch error {
         case .refused("authorization_pending", _): break

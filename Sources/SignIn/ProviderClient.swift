@@ -85,7 +85,8 @@ package struct ProviderClient: Sendable {
         return try DeviceGrant(response, verifier: verifier)
     }
 
-    /// Revokes a refresh token (RFC 7009). The provider reports no error for a token that it no longer knows.
+    /// Revokes a refresh token (RFC 7009). The provider reports no error for a token that it no longer knows. Does
+    /// nothing if the provider has no revocation endpoint.
     package func revoke(refreshToken: String, at document: ProviderDocument) async throws(SignInError) {
         guard let endpoint = try document.url(of: .revocation) else { return }
         _ = try await call(endpoint, [("token", refreshToken), ("token_type_hint", "refresh_token")], document)

@@ -95,6 +95,7 @@ package final class ProviderConnections: Sendable {
         }
     }
 
+    /// Fetches the discovery document, and records in the entry how long the result may be reused.
     private func fetchDocument(of name: String, by task: Task<Result<ProviderClient, SignInError>, Never>) async
         -> Result<Discovered, SignInError>
     {
