@@ -7,12 +7,16 @@ enum AdminGrant {
         "keys", "keys_url", "discovery_url", "ca", "audience_claim", "subject_claim",
     ]
 
+    /// Whether the change can grant administrator access. For a resource that already grants it, this is true if more
+    /// callers or tokens could obtain it.
+    ///
     /// - Parameter old: Nil if the resource is created.
     static func isMade(changing old: ConfigurationEntry?, to new: ConfigurationEntry) -> Bool {
         guard isAdministrative(new) else { return false }
         guard let old, isAdministrative(old) else { return true }
         switch new.kind {
         case .roles, .certificates: return false
+        // With `refuse`, the clients of a CA are rejected while its CRL is overdue. Any other policy admits them.
         case .authorities: return old.values["crl_overdue"] == "refuse" && new.values["crl_overdue"] != "refuse"
         case .clients: return allowsMoreAudiences(from: old.texts("audiences"), to: new.texts("audiences"))
         case .issuers: return issuerAdmitsMore(changing: old, to: new)
@@ -47,7 +51,10 @@ enum AdminGrant {
 
     private static func limitsProjects(_ rule: JSON) -> Bool { rule["projects"]?.texts.isEmpty == false }
 
-    /// A token whose first matching rule has projects is not an administrator, so the rules up to the last such one also matter.
+    /// Whether an admin rule of the new list can apply to tokens to which it did not apply before.
+    ///
+    /// A token whose first matching rule has projects is not an administrator. An unchanged rule can therefore apply to
+    /// more tokens if the rules before it changed, up to the last one that has projects.
     private static func appliesToMore(_ rule: JSON, _ old: [JSON], _ new: [JSON]) -> Bool {
         guard let position = old.firstIndex(of: rule) else { return true }
         guard let lastLimiting = old[..<position].lastIndex(where: limitsProjects) else { return false }

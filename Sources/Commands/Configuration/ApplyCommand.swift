@@ -53,6 +53,7 @@ struct ApplyCommand: Verb {
         let plan: ConfigurationPlan = try await .rehearsed(wanted, named: path, at: remote, prunes: prune, now: now)
         for notice in plan.notices { Terminal.error("Warning: \(notice).") }
         for change in plan.changes { say(change.text) }
+        // Prints how many credentials would stop working, and may prompt for confirmation.
         try plan.loss?.confirm(yes: yes || dryRun)
         try await carryOut(plan, through: ChangeSender(remote: remote, now: now))
         if exitCode, !plan.changes.isEmpty {
@@ -60,6 +61,7 @@ struct ApplyCommand: Verb {
         }
     }
 
+    /// Sends the changes in order, unless this is a dry run, and prints the report. It stops at the first failure.
     func carryOut(_ plan: ConfigurationPlan, through sender: ChangeSender) async throws(CommandFailure) {
         var results: [JSONObject] = plan.changes.map(\.json)
         for index in results.indices { results[index]["applied"] = false }

@@ -3,6 +3,7 @@ import TrustStore
 
 /// The resources through which the caller of `apply` is an administrator.
 struct CallerAccess: Sendable {
+    /// Lists, for each kind of resource, the IDs on which the caller's credential depends. Roles are never listed.
     private var sources: JSON = .object([:])
 
     init() {}
@@ -54,7 +55,8 @@ struct CallerAccess: Sendable {
         return Set(claim.texts)
     }
 
-    /// Whether the change might lock the caller out in a way that only a member can decide.
+    /// Whether the change might lock the caller out in a way that only a member can decide. `apply` rejects such a
+    /// change if the member cannot rehearse the plan.
     func isAtRisk(from change: PlannedChange) -> Bool {
         guard case .update(let old, let new) = change, depends(on: old) else { return false }
         func differs(_ field: String) -> Bool { old.values[field] != new.values[field] }
@@ -79,7 +81,8 @@ struct CallerAccess: Sendable {
         !Set(sources["authorities"]?.texts ?? []).isSubset(of: later["authorities"]?.texts ?? [])
     }
 
-    /// The claims of the caller's token, if an external issuer signed it.
+    /// The claims of the caller's token, if an external issuer signed it. Nil also for a cluster token that was
+    /// obtained by an exchange, although such a caller still depends on the issuer.
     private var claims: JSONObject? { sources["issuer_claims"]?.objectValue }
 
     /// The first matching rule sets the projects, and a token with projects has no access to the cluster itself.

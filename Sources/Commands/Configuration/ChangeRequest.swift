@@ -31,6 +31,7 @@ struct ChangeRequest: Sendable {
         }
     }
 
+    /// Omits an issuer's rules, and every field with its default value except `type`.
     static func creation(of entry: ConfigurationEntry) -> ChangeRequest {
         var body: JSONObject =
             ConfigurationText.withoutDefaults(entry.values, entry.kind.fields).objectValue ?? JSONObject()
@@ -45,6 +46,7 @@ struct ChangeRequest: Sendable {
         guard new.kind == .issuers else { return ChangeRequest(method: .patch, path: old.path, body: body) }
         // The API would remove the previous client ID from the audiences.
         if body["client_id"] != nil { body["audiences"] = new.values["audiences"] }
+        // A null `keys` means that the file no longer has static keys for this issuer.
         if body["keys"] == .null {
             // Any keys_url, even an empty one, makes the cluster fetch the keys again.
             body["keys"] = nil

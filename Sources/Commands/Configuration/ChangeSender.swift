@@ -17,7 +17,7 @@ struct ChangeSender {
 
     private static let conflict: CommandFailure = .refused("somebody else changed it after the plan was made")
 
-    /// Returns the result of a creation, which for a client contains its secret.
+    /// Returns the member's response. For a new client, it contains the secret.
     func send(_ change: PlannedChange) async throws(CommandFailure) -> JSON {
         switch change {
         case .settings(let old, let new):
@@ -36,6 +36,7 @@ struct ChangeSender {
     private func create(_ entry: ConfigurationEntry) async throws(CommandFailure) -> JSON {
         let request: ChangeRequest = .creation(of: entry)
         let result: JSON = try await remote.call(request.method, request.path, body: request.body)
+        // Only an issuer has rules, and a new issuer gets them in a second request.
         guard !entry.rules.isEmpty else { return result }
         return try await update(ClusterConfiguration.entry(.issuers, result, now: now), to: entry)
     }
@@ -44,6 +45,7 @@ struct ChangeSender {
         try await write(.update(old, to: new), ifMatch: try await tag(ofUnchanged: old))
     }
 
+    /// Reads the resource again and returns its ETag. Throws if it has changed since the plan was made.
     private func tag(ofUnchanged entry: ConfigurationEntry) async throws(CommandFailure) -> String {
         let resource = try await read(entry.path)
         let current: ConfigurationEntry = ClusterConfiguration.entry(entry.kind, resource.json, now: now)

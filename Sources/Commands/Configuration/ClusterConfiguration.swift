@@ -14,7 +14,8 @@ struct ClusterConfiguration: Sendable {
     /// The roles whose certificates could not be recognized after the role's removal, because the member is older than 0.4.0.
     var rolesWithUnmarkedCertificates: Set<String> = []
 
-    /// An issuer URL that is a member's address belongs to the identity of this cluster, and must not be applied to another.
+    /// The configuration without the settings that only a later version can read. The `issuer` setting is also omitted
+    /// if it is a member's URL, because it then identifies this cluster and must not be applied to another.
     var exported: TrustConfiguration {
         var result: TrustConfiguration = configuration
         result.settings = KnownConfiguration.settings(among: result.settings)
@@ -34,6 +35,7 @@ struct ClusterConfiguration: Sendable {
     /// Converts a resource of the API.
     static func entry(_ kind: ResourceKind, _ resource: JSON, now: Int64) -> ConfigurationEntry {
         var object: JSONObject = resource.objectValue ?? JSONObject()
+        // In the file, `keys` has only the keys that an administrator supplied. The API calls those `static_keys`.
         if kind == .issuers { object["keys"] = resource["static_keys"] }
         var entry = ConfigurationEntry(kind, .object(object))
         entry.formerFingerprints = resource["former_fingerprints"]?.texts ?? []
@@ -48,6 +50,7 @@ struct ClusterConfiguration: Sendable {
         if resource["revoked"] == true { return .revoked }
         if resource["renewable"] == true { return .renewable }
         if entry.kind == .certificates {
+            // `role` is set only while the role exists, but `role_id` stays after its removal.
             if resource["role"]?.stringValue != nil { return .ofRole }
             if resource["role_id"]?.stringValue != nil { return .ofRemovedRole }
         }

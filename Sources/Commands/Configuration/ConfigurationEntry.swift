@@ -19,7 +19,7 @@ struct ConfigurationEntry: Sendable {
     /// The line in the file, or 0 for an entry from the cluster.
     var line: Int = 0
     var fieldLines: [String: Int] = [:]
-    /// Why `export` omits this entry of the cluster and `apply` leaves it alone.
+    /// Why `export` omits this entry of the cluster and `apply` leaves it alone. Nil if they manage it.
     var unmanagedReason: UnmanagedReason?
     /// The certificates that the holder of this entry of the cluster had before its current one.
     var formerFingerprints: [String] = []

@@ -6,8 +6,11 @@ struct ConfigurationPlan {
     private(set) var changes: [PlannedChange] = []
     /// What the plan leaves different from the file, and why.
     private(set) var notices: [String] = []
+    /// The credentials that would stop working. Nil unless a member has rehearsed the plan and counted them.
     private(set) var loss: LossPreview?
+    /// The reasons why the file cannot be applied. One without a line of its own is reported on line 1.
     private var problems: [ConfigurationProblem] = []
+    /// Collected separately, because they follow all other changes.
     private var removals: [PlannedChange] = []
     private let cluster: ClusterConfiguration
     private let prunes: Bool
@@ -32,7 +35,8 @@ struct ConfigurationPlan {
         }
     }
 
-    /// Takes a member's prediction into account, and throws if the changes cannot all be made.
+    /// Takes a member's prediction into account, and throws if the changes cannot all be made. A change that would
+    /// trust a revoked certificate is dropped with a notice instead.
     mutating func adopt(_ rehearsal: PlanRehearsal) throws(ConfigurationProblems) {
         switch rehearsal {
         case .needsAdministrator:
@@ -114,6 +118,7 @@ struct ConfigurationPlan {
             if let position {
                 planUpdate(of: existing[position], to: entry)
             } else if let successor = successors[entry.id] {
+                // The file lists an earlier certificate of this entry, so pruning must keep the entry.
                 matched.insert(successor)
                 notices.append("\(entry.label) is skipped, because its holder has replaced it; export the file again")
             } else if renewingNames.contains(entry.name) {
@@ -149,7 +154,7 @@ struct ConfigurationPlan {
         }
     }
 
-    /// Returns the position in `existing` of each wanted entry.
+    /// Returns the position in `existing` of each wanted entry, or nil if the cluster has no such entry.
     private mutating func match(_ wanted: [ConfigurationEntry], _ existing: [ConfigurationEntry]) -> [Int?] {
         let positions: [String: Int] = Dictionary(zip(existing.map(\.id), existing.indices), uniquingKeysWith: min)
         var matches: [Int?] = wanted.map { positions[$0.id] }
@@ -157,7 +162,8 @@ struct ConfigurationPlan {
         return matches
     }
 
-    /// Each cluster assigns its own client IDs, so a client whose ID is unknown here is found by its name.
+    /// Each cluster assigns its own client IDs, so a client whose ID is unknown here is found by its name. An ambiguous
+    /// name is reported as a problem.
     private mutating func matchClientsByName(
         _ wanted: [ConfigurationEntry], _ existing: [ConfigurationEntry], completing matches: inout [Int?]
     ) {
@@ -232,8 +238,11 @@ struct ConfigurationPlan {
         changes.append(.update(old: old, new: new))
     }
 
-    /// The order of rules matters, because the first matching rule sets a token's projects. A rule that stays although the file does not
-    /// list it therefore keeps its position. The file's rules take the other positions, in the file's order.
+    /// Returns the issuer's rules after the update, and records the notices and problems that they cause.
+    ///
+    /// The order of rules matters, because the first matching rule sets a token's projects. A rule that stays although
+    /// the file does not list it therefore keeps its position. The file's rules take the other positions, in the file's
+    /// order.
     private mutating func rules(of old: ConfigurationEntry, updatedBy entry: ConfigurationEntry) -> [JSON] {
         var listed: ArraySlice<JSON> = entry.rules[...]
         var result: [JSON] = []

@@ -7,6 +7,7 @@ struct ConfigurationProblem: Error, Equatable, Sendable {
 /// Everything that is wrong with a file, so that one run reports all of it.
 struct ConfigurationProblems: Error, Equatable, Sendable {
     static let shownMax: Int = 50
+    /// The reader stops at this many problems, so the real number may be higher.
     static let countedMax: Int = 1_000
 
     let all: [ConfigurationProblem]

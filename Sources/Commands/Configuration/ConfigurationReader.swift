@@ -28,7 +28,8 @@ struct ConfigurationReader {
     }
 
     private var problems: [ConfigurationProblem] = []
-    /// Negative once the file has exceeded its limit.
+    /// How many more values may be read. An aliased value counts each time that it is used. The number is negative once
+    /// the file has exceeded its limit.
     private var valuesLeft: Int
 
     /// The rest of the file is then skipped, because explaining millions of problems would take minutes.
@@ -123,6 +124,7 @@ struct ConfigurationReader {
             object[name] = value(child, name, field.type)
             lines[name] = child.place.line
         }
+        // `pairs` has already reported a node that is not a mapping.
         guard case .mapping = node.content else { return nil }
         for field in fields where field.defaultValue == nil && lines[field.name] == nil {
             report(node, "\(what) needs the field \(field.name)")
@@ -273,6 +275,9 @@ struct ConfigurationReader {
         return valuesLeft < 0 ? [] : elements
     }
 
+    /// Returns the pairs of a mapping, including those from a merge key (`<<`). Unknown and repeated keys are reported
+    /// and left out.
+    ///
     /// - Parameter names: The allowed keys, or nil if any key is allowed.
     private mutating func pairs(_ node: YAML, _ what: String, names: [String]?) -> [Pair] {
         guard case .mapping(let pairs) = node.content else {

@@ -37,6 +37,7 @@ enum ConfigurationRules {
             try require(IssuerName.isValid(rule.name), "name", IssuerName.rule)
             try checkScopes(rule.scopes, "scopes")
             try checkPatterns(json["audiences"]?.texts ?? [], "audiences")
+            // The issuer's name is a placeholder, because only the rule is checked here.
             try check(AddIssuerRule(rule, to: "issuer"))
             return nil
         } catch {
@@ -167,7 +168,8 @@ enum ConfigurationRules {
         do throws(CommandRefusal) { try change.check() } catch { throw flaw(error) }
     }
 
-    /// A refusal names its field between the first pair of quotes, such as `field "rule.scopes[2]" must ...`.
+    /// A refusal names its field between the first pair of quotes, such as `field "rule.scopes[2]" must ...`. The state
+    /// machine's `summary` is called `description` in the file.
     private static func flaw(_ refusal: CommandRefusal) -> Flaw {
         let path: Substring = refusal.message.split(separator: "\"").dropFirst().first ?? ""
         let field: Substring =

@@ -26,6 +26,7 @@ enum PlannedChange: Sendable {
         }
     }
 
+    /// The affected resource, or nil for the settings. For an update, it is the entry before the change.
     var entry: ConfigurationEntry? {
         switch self {
         case .settings: nil
@@ -52,6 +53,7 @@ enum PlannedChange: Sendable {
         case .update(let old, let new): Self.differences(old, new)
         case .remove: []
         case .create(let new):
+            // The comparison with an entry that has only a name omits the fields with default values.
             Self.differences(ConfigurationEntry(new.kind, ["name": .string(new.name)]), new).map {
                 Difference(field: $0.field, old: .null, new: $0.new)
             }

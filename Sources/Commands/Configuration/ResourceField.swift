@@ -46,6 +46,7 @@ struct ResourceField: Sendable {
         return copy
     }
 
+    /// A copy with `defaultGrantsMore` set.
     var permissiveByDefault: ResourceField {
         var copy: ResourceField = self
         copy.defaultGrantsMore = true
