@@ -41,6 +41,7 @@ struct BrowserSignIn {
         return try result.get()
     }
 
+    /// Opens the authorization URL in a browser if there is one, and prints it.
     private func invite(to location: String, _ address: SocketAddress) throws(CommandFailure) {
         if Terminal.openBrowser(location) {
             Terminal.error(

@@ -32,6 +32,8 @@ extension Remote {
         }
     }
 
+    /// Renews the sign-in and stores it. If the cluster reports a revocation, it removes the sign-in and throws. The
+    /// caller must hold the lock.
     private func renewed(_ login: SignedIn, in store: LoginStore) async throws(CommandFailure) -> SignedIn {
         guard let refreshToken = login.refreshToken else {
             throw Self.signInAgain(login.provider, "your sign-in has expired")
@@ -71,6 +73,7 @@ extension Remote {
 
     /// Removes a sign-in whose token was revoked, so that automatic renewal does not undo the revocation.
     func forgetLogin(_ sent: ClientRequest, refusedBy response: ClientResponse) async throws(CommandFailure) {
+        // An explicit token takes precedence, so the rejection then says nothing about the sign-in.
         guard token == nil, let login, Self.isRevoked(response.fields[.wwwAuthenticate] ?? "") else { return }
         let store = LoginStore()
         try await store.locked { () throws(CommandFailure) in

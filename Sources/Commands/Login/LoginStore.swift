@@ -24,6 +24,7 @@ struct LoginStore {
         }
     }
 
+    /// Returns the sign-in with exactly this place, or else one whose token may be sent there.
     func login(at place: ClusterPlace) throws(CommandFailure) -> SignedIn? {
         let logins = try logins()
         return logins.first { $0.place == place } ?? logins.first { $0.place.covers(place) }

@@ -52,6 +52,8 @@ extension Remote {
         return try await speaking(as: nil).post("/oauth2/token", form: form + more)
     }
 
+    /// Reads the response to an exchange, and throws if the cluster rejected it. The expiry counts from `requestedAt`,
+    /// the local time before the request was sent.
     func grant(
         in response: ClientResponse, for idToken: String, of provider: SignInProvider, requestedAt: Int64
     ) throws(CommandFailure) -> Granted {

@@ -22,6 +22,7 @@ struct SignedIn: Equatable {
     /// The parameters that tell the cluster which sign-in a renewal continues. Each renewed token inherits the start time in `parent_iat`.
     var historyForm: [(name: String, value: String)] {
         let claims = TokenArgument.claims(token)
+        // Without the claim, zero makes the sign-in older than every revocation, so any that applies ends it.
         let startedAt = claims?["parent_iat"]?.integerValue ?? 0
         return [("signed_in_at", String(max(0, startedAt))), ("previous_token_id", claims?["jti"]?.stringValue ?? "")]
     }

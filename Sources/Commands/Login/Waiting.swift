@@ -29,7 +29,8 @@ package struct Waiting {
         }
     }
 
-    /// Returns the first element, or nil if the deadline passes first.
+    /// Returns the first element, or nil if the deadline passes first. `continuation` must belong to `stream`, and is
+    /// finished to end the wait.
     package func first<Element: Sendable>(
         of stream: AsyncStream<Element>, ending continuation: AsyncStream<Element>.Continuation
     ) async -> Element? {

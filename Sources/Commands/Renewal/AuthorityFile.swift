@@ -28,7 +28,8 @@ struct AuthorityFile {
         if missing.isEmpty, retired.isEmpty { return nil }
     }
 
-    /// Several certificates may share the file, so another run may be making the same change.
+    /// Several certificates may share the file, so another run may be making the same change. The file is therefore
+    /// read again afterwards, and a failure counts only if it is still outdated.
     func update() throws(CommandFailure) {
         var reason: String = "it is not a PEM file"
         do throws(CommandFailure) { try replace() } catch { reason = error.message }

@@ -52,7 +52,10 @@ struct CertificateRenewCommand: Verb {
         try await renew(files, knowing: schedule).show(as: connection.format)
     }
 
-    /// - Parameter earlier: The schedule from before the lock was taken.
+    /// Finishes an interrupted renewal, renews the certificate if that is due or forced, and runs the hook. The caller
+    /// must hold the lock.
+    ///
+    /// - Parameter earlier: The schedule from before the lock was taken, or nil if none was requested.
     private func renew(_ files: RenewableFiles, knowing earlier: RenewalSchedule?) async throws(CommandFailure)
         -> RenewalOutcome
     {
@@ -95,7 +98,8 @@ struct CertificateRenewCommand: Verb {
         return result
     }
 
-    /// Requests the next certificate and installs it.
+    /// Requests the next certificate and installs it. If the member rejects an unforced renewal as too early, the
+    /// outcome has the current certificate.
     ///
     /// - Parameter nextKey: Nil generates a new key.
     private func exchange(_ files: RenewableFiles, for nextKey: PrivateKey?, at remote: Remote, isForced: Bool)
@@ -150,6 +154,7 @@ struct CertificateRenewCommand: Verb {
 
     private static func request(for key: PrivateKey, isForced: Bool) throws(CommandFailure) -> ClientRequest {
         var body = Body<CertificateRenewalRequestFields>()
+        // The member uses only the public key of the request, so the common name is a placeholder.
         body.request.certificateRequest = try ClientKey.signingRequest(for: key, commonName: "renewal")
         if isForced { body.force = true }
         return ClientRequest(

@@ -10,6 +10,9 @@ enum FileAccess {
     /// These describe the old content, so they would be wrong for the new content.
     private static let contentNames: Set<String> = ["security.ima", "security.evm", "security.capability"]
 
+    /// If `model` does not exist, the file stays private. When root runs this, the directory's owner may then become
+    /// its owner.
+    ///
     /// - Parameter file: A private file that this process has just created.
     static func copy(from model: FileLocation, to file: Int32) throws(CommandFailure) {
         let original: Int32 = model.open(O_RDONLY)

@@ -13,6 +13,7 @@ struct RenewableFiles {
     /// More than any certificate or key that a renewal writes.
     private static let blockBytesMax: Int = 8 << 10
 
+    /// The path of KEY.next, which holds the new key from before the request until the renewal is complete.
     var nextKeyPath: String { nextKeyFile.path }
 
     init(certificatePath: String, keyPath: String) throws(CommandFailure) {

@@ -57,7 +57,8 @@ struct RenewalSchedule {
         try adopt(try remote.metadata(of: response).decoded(as: RenewalScheduleFields.self))
     }
 
-    /// Throws if the certificate is due or the server is not trusted. Otherwise the local clock decides.
+    /// Throws if the certificate is due or the server is not trusted. Otherwise the local clock decides, unless it is
+    /// earlier than the start of the certificate.
     private func handleUnreachableCluster(_ failure: CommandFailure, at now: Int64) throws(CommandFailure) {
         guard failure.isServerUntrusted || isDue else { return try useLocalClock(because: failure.message, at: now) }
         guard now < certificate.notBeforeAt else { throw failure }
@@ -67,6 +68,7 @@ struct RenewalSchedule {
     private mutating func handleErrorResponse(_ response: ClientResponse, at now: Int64) throws(CommandFailure) {
         // Members before 0.4.0 cannot report a schedule. They reject a renewal that comes too early.
         if response.status == .notFound || response.status == .methodNotAllowed {
+            // A clock that is earlier than the start of the certificate is wrong, so the member must decide.
             isDue = isDue || now < certificate.notBeforeAt
             return
         }
@@ -77,7 +79,8 @@ struct RenewalSchedule {
         }
     }
 
-    /// The usual advice for a 403 is to pass a token, which does not help here.
+    /// Returns the member's own explanation of a 403, or nil for any other response. The usual advice for a 403 is to
+    /// pass a token, which does not help here.
     static func rejection(in response: ClientResponse) -> CommandFailure? {
         guard response.status == .forbidden else { return nil }
         let reason: String? = (try? JSON(trusting: response.body))?["error"]?.stringValue
@@ -105,6 +108,8 @@ struct RenewalSchedule {
         )
     }
 
+    /// Warns that the schedule from the local clock stays in effect. Throws if that clock is earlier than the start of
+    /// the certificate, because it is then wrong.
     private func useLocalClock(because reason: String, at now: Int64) throws(CommandFailure) {
         guard now >= certificate.notBeforeAt else {
             throw .unreachable("cannot tell whether the certificate is due: \(slowClock(at: now)), and \(reason)")

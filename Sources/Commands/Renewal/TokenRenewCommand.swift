@@ -49,6 +49,7 @@ struct TokenRenewCommand: Verb {
         let client = try client()
         let file: FileLocation = try tokenFile()
         let pending: FileLocation = file.appending(".pending")
+        // The token in the file, if it is not due but a member rejects it.
         var rejected: String?
         if current(of: client, in: file) != nil { rejected = try await rejectedToken(in: file) }
         if rejected == nil, let outcome = current(of: client, in: file), pending.status == nil {
@@ -98,7 +99,8 @@ struct TokenRenewCommand: Verb {
         return document
     }
 
-    /// Nil if the file needs a new token.
+    /// Returns the outcome for a token that can stay, judged only by its claims and the local clock. Nil if the file
+    /// needs a new token.
     private func current(of client: TokenClient, in file: FileLocation) -> RenewalOutcome? {
         guard !force, let claims = try? document(in: file).claims else { return nil }
         guard matchesOptions(claims, of: client), let outcome = outcome(claims) else { return nil }
@@ -113,7 +115,8 @@ struct TokenRenewCommand: Verb {
         return claims.subject == client.id && hasScopes && hasAudiences && isBound == certificateBound
     }
 
-    /// The token in the file, if a member rejects it. A member that cannot decide is no reason to replace it.
+    /// The token in the file, if a member rejects it. A member that cannot decide is no reason to replace it. Throws if
+    /// a new token would not help, because the client is suspended or the server is not trusted.
     private func rejectedToken(in file: FileLocation) async throws(CommandFailure) -> String? {
         guard let token: String = try document(in: file).token else { return nil }
         let request = ClientRequest(method: .get, target: "/auth/verify", fields: [.authorization: "Bearer " + token])
@@ -138,6 +141,8 @@ struct TokenRenewCommand: Verb {
         return nil
     }
 
+    /// Requests a token and saves it. The empty file `pending` is created first, so that the next run repeats the hook
+    /// after a crash. The returned outcome is not yet marked as renewed.
     private func replace(_ file: FileLocation, marking pending: FileLocation, as client: TokenClient)
         async throws(CommandFailure) -> RenewalOutcome
     {
