@@ -47,7 +47,8 @@ package enum AddressText {
         return (port == httpsPort || port >= unprivilegedPortMin) && IPv6Host(String(address[..<colon])) != nil
     }
 
-    /// A URL may have been copied from the console or from an API call. Any other path would be a prefix, which is not supported.
+    /// Whether the path is empty, or belongs to the console or the API, from which a URL may have been copied. Any
+    /// other path would be a prefix, which is not supported.
     private static func isOwnPath(_ path: Substring) -> Bool {
         guard let firstSegment = path.split(separator: "/").first else { return true }
         return ["ui", "1.0"].contains(firstSegment)

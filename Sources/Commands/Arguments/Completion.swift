@@ -68,7 +68,8 @@ struct NamesCommand: Verb {
         return shell == "zsh" ? offered.map(escapingColons) : offered
     }
 
-    /// A leading hyphen starts an option, unless `IdentifierArgument` recognizes the word as an ID.
+    /// A leading hyphen starts an option, unless `IdentifierArgument` recognizes the word as an ID. `protected` inserts
+    /// `--` before an ID, so an unchanged list means that the word is not one.
     private static func isParsedAsOption(_ name: String) -> Bool {
         name.utf8.first == UInt8(ascii: "-") && IdentifierArgument.protected([name]) == [name]
     }

@@ -14,7 +14,7 @@ package enum FileArgument {
         let passphrase: SecretBytes?
     }
 
-    /// Also reads pipes, such as a shell's `<(…)`.
+    /// Reads standard input if the path is `-`. Also reads pipes, such as a shell's `<(…)`. An empty file is an error.
     package static func read(_ path: String, bytesMax: Int = bytesMax) throws(CommandFailure) -> [UInt8] {
         guard path != "-" else { return try Terminal.readInput(bytesMax: bytesMax) }
         let unreadable = CommandFailure.refused("cannot read \(path); check that the file exists and is readable")

@@ -6,7 +6,8 @@ import JOSE
 import Notation
 import TrustStore
 
-/// Fetches a list of credentials that the member has filtered.
+/// Fetches a list of credentials that the member has filtered. Each optional property is the text of a command-line
+/// option, and is nil if that option was not passed.
 struct ListFilter {
     static var unusedForHelp: ArgumentHelp {
         "List only credentials that no member has accepted for this many days (90d). The cluster does not see programs that verify tokens with its public keys."
@@ -33,6 +34,7 @@ struct ListFilter {
         try await list(target, by: id, at: connection) { $0 }
     }
 
+    /// - Parameter keep: Converts each item as it arrives, so that a long list need not be held as JSON.
     func list<Item, Row>(
         _ target: String, by id: KeyPath<Item, Field<String>>, at connection: ConnectionOptions,
         keeping keep: (Body<Item>) -> Row
@@ -61,7 +63,7 @@ struct ListFilter {
         let filtered = Self.appending(query, to: target)
         let list: [Row] = try await connection.remote().list(filtered, id: Body.name(of: id)) {
             (item) throws(CommandFailure) in
-            // An older member ignores the parameters and returns every credential.
+            // A member before 0.3.0 ignores the parameters and returns every credential. Its items lack this field.
             guard query.isEmpty || item[Body<LastUseFields>.name(of: \.useTrackedSince)] != nil else {
                 throw .refused("this member cannot filter lists; use a member that runs 0.3.0 or later")
             }

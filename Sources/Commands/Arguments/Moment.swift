@@ -40,7 +40,8 @@ package enum Moment {
         return meansNow ? now + 1 : seconds
     }
 
-    /// Returns the cluster's time if the meaning of `text` depends on it, and the local time otherwise.
+    /// Returns the cluster's time if the meaning of `text` depends on it, and the local time otherwise. It also returns
+    /// the local time if the member is too old to report its own.
     static func now(for text: String?, at connection: ConnectionOptions) async throws(CommandFailure) -> Int64 {
         // Members that run 0.1.0 do not report the time.
         guard let text, needsClock(text), let time = try await clusterTime(at: connection)
@@ -53,7 +54,8 @@ package enum Moment {
         return seconds
     }
 
-    /// Nil for a caller that holds only a role, if the member is older than 0.4.0.
+    /// Returns the `time` field, which is JSON null if the member cannot determine the cluster time. Returns nil if the
+    /// member does not report the field. A member before 0.4.0 does not report it to a caller that holds only a role.
     private static func clusterTime(at connection: ConnectionOptions) async throws(CommandFailure) -> JSON? {
         do throws(CommandFailure) {
             return try await connection.remote().clusterTime()[\.time]

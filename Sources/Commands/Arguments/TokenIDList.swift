@@ -2,6 +2,9 @@ import Intake
 import TrustStore
 
 /// Reads the token IDs that a user wants to revoke, and rejects text that cannot identify a token.
+///
+/// `anyFormat` is the flag `--any-format`, for tokens that were signed elsewhere. It accepts any single word as an ID,
+/// except a whole token or an API key.
 enum TokenIDList {
     /// A line with a whole token is shorter, and gets a more specific error.
     static let lineCharactersMax: Int = 65_536
@@ -58,7 +61,8 @@ enum TokenIDList {
         }
     }
 
-    /// The description never repeats the text, which may be a secret.
+    /// Returns why the text is not an ID, or nil if it is acceptable. The description never repeats the text, which may
+    /// be a secret.
     private static func flaw(of id: String, anyFormat: Bool) -> String? {
         if TokenIDText.isStandard(id) || APIKeyHash.parsing(id) != nil { return nil }
         if id.contains("eyJ"), TokenArgument.looksLikeToken(id) {
@@ -88,7 +92,8 @@ enum TokenIDList {
         return hasPlainEdges && !hasMarkup
     }
 
-    /// Whether the line is blank, a rule, a code fence, a comment or a heading.
+    /// Whether the line is blank, a rule, a code fence, a comment or a heading. With `anyFormat`, comments and headings
+    /// do not count.
     private static func isLayout(_ line: Substring, anyFormat: Bool) -> Bool {
         let text = PlainText.trimmed(PlainText.visible(String(line)))
         if text.allSatisfy({ $0.isWhitespace || "-=+|:,;\"`[]".contains($0) }) { return true }

@@ -5,10 +5,11 @@ import JOSE
 
 /// Resolves a trusted certificate from its name or fingerprint.
 enum TrustArgument {
-    /// Returns a fingerprint or a fingerprint prefix.
+    /// Returns a fingerprint or a fingerprint prefix. On a terminal, a short prefix needs confirmation.
     static func fingerprint(_ text: String, _ remote: Remote) async throws(CommandFailure) -> String {
         if let whole = FingerprintText.whole(text) { return whole }
         let listed = try await candidates(named: text, remote)
+        // Entries of the type `server` are the certificates of members.
         let fingerprints = listed.filter { $0.type != "server" && $0.name == text }.map(\.fingerprint)
         guard fingerprints.count <= 1 else {
             throw .refused(
@@ -71,8 +72,8 @@ enum TrustArgument {
         return try await entry(beginningWith: digits, remote).fingerprint
     }
 
-    /// A shorter argument may be the name of a removed certificate (`db`, `ada`) that happens to be a prefix of another
-    /// certificate's fingerprint.
+    /// The fewest digits that are accepted as a fingerprint prefix without a notice. A shorter argument may be the name
+    /// of a removed certificate (`db`, `ada`) that happens to be a prefix of another certificate's fingerprint.
     private static let certainDigitsMin = 6
 
     /// Returns the digits if `text` can be a fingerprint prefix. `db-1` cannot.

@@ -124,7 +124,8 @@ struct APIKeyImportCommand: Verb {
                 do throws(APIKeyFile.Flaw) { try keys.read(piece) } catch { throw failure(error) }
             }
         } catch {
-            // An unreadable file has the exit code 1.
+            // An error before the first byte means that the file is unreadable. That has exit code 1, because it is not
+            // a usage error.
             throw byteCount == 0 ? .refused(error.message) : error
         }
         do throws(APIKeyFile.Flaw) { return try keys.finish() } catch { throw failure(error) }

@@ -14,7 +14,8 @@ extension Body<ChangeEffectFields> {
 }
 
 extension Body<RotationResultFields> {
-    /// Call this after printing the new secret, which must not be lost.
+    /// Prints when the previous secrets expire. Call this after printing the new secret, which must not be lost if this
+    /// method throws.
     func report() throws(CommandFailure) {
         guard let secrets: [Body<PreviousSecretFields>] = self.previousSecrets else {
             return Terminal.error("This member is too old to report when the previous secrets expire.")

@@ -5,6 +5,7 @@ package enum EmptyResult {
     package static func show(after verb: any Verb) {
         // A stream of events has one document for each event, and none if there were no events.
         guard !Terminal.hasOutput, !(verb is EventsCommand) else { return }
+        // `Verb` does not expose the output format, so reflection finds the options that have it.
         let connection = Mirror(reflecting: verb).children.lazy.compactMap { options(in: $0.value) }.first
         if connection?.format == .json || connection?.format == .yaml { Terminal.out("{}") }
     }

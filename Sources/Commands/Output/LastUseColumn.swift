@@ -13,6 +13,8 @@ extension Table.Column {
 private enum LastUseText {
     private static let secondsPerDay: Int64 = 86_400
 
+    /// Returns the day of the last use, or what is known instead. Nil if the member does not track the use of this
+    /// credential.
     static func of(_ credential: JSON) -> String? {
         guard let use = try? Body<ClientUseFields>(response: credential) else { return nil }
         let days = [use.current.lastUsedOn, use.previousSecretLastUsedOn].compactMap(\.self)

@@ -7,6 +7,7 @@ struct ListText<Item: Fields> {
 
     private let format: OutputFormat
     private let columns: [Table.Column<Body<Item>>]
+    /// The items, each as `row` has formatted it.
     var rows: [String] = []
 
     init(_ format: OutputFormat, columns: [Table.Column<Body<Item>>]) {

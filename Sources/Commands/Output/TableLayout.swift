@@ -1,6 +1,7 @@
 import Notation
 
-/// Fits a table into a terminal. Text wraps between words, and no word is ever split, because someone may copy it.
+/// Fits a table into a terminal. Text wraps between words, and wrapping never splits a word, because someone may copy
+/// it. Only a column with the short form `firstLine` can cut a word.
 package struct TableLayout {
     package enum ShortForm {
         /// A time loses its time of day.
@@ -124,7 +125,8 @@ package struct TableLayout {
         }
     }
 
-    /// Keeps the words that fit.
+    /// Keeps each word that still fits, even after a longer one was skipped. If no word fits, the text is cut at
+    /// `width`.
     private static func abridged(_ text: String, _ width: Int) -> String {
         var kept = ""
         for word in words(text) where kept.count + word.count <= width {

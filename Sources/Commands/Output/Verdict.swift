@@ -2,7 +2,8 @@ import Tokens
 
 /// Separates "the member cannot decide" from "the credential is invalid" in the response of a verification.
 enum Verdict {
-    /// Exit code 4 tells a script to discard the credential, so it is not used when the member cannot decide.
+    /// Throws if the rejection reason is a condition of the member, such as `member_stale`. Exit code 4 tells a script
+    /// to discard the credential, so it is not used when the member cannot decide.
     static func requireDecided(_ code: String?) throws(CommandFailure) {
         guard let reason = code.flatMap(RejectionReason.init(rawValue:)), reason.isOfMember
         else { return }

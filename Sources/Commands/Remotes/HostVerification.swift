@@ -33,6 +33,8 @@ struct HostVerification: Sendable {
         return anchors.flaw(ofServer: chain, named: name, at: now) == nil
     }
 
+    /// Also requires that both certificates are valid now, and that the leaf may be used by a TLS server. A CA is not
+    /// accepted if anyone could forge signatures for its key (`hasAnybodysKey`).
     private func isIssuedDirectly(_ leaf: Certificate, byOneOf authorities: [Certificate]) -> Bool {
         guard leaf.mayServe, leaf.isValid(at: now) else { return false }
         return authorities.contains { leaf.isIssued(by: $0) && $0.isValid(at: now) && !$0.hasAnybodysKey }

@@ -26,11 +26,15 @@ extension Remote {
         try await get("/1.0/cluster/status", as: ClusterStatusFields.self)
     }
 
-    /// Uses the status, which members of every version have. A caller that holds only a role cannot read it.
+    /// Returns the cluster's time, and when each member last reported the use of credentials.
+    ///
+    /// It reads the status, which members of every version have. A caller that holds only a role cannot read the
+    /// status, and uses `/1.0/cluster/time` instead.
     func clusterTime() async throws(CommandFailure) -> Body<ClusterTimeFields> {
         do throws(CommandFailure) {
             let status: Body<ClusterStatusFields> = try await status()
             var body = Body<ClusterTimeFields>()
+            // An absent field stays absent. It means an old member, whereas null means that the time is unknown.
             if status[\.time] != nil { body.time = status.time }
             body.members = status.members.map { member in
                 Body {

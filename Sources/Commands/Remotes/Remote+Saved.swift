@@ -4,7 +4,10 @@ import Intake
 import TLS
 
 extension Remote {
-    /// Connects to a saved remote. If its cluster CA is known, members are first asked to authenticate with that CA.
+    /// Connects to a saved remote.
+    ///
+    /// If its cluster CA is known, the client asks through ALPN for the member certificate, which that CA issued. The
+    /// server certificate, which an operator may replace, is then only the fallback.
     init(_ entry: RemoteStore.Entry, named name: String, as identity: TLSIdentity?, token: String?)
         throws(CommandFailure)
     {

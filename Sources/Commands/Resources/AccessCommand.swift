@@ -105,7 +105,7 @@ enum Access {
             as: OwnerAccessFields.self)
     }
 
-    /// Scripts for version 0.2.0 read these names.
+    /// Additional CSV columns, under the names that scripts for version 0.2.0 read.
     static var earlierColumns: [Table.Column<Item>] {
         [.init("WHAT", \.kind), .init("FOR", \.subject), .init("UNTIL", \.expiresAt)]
     }
@@ -113,6 +113,7 @@ enum Access {
     static var columns: [Table.Column<Item>] {
         [
             .init("KIND", \.kind), .init("NAME", \.name),
+            // An ID of 64 characters is a fingerprint, of which tables show 12 digits.
             .init("ID") { .string(String($0.id.prefix($0.id.count == 64 ? 12 : 64))) },
             .init("SUBJECT", \.subject), .init("SCOPES", \.scopes).optional(priority: 1), .init("STATE", \.state),
             .maker { ($0.createdByName, $0.createdBy) }.optional(),

@@ -2,13 +2,17 @@ import Bodies
 import JOSE
 
 /// The command line's side of `POST /1.0/access/revoke`. The member decides what to revoke.
+///
+/// An item is `own` if it belongs to the owner (`holder`). Otherwise it is a descendant, which the owner issued
+/// directly or indirectly.
 struct AccessRemoval {
     let options: RevocationOptions
 
     /// Enough requests for as many certificates and clients as a cluster can store.
     static let requestsMax = 256
     private static let shownMax = 20
-    /// The kinds of items for which the command does not suggest `--with-descendants`.
+    /// Other users' credentials depend on items of these kinds, so a revocation never removes them. The command
+    /// therefore does not suggest `--with-descendants` for them.
     private static let sharedKinds: Set<String> = ["authority", "issuer", "imported_key", "member", "role"]
 
     /// Repeats the request until the member reports that it is complete.

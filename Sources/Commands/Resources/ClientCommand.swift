@@ -23,6 +23,7 @@ struct ClientCommand: Noun {
         Terminal.out("client_id=\(grant.clientID)\nclient_secret=\(grant.clientSecret)")
     }
 
+    /// On a terminal, explains which audiences a client without a list of audiences can get tokens for.
     fileprivate static func warnOfAnyAudience(if hasNoList: Bool, _ connection: ConnectionOptions) async {
         guard hasNoList, Terminal.isErrorTerminal else { return }
         let settings = try? await connection.remote().get(ConfigCommand.path)
@@ -84,6 +85,7 @@ extension ClientCommand {
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
+            // The list is nil if the option was omitted, and empty after `--audience ''`.
             guard limits.body.audiences != [] else {
                 throw .usage("--audience is empty; name an audience, or omit the option to allow any")
             }

@@ -64,7 +64,10 @@ extension ClusterCommand {
             if !verifier, let advice = await Self.advice(connection) { Terminal.error(advice) }
         }
 
-        /// An older member ignores fields that it does not know, and its token would give a verifier all keys.
+        /// Creates the join token, which the API represents as an operation.
+        ///
+        /// An older member ignores fields that it does not know, and its token would give a verifier all keys. A token
+        /// that differs from the request is therefore deleted again.
         private func operation(_ remote: Remote) async throws(CommandFailure) -> Body<OperationFields> {
             let body = Body<JoinTokenRequestFields> {
                 $0.serverName = name
@@ -75,6 +78,7 @@ extension ClusterCommand {
             let operation = try await remote.post("/1.0/cluster/members", body.object).decoded(as: OperationFields.self)
             let metadata = operation.metadata
             let hasRequestedKind = metadata.verifier == body.verifier && metadata.ephemeral == body.ephemeral
+            // The member chooses a default limit for ephemeral verifiers, so that count may differ from the request.
             let hasRequestedCount = ephemeral || metadata.replicas == replicas
             guard hasRequestedKind, hasRequestedCount else {
                 _ = try? await remote.delete("/1.0/operations/\(PercentEncoding.encode(operation.id))")
@@ -127,6 +131,7 @@ extension ClusterCommand {
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
+            // Only join tokens have a server name. The other operations are enrollment tokens.
             let operations = try await connection.remote().operations().filter { $0.metadata.serverName != nil }
             if let name { return try showToken(for: name, among: operations) }
             connection.format.show(

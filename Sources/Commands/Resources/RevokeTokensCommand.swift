@@ -120,6 +120,7 @@ extension RevokeCommand {
             return Int(line.dropFirst(name.count))
         }
 
+        /// Returns the leading IDs that fit into one request.
         private static func batch(_ ids: ArraySlice<String>) -> [String] {
             var bytes = 0
             // Each ID also needs two quotes and a comma.

@@ -21,6 +21,7 @@ struct ShutdownCommand: Verb {
         }
         try await remote.requireVersion(minor: 6, alternative: "stop the process with SIGTERM")
         let name: String = try await remote.server().environment?.serverName ?? remote.name
+        // The member offers shutdown through its Filecoin-compatible JSON-RPC API.
         _ = try await remote.rpc("Filecoin.Shutdown", [])
         if let text: String = connection.format.text(of: ["member": .string(name)]) { return Terminal.out(text) }
         Terminal.error("\(Table.printable(name)) is stopping")

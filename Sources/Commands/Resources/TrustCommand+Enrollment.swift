@@ -57,7 +57,8 @@ extension TrustCommand {
             Terminal.out(text)
         }
 
-        /// `authority add` takes a file, so users expect the same here.
+        /// `authority add` takes a file, so users expect the same here. Throws if the name is clearly the path of a
+        /// certificate file, and warns if it may be one.
         private func checkNameIsNotAFile() throws(CommandFailure) {
             let advice: String =
                 "to trust a certificate, run `credence trust add-certificate \(ShellWord.quoted(name))`"
@@ -131,7 +132,8 @@ extension TrustCommand {
 }
 
 private enum EnrollmentTokens {
-    /// As in Incus, the client assembles the token from the operation's metadata.
+    /// As in Incus, the client assembles the token from the operation's metadata. A token that does not expire has Go's
+    /// zero time as its expiry.
     static func text(of metadata: Body<OperationMetadataFields>, for name: String) -> String {
         var token: JSONObject = [
             "client_name": .string(name), "fingerprint": .string(metadata.fingerprint),

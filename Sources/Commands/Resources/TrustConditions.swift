@@ -16,6 +16,7 @@ struct TrustConditions: ParsableArguments {
     /// Unlike `--project`, it keeps only its last value.
     @Option(name: .customLong("projects"), help: .hidden) var projectList: String?
 
+    /// The values of both options, joined with commas. Nil if neither option was passed.
     var projects: String? {
         let all: [String] = project + [projectList].compactMap(\.self)
         return all.isEmpty ? nil : all.joined(separator: ",")

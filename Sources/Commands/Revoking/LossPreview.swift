@@ -27,6 +27,7 @@ package struct LossPreview {
         if !yes, Terminal.isInteractive, loss.apiKeys > Self.unconfirmedKeysMax { try Terminal.confirm("Continue?") }
     }
 
+    /// Lets a member rehearse the change. Nil if the member cannot count the affected credentials.
     static func of(_ change: ChangeRequest, at remote: Remote) async -> LossPreview? {
         await rehearsed(Body { $0.steps = [change.rehearsalStep] }, at: remote)
     }
