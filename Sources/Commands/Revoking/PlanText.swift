@@ -1,10 +1,11 @@
 import Bodies
 
-/// Formats the plans that members return.
+/// Formats the plan of a revocation or a secret rotation, which lists what stops working and what still works.
 enum PlanText {
     /// A revocation can stop very many credentials. What still works needs action, so all of it is shown.
     private static let stopsShownMax: Int = 20
 
+    /// - Parameter count: The total number, which can be larger than the number of `entries`.
     static func stops(_ entries: [Body<PlanEntryFields>]?, count: Int64?) -> [String] {
         section("Stops working:", entries, count: count, max: stopsShownMax)
     }
@@ -29,6 +30,7 @@ enum PlanText {
 
     /// For example: `token "deploy" of ci (ID)`.
     static func description(of match: Body<CredentialMatchFields>) -> String {
+        // The API calls an enrollment token `add_token`.
         var words: [String] = [match.kind.replacing("add_", with: "enrollment ").replacing("_", with: " ")]
         if !match.name.isEmpty { words.append("\"\(match.name)\"") }
         if let subject = match.subject { words.append("of \(subject)") }

@@ -5,6 +5,7 @@ extension Remote {
         try await postLong("/1.0/revoke", request.object).decoded(as: RevokeResultFields.self)
     }
 
+    /// Sends the request as a dry run, which changes nothing.
     func plan(_ request: Body<RevokeRequestFields>) async throws(CommandFailure) -> Body<RevokeResultFields> {
         var dryRun: Body<RevokeRequestFields> = request
         dryRun.dryRun = true

@@ -14,6 +14,8 @@ struct RevocationInput {
     /// The request with its options.
     let base: Request
 
+    /// The argument is `-` for standard input, the path of a certificate file, or a text for the member to resolve.
+    /// This method may send dry runs to decide, but it revokes nothing.
     func request(for argument: String) async throws(CommandFailure) -> Request {
         guard !StreamArgument.isStandardInput(argument) else { return try await fromStandardInput() }
         let mayBeCertificate = base.kind == nil || base.kind == "certificate"
@@ -27,8 +29,10 @@ struct RevocationInput {
         }
         let isOldMember = try await remote.olderVersion(than: 5) != nil
         var request = with(text: pem)
+        // The fingerprint is sent instead of the PEM if the member is older than 0.5.0, or if the PEM is too long.
         if isOldMember || pem.utf8.count > JWSCompact.bytesMax { request.text = try FileArgument.fingerprint(argument) }
         request.kind = "certificate"
+        // `unseen` lets the member accept a certificate that it does not store, such as one from a trusted CA.
         request.unseen = true
         return request
     }

@@ -40,6 +40,7 @@ struct RevokeCredentialCommand: Verb {
     )
     var unseen: Bool = false
     @Option(help: "Reason to store with the revocation.") var reason: String?
+    /// Only `everywhere` is accepted, because the command always waits for every member.
     @Option(help: .hidden) var wait: String?
     @OptionGroup var connection: ConnectionOptions
 
@@ -49,6 +50,7 @@ struct RevokeCredentialCommand: Verb {
     /// What all requests of one revocation achieved.
     private struct Revocation {
         var lastResponse: Plan
+        /// The IDs to pass to `credence revoke undo`.
         var undoIDs: [String]
     }
 
@@ -152,6 +154,7 @@ struct RevokeCredentialCommand: Verb {
         if dryRun { options.append("--dry-run") }
         if withDescendants { options.append("--with-descendants") }
         if let since { options += ["--since", since] }
+        // A match by `format` looks like an ID but is not stored, so revoking it requires --unseen.
         for match in plan.matches {
             let choice: Remedy = .revoke(
                 match.id, kind: Match.Kind(rawValue: match.kind),

@@ -27,11 +27,13 @@ struct SeparateSecretLookup {
             if matches.isEmpty { unmatched.append(candidate) }
         }
         let secrets = Array(secretsByID.values)
+        // The caller revokes a secret directly only if it is the only one, so only that result needs a further check.
         guard secrets.count == 1, !unmatched.isEmpty else { return secrets }
         if try await mayHaveSecret(among: unmatched, besides: secrets[0]) { return nil }
         return secrets
     }
 
+    /// Whether a candidate that the member did not match could still be a secret. `secret` is the one that it matched.
     private func mayHaveSecret(among unmatched: [String], besides secret: String) async throws(CommandFailure) -> Bool {
         let hasRandomValue: Bool = unmatched.contains { Hex.decode($0)?.count == Self.randomSecretBytes }
         if try await isAdministrator(lookingUp: secret) {
