@@ -43,6 +43,8 @@ extension AuditCommand {
 
         private static func read(_ directory: String, into output: Output) throws(CommandFailure) {
             try Offline.checkOwner(of: directory, "audit export")
+            // After a power failure, the last entries may be only in the journal. `settle` opens and closes the
+            // databases to recover them.
             try Offline.run { () throws(StartError) in try AuditFiles.settle(directory: directory) }
             // The callback cannot throw, so it keeps its first failure and skips the remaining entries.
             var failure: CommandFailure?
@@ -65,6 +67,7 @@ extension AuditCommand {
     /// Writes the entries of an export, and checks that they continue the backup.
     private final class Output {
         let writer: AuditExportFile.Writer
+        /// Nil without --since-backup. The whole log is exported then.
         private let backup: Backup?
         private var check = AuditCheck()
         private var continuesBackup: Bool = false
@@ -79,12 +82,15 @@ extension AuditCommand {
 
         func write(_ text: AuditItemText) throws(CommandFailure) {
             guard text.index >= firstIndex else { return }
+            // `chain` is the hash of the log up to an entry. The export continues the backup if it contains the
+            // backup's last entry, or starts directly after it.
             if let backup, text.chain == backup.chain || text.base?.chain == backup.chain { continuesBackup = true }
             do throws(AuditFault) { try text.take(into: &check) } catch { throw Verify.failure(error) }
             try writer.write(text)
         }
 
         func finish() throws(CommandFailure) {
+            // A stretch is a run of consecutive entries, so a second one means that the log has a gap.
             let isUnbroken = check.stretches.count == 1
             guard backup == nil || (continuesBackup && isUnbroken) else {
                 throw .refused(

@@ -12,6 +12,7 @@ struct MissingAuditEntries {
     /// Oldest first.
     private var gaps: [Gap] = []
 
+    /// Takes the gaps that a running member reports.
     init(_ head: Body<AuditHeadFields>) {
         if let missing = head.missing {
             gaps = missing.map { Gap(first: $0.first, last: $0.last) }
@@ -21,6 +22,7 @@ struct MissingAuditEntries {
         }
     }
 
+    /// Finds the gaps before and between the verified stretches. A stretch has the entries `after + 1` to `end`.
     init(_ check: AuditCheck) {
         var end: Int64 = 0
         for stretch in check.stretches {
@@ -32,6 +34,7 @@ struct MissingAuditEntries {
     /// The index of the oldest entry that the member has.
     var firstStored: Int64 {
         guard let oldest = gaps.first, oldest.first == 1 else { return 1 }
+        // The index can come from a response, so it is clamped to prevent an overflow.
         return min(oldest.last, .max - 1) + 1
     }
 

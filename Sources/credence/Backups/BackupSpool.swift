@@ -39,7 +39,8 @@ final class BackupSpool: Sendable {
         try file.writeNext(bytes, path: path)
     }
 
-    /// Calls `work` with the path of a regular file that contains the backup in `file`.
+    /// Calls `work` with the path of a regular file that contains the backup in `file`. Standard input or a named pipe
+    /// is copied to a spool first.
     static func reading(_ file: String, _ work: (String) throws(CommandFailure) -> Void) throws(CommandFailure) {
         guard StreamArgument.isInput(file) else { return try work(file) }
         guard !(StreamArgument.isStandardInput(file) && Terminal.isInputTerminal) else {
@@ -63,6 +64,7 @@ final class BackupSpool: Sendable {
         // The size that the header announces. Nil until a valid header has arrived.
         var announced: UInt64?
         var copied: UInt64 = 0
+        // `beginningBytesMax` is more than any header needs, so input without a header is also cut off there.
         var isTooLong: Bool { copied > (announced ?? 0) + UInt64(BackupDownload.beginningBytesMax) }
         do throws(CommandFailure) {
             try StreamArgument.read(file) { (piece) throws(CommandFailure) in

@@ -17,6 +17,8 @@ enum LaterAuditExport {
                 throw .cannotReplay(
                     "cannot use the audit export \(path): \(AuditCommand.Verify.failure(error).message)")
             }
+            // `entries` ignores what it already has. Different hashes mean that the export does not end at its last
+            // entry.
             guard check.chain == entries.chain else {
                 throw .cannotReplay(
                     "cannot use the audit export \(path): it ends at entry \(check.index) and does not continue entry "
@@ -25,6 +27,7 @@ enum LaterAuditExport {
         }
     }
 
+    /// Describes the result of `--audit-export`, which repeats only the later revocations and removals.
     static func report(_ repeated: RepeatedRevocations) -> [String] {
         var lines: [String] = ["Applied again from the audit export: \(list(repeated.counts))."]
         if !repeated.lostCounts.isEmpty {

@@ -19,7 +19,7 @@ struct RebuildOptions: ParsableArguments {
     @Flag(name: .customLong("keep-api-keys"), help: "With --revoke-issued-before, revoke only JWTs.") var keepsAPIKeys:
         Bool = false
 
-    /// The time of `--revoke-issued-before` in Unix seconds.
+    /// The time of `--revoke-issued-before` in Unix seconds, or nil without that option.
     func cutoff() throws(CommandFailure) -> Int64? {
         guard revokeIssuedBefore != nil || !keepsAPIKeys else {
             throw .usage("--keep-api-keys requires --revoke-issued-before")
@@ -46,6 +46,7 @@ struct RebuildOptions: ParsableArguments {
     }
 
     private func lostChangesWarning(of plan: RebuildPlan) -> String {
+        // `repeated` has the later revocations that are applied again from an audit export. Those are not lost.
         let changes = plan.repeated == nil ? "Any changes" : "Any other changes"
         let advice = replay.isEmpty ? " To keep later changes, pass an audit export with --replay." : ""
         return "\(changes) after \(RFC3339.text(plan.changedAt)) (entry \(plan.lastIndex)) will be LOST. "
@@ -77,6 +78,7 @@ struct RebuildOptions: ParsableArguments {
             + changes.map { Table.printable("  \($0.index)  \(RFC3339.text($0.time))  \($0.actor)  \($0.summary)") }
     }
 
+    /// Nil for join and enrollment tokens, which `lostChangesWarning` already mentions.
     private static func consequence(ofReplacing secret: EncryptedSecret) -> String? {
         let id: String = Table.printable(secret.id)
         return switch secret.kind {

@@ -3,6 +3,7 @@ import Commands
 
 /// Shortens help text by moving the connection options and the rarely used commands to help topics.
 enum HelpLayout {
+    /// The title of the group of rarely used commands.
     static let moreTitle: String = "More"
 
     private static let connectionHeading: String = ConnectionOptions.helpTitle.uppercased() + ":\n"

@@ -15,6 +15,7 @@ extension MemberCommand {
             let remote: Remote = try connection.remote()
             let response: ClientResponse = try await remote.send(ClientRequest(method: .get, target: "/readyz"))
             guard response.status == .ok else {
+                // This throws the member's own error if the response has one.
                 _ = try remote.metadata(of: response)
                 throw .refused("the member is not ready")
             }

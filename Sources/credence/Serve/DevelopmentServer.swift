@@ -31,6 +31,7 @@ struct DevelopmentServer {
         guard let listen = try? HostPort(parsing: options.listen ?? "127.0.0.1:\(Self.defaultPorts.tls)"),
             ["127.0.0.1", "localhost"].contains(listen.host)
         else { throw .usage("--dev listens only on loopback; use --listen 127.0.0.1:PORT") }
+        // With --listen, the plain HTTP listener gets a free port by default. The TLS listener gets one for port 0.
         var ports = Self.defaultPorts
         if options.listen != nil { ports = try await Self.freePorts() }
         var flags: Serve = options
@@ -80,6 +81,7 @@ struct DevelopmentServer {
             if case .listen = error { throw .refused("\(error); to pick free ports, add --listen 127.0.0.1:0") }
             throw .refused("\(error)")
         }
+        // SIGHUP stops this server instead of reloading its settings.
         hangUps.reload { server.requestStop() }
         var end: ServiceEnd
         do {

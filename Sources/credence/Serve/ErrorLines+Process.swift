@@ -11,6 +11,7 @@ extension ErrorLines {
     /// Set once a member starts in this process. Nil for other commands, which may block on their reader.
     static var current: ErrorLines? { ofProcess.withLock { $0 } }
 
+    /// Creates the instance, makes it `current`, and sets the format of `JSONLog`.
     static func start(_ format: LogFormat) throws(CommandFailure) -> ErrorLines {
         do throws(EventLoopError) {
             let lines = try ErrorLines(

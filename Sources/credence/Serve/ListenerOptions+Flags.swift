@@ -8,6 +8,7 @@ extension ListenerOptions {
         self.init()
         let networks = try Self.networks(try sources.values("trusted-proxy", flags.trustedProxy))
         let method = try Self.method(named: try sources.value("client-address-from", flags.clientAddressFrom))
+        // The PROXY protocol is the default method, so it is also valid without any trusted proxy.
         guard method == .proxyProtocol || !networks.isEmpty else {
             throw .usage("--client-address-from requires --trusted-proxy with the addresses of your load balancers")
         }

@@ -52,6 +52,7 @@ enum SettingsFile {
             return try object(of: text, names)
         } catch {
             // Text copied from a web page may contain characters that only look like spaces.
+            // If the text also fails without them, the error of the original text is reported.
             let visible = PlainText.visible(text)
             guard visible != text, let object = try? object(of: visible, names) else { throw error }
             return object
