@@ -67,6 +67,7 @@ extension CredenceClient {
     /// What the holder of a trusted certificate may do.
     public struct CertificateAccess: Sendable, Hashable {
         fileprivate var kind: TrustedCertificate.Kind = .client
+        /// Nil if the certificate is not restricted. An empty list still restricts it.
         fileprivate var projects: [String]?
 
         /// Full administrative access to the cluster.

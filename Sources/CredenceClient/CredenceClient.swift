@@ -16,6 +16,7 @@
 public struct CredenceClient: Sendable {
     let failover: Failover
     let api: ManagementAPI
+    /// Nil if `cacheCapacity` is 0.
     let cache: AcceptanceCache?
     let watcher: StreamWatcher
 

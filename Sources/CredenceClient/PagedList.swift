@@ -16,6 +16,7 @@ extension CredenceClient {
             page = { last in if case .none = last { elements } else { [] } }
         }
 
+        /// `cursor` returns the value that identifies an element in the `after` parameter. `read` decodes one page.
         init(
             api: ManagementAPI, path: String, query: [(name: String, value: String?)],
             cursor: @escaping @Sendable (Element) -> String,

@@ -26,8 +26,10 @@ struct ClusterKnowledge: Sendable {
 
         /// Returns the working members in order of preference, and then the others, starting with the oldest failure.
         ///
-        /// A demoted member that is due comes first for one call, which is a trial.
+        /// A demoted member that is due comes first for one call, which is a trial. Its retry time is postponed, so
+        /// that concurrent calls do not try it too.
         mutating func order(of positions: [Int], now: Duration) -> Order {
+            // A working member has no retry time, so zero sorts it before every demoted member.
             let sorted: [Int] = positions.sorted { (retryTimes[$0] ?? .zero, $0) < (retryTimes[$1] ?? .zero, $1) }
             guard let trial: Int = memberForTrial(in: sorted, now: now) else {
                 return Order(positions: sorted, startsWithTrial: false)
@@ -79,6 +81,7 @@ struct ClusterKnowledge: Sendable {
         return lastChange.index
     }
 
+    /// Keeps the higher index, because concurrent changes can end in any order.
     mutating func noteChange(at index: UInt64, now: Duration) {
         if let minimum: UInt64 = minimumIndex(now: now), index < minimum { return }
         lastChange = Change(index: index, time: now)

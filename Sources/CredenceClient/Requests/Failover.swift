@@ -8,11 +8,13 @@ import Synchronization
     import Foundation
 #endif
 
-/// Sends a request to one member after another, until one makes a decision or the deadline passes.
+/// Sends a request to one member after another, until one makes a decision or the deadline passes. A pass tries each
+/// member once. A member that fails is demoted, which means that later calls try it after the working ones.
 final class Failover: Sendable {
     /// A verification gives up early when all members fail fast, so that requests do not pile up during an outage.
     /// Other requests continue until their deadline, because an election takes a second or more.
     static let verificationPassesMax = 3
+    /// The pause between two passes starts at `pauseMin`, and doubles up to `pauseMax`.
     static let pauseMin: Duration = .milliseconds(50)
     static let pauseMax: Duration = .seconds(1)
     /// The first attempts leave time for this many members, so that one frozen member cannot use up the total.
@@ -55,6 +57,7 @@ final class Failover: Sendable {
     /// A result that the call returns only if no other member has a better one.
     private struct Fallback<Value> {
         let value: Value
+        /// How far the result is from a final one, such as the validity that an acceptance lacks. Less is better.
         let shortfall: Duration
         let attempt: Attempt
     }
@@ -170,6 +173,7 @@ final class Failover: Sendable {
         read: (MemberResponse) throws -> Value
     ) async throws -> Value? {
         try Task.checkCancellation()
+        // Only a `CredenceError` from `read` ends the call. One that the transport throws counts as a failed attempt.
         var isDecided = false
         do {
             let response: MemberResponse = try await exchange(request, attempt, progress)

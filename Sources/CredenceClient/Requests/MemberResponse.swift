@@ -51,9 +51,11 @@ struct MemberResponse: Sendable {
         guard fields.contains(.credenceMember) else {
             throw Unusable(description: "HTTP \(status.code) without a Credence-Member header")
         }
+        // A verifier responds with 421 (misdirected) to a request that needs another kind of member.
         let isRetryable: Bool = [.requestTimeout, .misdirectedRequest, .tooManyRequests].contains(status)
         let isFinalKind: Bool = status.kind == .successful || status.kind == .clientError
         if isFinalKind, !isRetryable { return }
+        // A 503 means that nothing was changed, unless the leader did not confirm the change in time.
         let isDeclined: Bool = status == .serviceUnavailable && !message.contains("outcome_unknown")
         throw Unusable(description: message, changedNothing: isRetryable || isDeclined)
     }
@@ -61,7 +63,8 @@ struct MemberResponse: Sendable {
     /// Throws the member's rejection of the request, if there is one.
     func requireSuccess() throws {
         guard status.kind != .successful else { return }
-        // The management API uses 403 for invalid credentials too. The challenge distinguishes the two cases.
+        // The management API uses 403 for invalid credentials too. The challenge distinguishes the two cases. A 403
+        // without a challenge counts as a missing permission.
         let lacksPermission: Bool = fields[.wwwAuthenticate]?.contains("insufficient_scope") ?? true
         let code: CredenceError.Code =
             switch status {
@@ -79,7 +82,8 @@ struct MemberResponse: Sendable {
         try decode(Envelope<Value>.self).metadata
     }
 
-    /// A decoding error can quote the body, which may contain a new token. It is therefore not passed on.
+    /// Throws the member's rejection, or else decodes the body. A decoding error can quote the body, which may contain
+    /// a new token. It is therefore not passed on.
     func decode<Value: Decodable>(_ type: Value.Type) throws -> Value {
         try requireSuccess()
         let decoder = JSONDecoder()

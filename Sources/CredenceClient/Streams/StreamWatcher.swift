@@ -16,16 +16,21 @@ final class StreamWatcher: Sendable, CustomReflectable {
     static let remainingMin: Duration = .milliseconds(300)
     /// A stream looks for a member whose acceptance leaves at least this much time for the first renewal.
     static let firstValidityMin: Duration = .milliseconds(500)
-    /// A partitioned member keeps accepting, but its acceptances all end at the same time, apart from this jitter.
+    /// A partitioned member keeps accepting, but its acceptances all end at the same time, apart from this jitter. If a
+    /// renewal extends the acceptance by no more than this, the other members are asked too.
     static let progressMin: Duration = .milliseconds(50)
 
     /// The open streams of one query, and the acceptance that they rely on.
     private struct Watch {
         /// Tells this watch from a later one for the same query, which an old renewal task must not change.
         let id: UUID
+        /// The token's expiry, or nil if it has none.
         let expiresAt: Date?
+        /// The end of the acceptance on the clock of `timing`. The streams end then, unless a renewal extends it.
         var validUntil: Duration
+        /// Why the latest renewal failed, for the error that ends the streams. Nil after a success.
         var lastFailure: String?
+        /// Yielding an error to a continuation ends that stream.
         var streams: [UUID: AsyncStream<any Error>.Continuation] = [:]
         var renewal: Task<Void, Never>?
     }
@@ -42,6 +47,7 @@ final class StreamWatcher: Sendable, CustomReflectable {
 
     init(timing: any Timing) { self.timing = timing }
 
+    /// Hides the watched tokens from `dump`.
     var customMirror: Mirror { Mirror(self, children: []) }
 
     /// The number of open streams for each query that is being checked.

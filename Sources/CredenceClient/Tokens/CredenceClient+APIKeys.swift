@@ -89,6 +89,7 @@ extension CredenceClient {
         if let lifetime, lifetime < .seconds(1) {
             throw CredenceError(.invalidRequest, "the lifetime must be at least one second, or nil")
         }
+        // The member waits for the other members before it responds, because a member that lacks the key rejects it.
         var request = MemberRequest(.change, .post, "/1.0/tokens")
         try request.setBody([
             "api_key": true, "name": .string(name), "subject": .string(subject), "scopes": .strings(scopes),

@@ -30,6 +30,7 @@ extension CredenceClient {
         reason: String? = nil
     ) async throws -> StoredToken {
         var request = MemberRequest(.change, .patch, "/1.0/tokens/\(try MemberRequest.segment(id))")
+        // The API uses a date in the year 9999 for a key that does not expire.
         let end: String? = expiresAt.map { $0 >= .distantFuture ? "9999-12-31T23:59:59Z" : $0.ISO8601Format() }
         try request.setBody([
             "name": name.map(JSONValue.string), "scopes": scopes.map(JSONValue.strings),

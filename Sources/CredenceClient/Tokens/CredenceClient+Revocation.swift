@@ -9,6 +9,7 @@ import HTTPTypes
 extension CredenceClient {
     /// What to revoke. Its description does not contain a token.
     public struct RevocationTarget: Sendable {
+        /// The name of the request field that carries `value`.
         fileprivate let field: String
         fileprivate let value: Secret
         fileprivate var expiresAt: Date?

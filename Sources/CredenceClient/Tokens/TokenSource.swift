@@ -74,6 +74,7 @@ extension CredenceClient {
                 ("scope", try MemberRequest.list(scopes, of: "scopes")),
             ]
             for audience in audiences { form.append(("audience", audience)) }
+            // The request counts as a read, because a token that is lost or requested twice leaves nothing to clean up.
             var request = MemberRequest(.read, .post, "/oauth2/token")
             request.fields[.contentType] = "application/x-www-form-urlencoded"
             request.body = Data(PercentEncoding.encode(form).utf8)

@@ -21,6 +21,7 @@ extension CredenceClient {
         /// The address in the format that the client accepts.
         public var description: String { socketPath.map { "unix:\($0)" } ?? "\(scheme)://\(authority)" }
 
+        /// True for a Unix socket or a loopback listener, the only addresses that may use plain HTTP.
         var isLocal: Bool { scheme == "http" }
         var servesOnlyVerification: Bool { isLocal && socketPath == nil }
 

@@ -26,6 +26,7 @@
             var loadedAt: ContinuousClock.Instant = .now
         }
 
+        /// Nil if the CAs come from the TLS configuration. They are never reloaded then.
         private let trust: CredenceClient.Trust?
         private let state: Mutex<State>
 
@@ -55,13 +56,16 @@
             do {
                 return try await send(request, body: body, to: member, through: pool)
             } catch let failure as MemberResponse.Unusable where failure.isUntrusted {
+                // The CA file may have just changed. The request was not sent, so it is safe to repeat with the new
+                // CAs.
                 let reloaded: ConnectionPool = currentPool(reloadingAfter: .zero)
                 guard reloaded !== pool else { throw failure }
                 return try await send(request, body: body, to: member, through: reloaded)
             }
         }
 
-        /// A file that cannot be read may be in the middle of being replaced, so the previous CAs stay in effect.
+        /// Reloads the CAs if `interval` has passed, and replaces the pool if they have changed. A file that cannot be
+        /// read may be in the middle of being replaced, so the previous CAs stay in effect.
         private func currentPool(reloadingAfter interval: Duration) -> ConnectionPool {
             state.withLock { state in
                 guard let trust, state.loadedAt.duration(to: .now) >= interval else { return state.pool }
@@ -87,6 +91,7 @@
 
             let incoming = try await pool.execute(outgoing)
             let content: ByteBuffer = try await incoming.body.collect(upTo: Self.responseBytesMax)
+            // `HTTPResponse.Status` traps for a code above 999.
             var response = HTTPResponse(status: HTTPResponse.Status(code: Int(min(incoming.status.code, 999))))
             for (name, value) in incoming.headers {
                 if let name = HTTPField.Name(name) { response.headerFields.append(HTTPField(name: name, value: value)) }

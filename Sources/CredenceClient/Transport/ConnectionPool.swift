@@ -46,6 +46,7 @@
         /// Throws `MemberResponse.Unusable` if the request was certainly not sent.
         func execute(_ request: HTTPClientRequest) async throws -> HTTPClientResponse {
             do {
+                // The client enforces its timeouts by cancelling the task, so the request needs no deadline.
                 return try await client.execute(request, deadline: .distantFuture)
             } catch let error where Self.isUntrustedCertificate(error) {
                 throw MemberResponse.Unusable(

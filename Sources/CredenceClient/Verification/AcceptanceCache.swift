@@ -5,7 +5,8 @@ final class AcceptanceCache: Sendable, CustomReflectable {
     private struct Entry {
         let caller: CredenceClient.Caller
         let validUntil: Duration
-        /// Any later change by this client may be a revocation, which its own verifications must see immediately.
+        /// The number of changes that this client had made before the verification. Any later change may be a
+        /// revocation, which its own verifications must see immediately.
         let changeCount: UInt64
     }
 
@@ -22,6 +23,7 @@ final class AcceptanceCache: Sendable, CustomReflectable {
         return entry.caller
     }
 
+    /// Removes the earlier entry of the query, even if the new decision cannot be cached.
     func store(_ decision: Decision, for query: VerificationQuery, changeCount: UInt64) {
         entries.withLock { entries in
             entries[query] = nil

@@ -36,6 +36,7 @@ extension CredenceClient {
     func decide(
         _ query: VerificationQuery, validBeyond wanted: Duration? = nil, deadline: Duration? = nil
     ) async throws -> Decision {
+        // A token that cannot be sent in a header is rejected without a request.
         guard query.token.fitsInHeader else {
             return Decision(.rejected(Rejection(query.token.value.isEmpty ? .missingToken : .malformed)))
         }

@@ -2,7 +2,7 @@ import HTTPTypes
 
 /// The result of a verification, and how long the client may rely on it.
 struct Decision: Sendable {
-    /// The range of the setting `max_staleness_milliseconds`.
+    /// The range of the staleness bound, which is the setting `max_staleness_milliseconds`.
     static let boundMin: Duration = .seconds(1)
     static let boundMax: Duration = .seconds(600)
 
@@ -43,14 +43,17 @@ struct Decision: Sendable {
         }
     }
 
-    /// Returns nil if the decision is final. Otherwise a member with a newer state may do better.
+    /// Returns nil if the decision is final. Otherwise a member with a newer state may do better, and the result ranks
+    /// this acceptance among the others. It is the validity that is missing until `wanted`, or the worst value for a
+    /// stale member.
     func shortfall(validBeyond wanted: Duration?) -> Duration? {
         guard case .accepted(let caller) = verification else { return nil }
         if let wanted, validUntil <= wanted { return wanted - validUntil }
         return caller.isFromStaleMember ? Self.boundMax : nil
     }
 
-    /// A member of 0.3.0 reports only the age of its state. Its bound is unknown, so the smallest one is assumed.
+    /// How long the client may rely on an acceptance. It is zero if the headers are missing or malformed. A member of
+    /// 0.3.0 reports only the age of its state. Its bound is unknown, so the smallest one is assumed.
     static func validity(in fields: HTTPFields) -> Duration {
         if let statedText: String = fields[.credenceValidFor] {
             guard let stated: Duration = milliseconds(statedText) else { return .zero }

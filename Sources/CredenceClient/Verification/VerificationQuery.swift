@@ -13,6 +13,7 @@ struct VerificationQuery: Sendable, Hashable {
         guard claims.count <= CredenceClient.claimsMax else {
             throw CredenceError(.invalidRequest, "at most \(CredenceClient.claimsMax) claims can be requested")
         }
+        // `exp` is always requested, because `Caller.expiresAt` is read from it.
         let query: [(name: String, value: String?)] = [
             ("audience", audience), ("scope", try MemberRequest.list(scopes, of: "scopes")),
             ("claims", try MemberRequest.list(["exp"] + claims, of: "claims")),
