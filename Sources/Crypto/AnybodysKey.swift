@@ -23,6 +23,7 @@ package enum AnybodysKey {
         let encoded = unsafe Array(UnsafeBufferPointer(start: ASN1_STRING_get0_data(bits), count: count))
         switch unsafe EVP_PKEY_get_base_id(key) {
         case EVP_PKEY_ED25519: return !Sodium.isEd25519Key(encoded)
+        // The 57th byte is ignored. It holds the sign of x.
         case EVP_PKEY_ED448: return smallEd448.contains(Array(encoded.prefix(56)))
         // The point at infinity (SEC 1 §2.3.3).
         case EVP_PKEY_EC: return encoded == [0]
@@ -30,6 +31,8 @@ package enum AnybodysKey {
             guard unsafe EVP_PKEY_up_ref(key) == 1, let numbers = unsafe KeyHandle(owning: key).rsaNumbers() else {
                 return true
             }
+            // With the exponent 1, a padded message is its own signature. A ROCA modulus can be factored
+            // (CVE-2017-15361).
             return numbers.exponent == [1] || ROCA.isLikely(numbers.modulus)
         default: return false
         }

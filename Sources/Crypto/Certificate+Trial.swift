@@ -1,7 +1,7 @@
 internal import COpenSSL
 
 extension Certificate {
-    /// Returns OpenSSL's reason why no client certificate could ever chain to this CA, or nil if there is none.
+    /// Returns the reason why no client certificate could ever chain to this CA, or nil if the trial finds none.
     ///
     /// A copy of the CA with a different key issues a well-formed test certificate, which is then verified like any
     /// client certificate.
@@ -28,6 +28,7 @@ extension Certificate {
             let violatesConstraints: Bool = reason.contains("subtree") || reason.contains("constraint")
             return violatesConstraints ? nil : reason
         } catch {
+            // The other errors, such as an expired certificate, are not reported as flaws.
             return nil
         }
     }

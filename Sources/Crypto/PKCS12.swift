@@ -66,6 +66,7 @@ package struct PKCS12: Sendable {
             }
         }
         guard isDecrypted else {
+            // A wrong passphrase makes the check of the file's MAC fail.
             let reason = cossl_err_reason(ERR_peek_last_error())
             throw reason == PKCS12_R_MAC_VERIFY_FAILURE ? .authenticationFailed : .unsupported(.certificate)
         }

@@ -18,6 +18,7 @@ extension PrivateKey {
         }
     }
 
+    /// In the traditional PEM formats, only an encrypted key has header lines (`Proc-Type` and `DEK-Info`).
     package static func isEncrypted(_ block: PEM.Block) -> Bool {
         !block.header.isEmpty || block.label == "ENCRYPTED PRIVATE KEY"
     }

@@ -31,6 +31,7 @@ final class CiphertextBuffers {
         guard !outgoing.isEmpty else { return }
         var bytes = exchange(&outgoing, with: [])
         body(bytes.span)
+        // If `body` has caused another write, `outgoing` has new bytes and must not be replaced.
         guard keepsRoom, outgoing.isEmpty, bytes.count <= Self.idleBytesMax else { return }
         bytes.removeAll(keepingCapacity: true)
         outgoing = bytes
