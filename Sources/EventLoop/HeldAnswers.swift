@@ -5,6 +5,7 @@
 final class HeldAnswers {
     /// Larger batches bring no further benefit.
     static let countMax = 16
+    /// A larger response is written immediately.
     static let answerBytesMax = 4_096
     /// No read starts while a response has waited longer than this. It is a small part of the time that the freshness
     /// bound allows for responding.
@@ -13,8 +14,10 @@ final class HeldAnswers {
     private var bytes: [UInt8] = []
     /// Contains at most one response per stream.
     private var answers: [(stream: ByteStream, range: Range<Int>)] = []
+    /// When the first response of the batch was held. Nil if the batch is empty.
     private var oldest: MonotonicInstant?
 
+    /// Adds a response to the batch, and sends the batch if it is full.
     func hold(_ answer: borrowing Span<UInt8>, of stream: ByteStream) {
         let start = bytes.count
         unsafe answer.withUnsafeBufferPointer { unsafe bytes.append(contentsOf: $0) }
@@ -40,7 +43,8 @@ final class HeldAnswers {
 }
 
 extension EventLoop {
-    /// Call this before potentially slow work inside `onBytes`.
+    /// Call this before potentially slow work inside a stream's `onBytes` callback, so that the held responses do not
+    /// wait for it.
     package func sendHeldAnswers() {
         preconditionOnLoop()
         heldAnswers.send()

@@ -52,6 +52,7 @@ final class NameLookups: Sendable {
     /// Returns the result of the last successful lookup.
     func lastAddresses(of host: String) -> [SocketAddress]? { remembered.withLock { $0[host] } }
 
+    /// Ignores a new name once `rememberedMax` names are remembered.
     func remember(_ addresses: [SocketAddress], of host: String) {
         remembered.withLock { remembered in
             let hasRoom: Bool = remembered[host] != nil || remembered.count < Self.rememberedMax

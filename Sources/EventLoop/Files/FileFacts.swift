@@ -41,7 +41,8 @@ package struct FileSystemSpace: Sendable {
         }
     }
 
-    /// Some network and FUSE file systems always report zero free inodes, so zero counts only if no file can be created.
+    /// Some network and FUSE file systems always report zero free inodes. For zero, this creates and deletes a test
+    /// file, and returns `.max` if that works.
     static func inodes(reported count: UInt64, in folder: String) -> UInt64 {
         guard count == 0 else { return count }
         let probe = folder + "/inode.probe"

@@ -25,6 +25,7 @@ extension PrivateFile {
             guard isWritten else { throw error }
             return
         }
+        // After a normal write, reserve the spare file for a later full disk. Twice the size lets the content grow.
         let spareBytes = (try? FileFacts(of: spare(of: path)).byteCount) ?? 0
         if spareBytes < bytes.count { try? allocate(spare(of: path), byteCount: 2 * UInt64(bytes.count)) }
     }

@@ -11,6 +11,7 @@ final class ConnectionRace {
     private var untried: ArraySlice<SocketAddress>
     private var attempts: [ByteStream] = []
     private var failureCount = 0
+    /// Nil once the race has ended or was cancelled.
     private var completion: ((Result<ByteStream, EventLoopError>) -> Void)?
 
     /// - Parameters:
@@ -51,6 +52,7 @@ final class ConnectionRace {
 
     private func attemptEnded(_ result: Result<ByteStream, EventLoopError>) {
         guard let completion else { return }
+        // A success or a stopped loop ends the race. Any other failure ends it only if no attempt remains.
         if case .failure(let error) = result, error != .loopEnded {
             failureCount += 1
             let haveAllFailed: Bool = untried.isEmpty && failureCount == attempts.count

@@ -7,7 +7,9 @@ package struct HandshakeFailure: Sendable {
     package enum Cause: String, CaseIterable, Sendable {
         case protocolVersion = "protocol_version"
         case applicationProtocol = "application_protocol"
+        /// The client rejected the server's certificate.
         case serverCertificate = "server_certificate"
+        /// The server rejected the client's certificate.
         case clientCertificate = "client_certificate"
         case notTLS = "not_tls"
         case untrustedProxy = "untrusted_proxy"

@@ -30,7 +30,8 @@ package struct TrustedProxies: Equatable, Sendable {
 
     /// The rightmost address that is not a trusted proxy. The client wrote everything to the left of it.
     ///
-    /// An entry that is not an address ends the search at the proxy that added it.
+    /// An entry that is not an address ends the search at the proxy that added it. If all examined entries are trusted,
+    /// the leftmost of them is returned. Nil means that the last entry is missing or is not an address.
     package func client(forwardedFor values: [String]) -> SocketAddress? {
         var client: SocketAddress?
         let entries = values.flatMap { $0.utf8.split(separator: UInt8(ascii: ","), omittingEmptySubsequences: false) }
@@ -42,7 +43,8 @@ package struct TrustedProxies: Equatable, Sendable {
         return client
     }
 
-    /// The connection as one request from a trusted proxy sees it. A proxy reuses a connection for many clients.
+    /// Returns the connection with the client address from this request's `X-Forwarded-For`. A proxy reuses a
+    /// connection for many clients. The caller must have checked the peer with `accepts`.
     func connection(_ connection: ConnectionInfo, for head: HTTPHead) -> ConnectionInfo {
         guard let client = client(forwardedFor: head.values(of: Self.header)) else { return connection }
         return connection.withPeerAddress(client)

@@ -32,6 +32,7 @@ package struct ProxySettings: Sendable {
         if isSecure { return https }
         // Plain HTTP to a provider is allowed only because it stays on this machine.
         if WebURL.isLoopback(host) { return nil }
+        // Without `HTTP_PROXY`, plain HTTP also goes through the proxy in `HTTPS_PROXY`.
         return http ?? https
     }
 }

@@ -59,6 +59,7 @@ package struct WebURL: Sendable, Hashable, CustomStringConvertible {
     private static func defaultPort(isSecure: Bool) -> UInt16 { isSecure ? 443 : 80 }
 
     static func isLoopback(_ host: String) -> Bool {
+        // The port is a placeholder that does not affect the result.
         host == "localhost" || SocketAddress(HostPort(host: host, port: 1))?.isLoopback == true
     }
 
