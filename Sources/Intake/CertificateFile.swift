@@ -46,6 +46,7 @@ package struct CertificateFile: Sendable {
         case nil: throw EncodedFile.isBroken(bytes) ? .broken : .unreadable
         case .blocks(let blocks)?: self.init(try Parts(blocks, readsKeys: false))
         case .der(let der)?:
+            // PKCS #12 would have to be decrypted. It usually contains a private key, so it is reported as one.
             guard !PKCS12.isLikely(der) else { throw .holdsOnlyPrivateKey }
             self.init(try Parts(der: der, passphrase: nil))
         }
@@ -70,6 +71,7 @@ package struct CertificateFile: Sendable {
         if matchingKey.count == 1 { return matchingKey[0] }
         let leaves = certificates.filter { !hasIssuedAnother($0) }
         let clients = leaves.filter { !$0.isAuthority }
+        // A self-signed client certificate is often marked as a CA, so a CA counts if there is no other leaf.
         let candidates = clients.isEmpty ? leaves : clients
         guard candidates.count == 1 else { throw .severalClients(candidates.map(Self.name)) }
         return candidates[0]

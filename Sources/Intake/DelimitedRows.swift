@@ -73,6 +73,7 @@ package struct DelimitedRows: Sendable {
             let start: Int = position
             var cells: [String] = [try cell(ofRowAt: start)]
             while position < bytes.count, !Self.isLineEnd(bytes[position]) {
+                // The first separator that occurs is the only one from then on.
                 separator = bytes[position]
                 position += 1
                 cells.append(try cell(ofRowAt: start))

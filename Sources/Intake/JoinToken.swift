@@ -2,7 +2,8 @@ import JOSE
 import Notation
 
 /// The token that `credence cluster add` prints. It has the cluster's addresses, the fingerprint of its CA, and a
-/// single-use secret that admits one member. As in Incus, its text is a JSON object in base64.
+/// secret. The secret admits one member, or several if the token is for verifiers. As in Incus, the text is a JSON
+/// object in base64.
 package struct JoinToken: Equatable, Sendable {
     package static let textBytesMax: Int = 16 * 1024
     package static let secretBytes: Int = 32
@@ -24,6 +25,7 @@ package struct JoinToken: Equatable, Sendable {
     /// Tells the joining member that it needs no port. The cluster decides the member's role from its own record of
     /// the token.
     package let isForVerifiers: Bool
+    /// True if the token admits ephemeral verifiers. Such a token works until it is revoked.
     package let isEphemeral: Bool
 
     package init(

@@ -8,6 +8,7 @@ package enum LeakedText {
     package static let bytesMax: Int = 4 << 20
     /// A shorter word cannot have enough random bits.
     private static let wordBytesMin: Int = 16
+    /// A longer word is a candidate only if it is a JWT.
     private static let keyBytesMax: Int = 512
     /// Each of these can also be part of a secret, so the text is divided in stages, and each stage gives candidates.
     private static let separators: [[UInt8]] = ["\"'`<>\\", ",;&()[]{}", "?@#*!", "=:", "/|+", "."].map {
@@ -22,6 +23,7 @@ package enum LeakedText {
         let text: String = PlainText.visible(leak)
         var found: Set<String> = PastedToken.wrapped(in: text)
         let bytes: [UInt8] = withoutPEMBodies(Array(text.utf8))
+        // Both forms are searched, because a secret can itself contain what looks like an escape.
         for form in Set([bytes, unescaped(bytes)]) {
             collectWords(of: form, into: &found)
         }

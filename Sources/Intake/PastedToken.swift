@@ -19,7 +19,8 @@ package enum PastedToken {
     /// The maximum number of candidates to check across all start positions. It bounds the time spent on input that
     /// consists only of token prefixes.
     package static let triesMax: Int = 2_000
-    /// Both kinds of token start with a JSON object in base64. This is how `{"` and a letter begin in that encoding.
+    /// A JWS and a join or enrollment token both start with a JSON object in base64. This is how `{"` and a letter
+    /// begin in that encoding.
     static let encodedObjectPrefix: String = "eyJ"
 
     /// Returns the compact JWS or the API key in the text. If there is none, returns the trimmed text, which may be a token's name.
@@ -47,7 +48,8 @@ package enum PastedToken {
         return (standardBase64(joined), object)
     }
 
-    /// Returns true if the text contains a complete token of either kind, so that no more input is needed.
+    /// Returns true if the text contains a complete JWS, API key, join token or enrollment token, so that no more input
+    /// is needed.
     package static func isWhole(in text: String) -> Bool {
         do throws(Flaw) {
             let token: String? = try find(in: text) { isWholeJWS($0) || object(ofToken: $0) != nil }

@@ -49,6 +49,7 @@ package struct PublicKeyFile: Sendable {
 
     package init(_ json: JSON) throws(Flaw) {
         let elements: [JSON] = try Self.webKeys(in: json)
+        // This larger limit includes the keys that are skipped. `keysMax` applies to the usable keys that remain.
         guard elements.count <= JWKSet.keysCountMax else { throw .tooMany(elements.count) }
         var found: [Key] = []
         var leftOut: [String] = []
@@ -126,6 +127,7 @@ package struct PublicKeyFile: Sendable {
         case "CERTIFICATE": key = try Certificate(der: block.bytes).publicKey
         default: throw .unsupported(.publicKey)
         }
+        // Each curve has one algorithm. An RSA key has six, so its algorithm stays nil.
         let algorithm: JWSAlgorithm? = .only(for: key.type)
         guard algorithm != nil || JWSAlgorithm.rs256.fits(key.type) else { throw .unsupported(.publicKey) }
         let thumbprint = block.label == "CERTIFICATE" ? Base64URL.encode(SHA256.hash(block.bytes)) : nil

@@ -3,10 +3,12 @@ import Notation
 
 /// Converts a JWK as other software publishes it to the form that RFC 7518 requires. The key itself never changes.
 enum PublishedJWK {
-    /// The SHA-256 thumbprint of a certificate has 43 characters.
+    /// Any thumbprint up to this length is kept. A real one is shorter: 27 characters for SHA-1, and 43 for SHA-256.
     private static let thumbprintBytesMax: Int = 64
     private static let coordinateByteCounts: [String: Int] = ["P-256": 32, "P-384": 48, "P-521": 66]
 
+    /// Removes empty `kid`, `alg` and `use` fields, and rewrites the key's numbers as unpadded base64url. RSA numbers
+    /// lose their leading zeros, and EC coordinates are padded to the size of their curve.
     static func normalized(_ json: JSON) -> JSON {
         guard case .object(var object) = json else { return json }
         for name in ["kid", "alg", "use"] where object[name] == "" { object[name] = nil }
@@ -33,6 +35,9 @@ enum PublishedJWK {
         return encrypts || json["use"] == "enc" ? "encryption" : nil
     }
 
+    /// Reads the certificate thumbprint that the issuer published in the field `name` (`x5t` or `x5t#S256`), and
+    /// returns it as unpadded base64url. It computes no hash, and does not compare the value with a certificate.
+    /// Returns nil if the field is missing, empty, not base64 or too long.
     static func thumbprint(_ name: String, of json: JSON) -> String? {
         guard let bytes: [UInt8] = json[name]?.stringValue.flatMap(decode), !bytes.isEmpty else { return nil }
         let text: String = Base64URL.encode(bytes)
