@@ -28,6 +28,7 @@ enum PlanReport {
     }
 
     static func describe(_ match: Match) -> Body<CredentialMatchFields> {
+        // A match by format is an ID of which the cluster has no record. Revoking it requires `--unseen`.
         let options: [String] = match.way == .format ? ["--unseen"] : []
         return Body {
             $0.kind = match.kind.rawValue

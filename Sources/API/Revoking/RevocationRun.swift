@@ -21,6 +21,7 @@ struct RevocationRun {
     /// The plans from before the first change and after the last one. In a dry run, they are the same.
     let before: RevocationPlan
     private(set) var after: RevocationPlan
+    /// The IDs of the committed revocations that can be undone.
     private(set) var undoIDs: [String] = []
     /// The stored items that had a change of their own.
     private(set) var revoked: [AccessItem] = []
@@ -28,6 +29,7 @@ struct RevocationRun {
     private(set) var revocationID: String?
     private var itemChangesCount: Int = 0
 
+    /// Performs the whole run. A dry run only plans, and commits nothing.
     init(_ revocation: AccessRevocation, isDryRun: Bool = false, _ exchange: Exchange) async throws(Problem) {
         guard revocation.since <= exchange.member.time.roughSeconds else {
             throw .field("since", "is in the future, so nothing was revoked")

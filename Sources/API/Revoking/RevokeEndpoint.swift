@@ -44,6 +44,7 @@ enum RevokeEndpoint {
         let extent: AccessRevocation.Extent = request.withDescendants ? .ownAndDescendants : .own
         var runs: [RevocationRun] = []
         for match in resolution.targets {
+            // Without `since`, the time is zero, so that descendants of any age are covered.
             let revocation = AccessRevocation(
                 of: match, extent: extent, since: request.since ?? 0, reason: request.reason, roles: roles)
             runs.append(try await RevocationRun(revocation, isDryRun: request.dryRun, exchange))

@@ -19,6 +19,8 @@ struct RevokeResolution: Sendable {
     {
         let resolver = Resolver(in: view, at: now, roles: roles)
         let matches = request.matches(by: resolver)
+        // A role's resolver omits the secrets that the role cannot revoke. The request must not appear to succeed while
+        // one of them still works.
         if roles != nil, !matches.isEmpty {
             let unlimitedResolver = Resolver(in: view, at: now)
             guard request.usableSecretsCount(by: unlimitedResolver) <= request.usableSecretsCount(by: resolver) else {

@@ -81,6 +81,7 @@ enum SecretRotationEndpoint {
         )
     }
 
+    /// Issues a new admin token, because the rotation has invalidated all tokens that the cluster signed.
     private static func adminToken(_ exchange: Exchange) async throws(Problem) -> String {
         let state: TrustState = exchange.member.view.state
         var request = MintRequest(subject: "admin", scopes: ["read", "write", "sign", "admin"])
@@ -97,6 +98,7 @@ enum SecretRotationEndpoint {
         }
     }
 
+    /// Lists the secrets that the operator must replace, because the cluster cannot.
     private static func irreplaceable(_ exchange: Exchange) -> [PlanEntry] {
         let state: TrustState = exchange.member.view.state
         let secrets = state.encryptedSecrets.filter { !SecretRotation.canReplace($0, in: state) }

@@ -76,6 +76,7 @@ extension TypedRevocationChanges {
         private func forTokenID(_ text: String) -> TypedRevocationChanges {
             let now = exchange.member.time.roughSeconds
             let list = TokenList([text], in: exchange.view.tokens, at: now, roles: roles)
+            // One text can yield two IDs: that of the stored token that it identifies, and the text itself.
             // The response describes the first ID, so its change must come last.
             let changes: [any Change] = list.ids.reversed().map {
                 RevokeToken(tokenID: $0, expiresAt: tokenExpiry, reason: request.reason)
@@ -105,6 +106,7 @@ extension TypedRevocationChanges {
         /// The caller's `expires_at` is used only if the cluster can correct a wrong value.
         private var tokenExpiry: Int64? { exchange.state.correctsTokenEnds ? request.expiresAt : nil }
 
+        /// The list begins with one ID for each text. Any further IDs are revoked, but not counted.
         private func tokens(of list: TokenList, textCount: Int) -> Tokens {
             Tokens(ids: Array(list.ids.prefix(textCount)), ambiguousCount: list.ambiguous.count)
         }
@@ -136,6 +138,7 @@ extension TypedRevocationChanges {
 
         private func forCertificate(_ fingerprint: String) -> TypedRevocationChanges {
             let state = exchange.state
+            // A restore can lose a renewal. The certificate then still belongs to an entry that lacks its fingerprint.
             if let certificate = request.certificate,
                 let entry = RenewalPermit.entry(ofLostRenewal: certificate, in: state)
             {

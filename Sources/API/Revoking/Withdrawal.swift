@@ -46,6 +46,7 @@ enum Withdrawal {
         case .key, .everything, .issuer, .session, .formerAuthority: return warnings
         }
         let items = AccessGraph(of: holder, in: view, at: now).items
+        // Descendants (`isMade`) and deleted certificates are not counted.
         let revokedCount: Int64 = items.filter { !$0.isMade && !$0.isDeleted && $0.standing == .revoked }.total
         if revokedCount != 0 {
             warnings.append(

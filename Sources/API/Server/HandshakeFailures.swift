@@ -29,7 +29,7 @@ final class HandshakeFailures: Sendable {
         logger.info("a TLS handshake failed", metadata: metadata)
     }
 
-    /// Returns the new total if this failure is to be logged.
+    /// Counts one failure. Returns the new total if this failure is to be logged.
     func count(_ cause: HandshakeFailure.Cause, at now: MonotonicInstant) -> UInt64? {
         tallies.withLock { tallies in
             var tally = tallies[cause] ?? Tally()

@@ -16,6 +16,7 @@ final class History: Sendable {
         /// The p50 (`median`) and p99 (`slowest`) latency of auth subrequests, in microseconds. Nil if there were none.
         var median: UInt32?
         var slowest: UInt32?
+        /// The number of log entries that this member applied.
         var changes: UInt32 = 0
         var sizes: StorageSizes?
     }
@@ -57,6 +58,7 @@ final class History: Sendable {
         /// sample was taken in the preceding interval.
         mutating func take(_ totals: Totals, at now: Int64) {
             let number = now / step
+            // The first sample only sets the baseline, and so does a sample after the time has gone back.
             guard let last, last.number <= number else {
                 self.last = (number, totals)
                 return
@@ -64,6 +66,7 @@ final class History: Sendable {
             guard last.number < number else { return }
             if last.number == number - 1 {
                 stretches.append((last.number, Stretch(from: last.totals, to: totals)))
+                // Old intervals are removed in bulk, so that the array is rarely shifted.
                 if stretches.count >= 2 * count { stretches.removeFirst(stretches.count - count) }
             }
             self.last = (number, totals)
@@ -97,6 +100,7 @@ final class History: Sendable {
     }
 
     /// The last hour or day, up to the last completed interval. Values are null where this member was not running.
+    /// Returns nil if `step` is not one of `steps`.
     func json(step: Int64, member: String, at now: Int64) -> JSON? {
         guard let ring = rings.withLock({ $0.first { $0.step == step } }) else { return nil }
         let first = now / step - Int64(ring.count)

@@ -11,6 +11,7 @@ package struct ListenerOptions: Equatable, Sendable {
         var settings = HTTPServerSettings()
         settings.trustedProxies = trustedProxies
         settings.allowsTLS12 = allowsTLS12
+        // Envoy appends the original request's URL to these routes. That URL is another server's, and is not decoded.
         settings.limits.opaqueTargetPrefix = ForwardAuth.envoyRoutesPrefix
         return settings
     }

@@ -9,6 +9,7 @@ struct MemoryTrimSchedule {
     /// The work that caused the growth may still be running at the first attempts.
     static let attempts: Int = 4
 
+    /// The smallest resident size since the last growth was noticed.
     private var lowestBytes: Int = .max
     private var attemptsLeft: Int = 0
 

@@ -11,11 +11,14 @@ import Tokens
 final class RequestCounters: Sendable {
     static let reasons = RejectionReason.allCases.map(\.rawValue)
 
+    /// Responses by status class, from 1xx to 5xx.
     private let byClass = (0..<5).map { _ in Counter() }
     private let accepted = Counter()
     private let refused = RejectionReason.allCases.map { _ in Counter() }
     private let refusedCalls = Counter()
+    /// The durations of all responses except accepted auth subrequests.
     private let answers = DurationCounts()
+    /// The durations of rejected auth subrequests.
     private let refusals = DurationCounts()
     /// One entry per request loop, for the tokens that `/auth/verify` accepted. This is most of a member's work.
     private let acceptedByLoop = Mutex<[DurationCounts]>([])

@@ -10,6 +10,7 @@ final class ShutdownState: Sendable {
 
     var hasBegun: Bool { flag.load(ordering: .relaxed) }
 
+    /// Marks the server as stopping, so that `/readyz` fails.
     func begin() { flag.store(true, ordering: .relaxed) }
 
     /// Stops the server as SIGTERM does, on behalf of a caller of the API.

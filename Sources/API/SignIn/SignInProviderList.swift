@@ -6,7 +6,7 @@ import TrustStore
 struct SignInProviderList {
     let exchange: Exchange
 
-    /// They request the user's profile and a refresh token.
+    /// The scopes for an issuer that has none configured. They request the user's profile and a refresh token.
     private static let defaultScopes = ["openid", "profile", "email", "offline_access"]
 
     /// The trusted issuers that have a client ID, sorted by name.

@@ -8,6 +8,7 @@ import TrustStore
 enum CallerDetails {
     /// The projects to which the token is restricted, by an issuer's rule or by its certificate's trust store entry.
     static func projects(of token: VerifiedToken, in view: TokenView) -> [String] {
+        // The subject names a client if a certificate's key signed the token, or if a client obtained it for itself.
         let belongsToClient: Bool = token.method == .certificate || token.client == token.subject
         guard belongsToClient, let entry = view.state.certificateEntry(presented: token.subject), entry.isRestricted
         else {
@@ -36,8 +37,10 @@ enum CallerDetails {
 extension HTTPField.Name {
     /// Envoy's request header for the `claims` parameter.
     static let credenceClaims = Self("Credence-Claims")!
+    /// Envoy's request header for the `from` parameter.
     static let credenceFrom = Self("Credence-From")!
     /// The reason for a rejection. The error codes of `WWW-Authenticate` cannot express a wrong audience.
     static let credenceReason = Self("Credence-Reason")!
+    /// Marks a rejection by a stale member, so that the client can try another member.
     static let credenceStale = Self("Credence-Stale")!
 }

@@ -53,6 +53,7 @@ struct CredentialPlaces: Sendable {
     func challenging(_ problem: Problem) -> Problem {
         guard readsBasic, problem.challenge?.isOfCredential == true else { return problem }
         var problem: Problem = problem
+        // This is the Basic challenge.
         problem.challenge = .wrongSecret
         return problem
     }

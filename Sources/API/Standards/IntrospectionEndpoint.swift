@@ -48,6 +48,7 @@ struct IntrospectionEndpoint {
             // RFC 7662 §4 forbids caching a response beyond its `exp`.
             let end: Int64? = isBounded ? validity.endsAt : token.expiresAt
             body.exp = end
+            // `validity.start` is in milliseconds. Rounding it up keeps `expires_in` from being too long.
             let startRoundedUp = (validity.start + 999) / 1_000
             body.expiresIn = end.map { max(0, $0 - startRoundedUp) }
             return exchange.markingAge(.json(body.json)).valid(for: validity)
@@ -68,6 +69,7 @@ struct IntrospectionEndpoint {
 
     /// A role that lists audiences can introspect only the tokens that have one of them (RFC 7662 §2.2).
     private func isVisible(_ token: VerifiedToken) -> Bool {
+        // No roles limit a caller with the read scope.
         guard let roles: [RoleRecord] = RoleAccess(exchange: exchange).limitingRoles(.introspect) else { return true }
         return roles.contains { role in
             let patterns: [String] = role.limits.audiences

@@ -16,11 +16,14 @@ struct OAuthClient {
     let choosesAudience: Bool
     /// The fingerprint of the certificate with which the client authenticated.
     let certificate: String?
-    /// The `AuthorityClient.claim` of a client that has no trust store entry.
+    /// The certificate chain that the client's tokens carry as a claim. Nil unless a trusted CA admitted the client
+    /// without a trust store entry.
     let certificatesClaim: JSON?
     /// Patterns for the audiences of the tokens that the client may exchange for one of its own audiences.
     private(set) var exchangeFrom: [String] = []
+    /// Set for a client that authenticated with a secret.
     private var record: OAuthClientRecord?
+    /// Set for a client that authenticated with a certificate.
     private var entry: TrustedCertificateRecord?
 
     /// An unrestricted certificate is an administrator and may request any scope, but gets only `read` by default. A

@@ -18,6 +18,7 @@ struct OAuthClientAuthentication {
         let client: OAuthClient
         let assertion: ClientAssertion?
         do throws(RejectionReason) {
+            // The request had a wrong client secret, or this member could not check its credential.
             if case .untrusted(let reason?) = exchange.caller, reason == .unknownClient || reason.isOfMember {
                 throw reason
             }
@@ -94,6 +95,7 @@ struct OAuthClientAuthentication {
     /// Returns nil if the caller has another credential, or if the token is not from an external issuer.
     func holder(of request: OAuthTokenRequest) throws(OAuthError) -> OAuthClient? {
         guard case .exchange(let text) = request.grant, request.assertion == nil else { return nil }
+        // A nil reason means that no credential was rejected.
         guard case .untrusted(nil) = exchange.caller, !exchange.state.issuers.isEmpty else { return nil }
         guard (try? presentedClient()) == nil else { return nil }
         // Libraries always send a client ID. A caller that names a client of the cluster must authenticate as that client.

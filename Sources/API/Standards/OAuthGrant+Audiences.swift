@@ -14,6 +14,9 @@ extension OAuthGrant {
         return audiences
     }
 
+    /// For a token exchange. Without a requested audience, the new token inherits the audiences of `token`. A client
+    /// with a limit gets its default instead if it is the token's receiver, or if it may choose the audience and the
+    /// inherited ones exceed the limit.
     func audiences(requested: [String], by client: OAuthClient, exchanging token: VerifiedToken) throws(OAuthError)
         -> [String]
     {

@@ -83,6 +83,8 @@ struct OAuthGrant {
         return mint
     }
 
+    /// Verifies the token to exchange. A token that is bound to a certificate needs that certificate on this
+    /// connection.
     func judge(subjectToken text: String) -> Verdict {
         let expectation = Expectation(
             clientCertificateThumbprint: exchange.request.connection.clientCertificate?.fingerprint)
@@ -136,6 +138,7 @@ struct OAuthGrant {
         }
         chain.certificates = client.certificatesClaim
         mint.client = chain
+        // The token is dated from the sign-in, so that a revocation that this member has not seen yet also covers it.
         request.history?.backdate(&mint)
         return mint
     }

@@ -12,10 +12,14 @@ struct OAuthTokenRequest {
     let grant: Grant
     let clientID: String?
     let assertion: String?
+    /// Nil if the request names no scopes, so that the grant's default applies.
     let scopes: [String]?
     let audiences: [String]
+    /// Whether the token is to be bound to the client's certificate (RFC 8705 §3).
     let isBound: Bool
     let lifetimeSeconds: Int64?
+    /// When the user signed in, and the previous token of that sign-in. It can only cause a rejection, so it needs no
+    /// proof.
     let history: SignInHistory?
     /// Selects the `typ` header of the issued token, which some applications check.
     let tokenType: MintRequest.TokenType

@@ -83,9 +83,11 @@ final class RPCInbox: Sendable {
 /// Serves one client. Confined to the event loop of its connection.
 private final class RPCSession {
     private let inbox: RPCInbox
+    /// The client's slot among the member's limited streaming connections. The session sleeps on its queue.
     private let place: EventHub.Place
     private let settings: EventHub.Settings
     private let version: RPCVersion
+    /// Evaluates the original request again with the member's current state.
     private let later: Endpoint.Later
     private var calls: ArraySlice<[UInt8]> = []
     private var lastSentAt: MonotonicInstant
@@ -105,6 +107,7 @@ private final class RPCSession {
     /// The caller is authorized again for each message, because its token may have been revoked.
     func next() async -> WebSocketStream.Output {
         while !Task.isCancelled {
+            // A temporary problem of this member does not close the connection.
             if let problem = later.refusal(.read), problem.status != .serviceUnavailable {
                 return .close(.policyViolation)
             }

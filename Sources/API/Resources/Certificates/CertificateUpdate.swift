@@ -48,6 +48,7 @@ struct CertificateUpdate {
         // An unchanged value is dropped where it would be refused. Elsewhere it is kept, because this view may be behind.
         let maySetRenewable = exchange.caller.holds(.admin) && exchange.state.supports(.certificateRenewal)
         if maySetRenewable || request.renewable != record.isRenewable { change.isRenewable = request.renewable }
+        // A caller that is not an administrator can only renew its own certificate.
         if !exchange.caller.holds(.admin) {
             try CertificateRenewal(exchange: exchange).checkSelfRenewal(
                 change, of: record, proof: request.certificateRequest?.unlessEmpty)
@@ -63,6 +64,7 @@ struct CertificateUpdate {
         var changes: [any Change] = []
         if isReplaced {
             try await keepRevoked(record)
+            // This revokes the old certificate if a trusted CA would otherwise still accept it.
             changes = exchange.view.tokens.precaution(for: record, expecting: version)
         }
         try await exchange.propose(inOrder: changes + [change])

@@ -5,6 +5,7 @@ import TrustStore
 final class ClusterListCache: Sendable {
     struct Answers: Sendable {
         let current: Answer
+        /// The same CRL signed by the previous cluster CA. Nil if the CRL has no such signature.
         let former: Answer?
     }
 

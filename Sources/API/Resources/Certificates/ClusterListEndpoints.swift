@@ -69,7 +69,8 @@ enum ClusterListEndpoints {
         func isPending() -> Bool { ClusterListDelay(in: view.state, at: member.time.roughSeconds) == .pending }
         guard isPending() else { return view.state }
         try exchange.limitStrangers()
-        // Later revocations do not prolong the wait, because a CRL with this number was signed after the request began.
+        // Later revocations do not prolong the wait. The next CRL may have been signed before the request began, but
+        // the one after it was not.
         let certainNumber: Int64 = (view.state.clusterList?.number ?? 0) + 2
         while isPending(), (view.state.clusterList?.number ?? 0) < certainNumber, deadline > .now() {
             do throws(ProposeError) {

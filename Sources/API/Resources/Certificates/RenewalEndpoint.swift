@@ -46,6 +46,8 @@ struct RenewalEndpoint {
 
     private var member: Member { exchange.member }
 
+    /// Returns the client certificate of the connection. It applies the rate limit for unauthenticated clients, and
+    /// rejects a certificate that has no entry and was not issued by the cluster CA.
     private func presentedCertificate() throws(Problem) -> Certificate {
         try exchange.limitStrangers()
         guard let presented = exchange.request.connection.clientCertificate else {
@@ -53,6 +55,7 @@ struct RenewalEndpoint {
                 .forbidden, "not authorized: a renewal requires the current certificate on the TLS connection")
         }
         guard RenewalPermit.mayConcernCluster(presented, in: exchange.state) else {
+            // The time is not used for `unknown`.
             throw member.freshness(of: exchange.view).isFresh ? Self.problem(.unknown, at: 0) : .memberStale
         }
         return presented
@@ -240,6 +243,7 @@ struct RenewalEndpoint {
         }
     }
 
+    /// `isNewest` stops the API handler from catching up with the leader and trying the request again.
     private static func conflict(_ message: String) -> Problem {
         var problem = Problem.conflict(message)
         problem.isNewest = true

@@ -140,6 +140,7 @@ enum ClientEndpoints {
         }
     }
 
+    /// The replaced secrets that are still valid.
     private static func previousSecrets(of client: OAuthClientRecord, at now: Int64) -> [Body<PreviousSecretFields>] {
         client.formerSecrets.filter { now < $0.goodUntil }.map { secret in
             Body {

@@ -16,6 +16,7 @@ struct RehearsalChecker: CredentialChecker {
         guard view.state.certificateEntry(presented: certificate.fingerprint) == nil else {
             return try CertificateVerifier.entry(of: certificate, in: view, now: now)
         }
+        // A certificate without a trust store entry is accepted only if a trusted CA issued it.
         return try CertificateVerifier.vouched(certificate, sent: sent, in: view, now: now, paths: nil)
     }
 

@@ -24,6 +24,7 @@ struct ExpiringItem: Sendable {
         let hasConflict: Bool
     }
 
+    /// - Parameter text: The search string, in lower case.
     func isAbout(_ text: String) -> Bool { name.lowercased().contains(text) || id.lowercased().contains(text) }
 
     /// The role that issued a certificate or an enrollment token.
@@ -63,6 +64,7 @@ struct ExpiringItem: Sendable {
             self.id = id
         }
 
+        /// Parses `text`, which is the cursor that a client sends for the next page.
         init?(_ text: String) {
             let parts = text.split(separator: ".", maxSplits: 2).map(String.init)
             guard parts.count == 3, let end = Int64(parts[0]) else { return nil }

@@ -26,6 +26,7 @@ final class ExpiryCache: Sendable {
 
     private let kept = Mutex<Entry?>(nil)
 
+    /// Returns the items of this kind whose name or ID contains `about`. A nil argument does not filter.
     func selection(_ kind: ExpiringItem.Kind?, _ about: String?, in view: MemberView, at now: Int64) -> ExpirySelection
     {
         var entry = self.entry(for: view, at: now)
@@ -112,6 +113,7 @@ final class ExpiryCache: Sendable {
             ExpiringItem(
                 kind: .addToken, id: record.id, name: record.name, may: "add a certificate", endsAt: record.expiresAt)
         }
+        // A join token for ephemeral verifiers never expires, and is not listed.
         let joinTokens = state.joinTokens.values.filter { !$0.admission.isEphemeral }.map { record in
             ExpiringItem(
                 kind: .joinToken, id: record.id, name: record.memberName, may: "join as a member",

@@ -6,6 +6,7 @@ struct ExpirySelection: Sendable {
     private static let weeksCount: Int = 53
 
     let kind: ExpiringItem.Kind?
+    /// The lowercase string that each item's name or ID contains. Nil does not filter.
     let about: String?
     let items: [ExpiringItem]
     /// How many items expire in each coming week.

@@ -18,6 +18,7 @@ enum MembershipEndpoint {
 
     private static func respond(_ exchange: Exchange) async throws -> Answer {
         var body = Body<MembershipFields> {
+            // The endorsements link each previous cluster CA to the next one.
             $0.endorsements = exchange.state.cluster?.endorsements.map(Base64.encode) ?? []
         }
         guard let text: String = try exchange.query.value("member") else { return .sync(body.json) }

@@ -21,6 +21,7 @@ enum PreviousMemberEndpoint {
     private static func declare(_ request: Body<PreviousMembersRequestFields>, _ exchange: Exchange)
         async throws(Problem) -> Body<PreviousMembersFields>
     {
+        // A request without names applies to all previous members.
         let members: [RemovedMemberRecord] = exchange.state.previousMembers.filter {
             request.names?.contains($0.name) ?? true
         }
@@ -31,6 +32,7 @@ enum PreviousMemberEndpoint {
         }
         let affected: [MemberID] = members.filter { $0.mayBeRunning || request.discardRevocations }.map(\.id)
         if !affected.isEmpty {
+            // With `discardRevocations`, the operator agrees to lose all log entries that only these members have.
             let discardThrough = request.discardRevocations ? SettlePreviousMembers.allEntries : .zero
             _ = try await exchange.propose(
                 SettlePreviousMembers(affected, haveStopped: true, discardThrough: discardThrough))

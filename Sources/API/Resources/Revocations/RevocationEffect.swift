@@ -8,6 +8,8 @@ import TrustStore
 
 /// The part of a response that says whether every member enforces a revocation.
 enum RevocationEffect {
+    /// - Parameter waitsEverywhere: If true, waits until each member has applied `index` or the staleness bound has
+    ///   passed.
     static func report(
         id: String, index: LogIndex, waitsEverywhere: Bool, at member: Member
     ) async -> Body<RevocationEffectFields> {

@@ -5,11 +5,13 @@ import TrustStore
 
 /// Searches long revocation lists: newest first, or filtered by a string.
 extension RevocationEndpoints {
+    /// The largest page size of a search.
     static let newestMax = 1_000
 
     /// `GET /1.0/revocations` with `before` or `about`.
     static func search(_ exchange: Exchange) async throws(Problem) -> Answer {
         let page = try Page(exchange.query)
+        // An empty `before` has no value, and starts at the newest revocation.
         let isNewestFirst = exchange.query.isGiven("before")
         let before = try exchange.query.value("before")
         let about = try exchange.query.value("about")
@@ -43,6 +45,7 @@ extension RevocationEndpoints {
         guard let place = RevocationPlace(exchange.parameter("id")), place.index <= exchange.view.index else {
             throw .notFound("no such revocation")
         }
+        // The list begins after the given place, so this starts one place earlier.
         var following = RevocationDescription.all(in: exchange.state, past: place.previous)
         guard let found = following.next(), found.place == place, VisibleRevocations(exchange).includes(found) else {
             throw .notFound("no such revocation")

@@ -45,6 +45,7 @@ enum RoleEndpoints {
 
     private static let unknownRole: Problem = .notFound("there is no role with this name")
 
+    /// A caller with the read scope sees all roles. Any other caller sees only its own.
     private static func visibleRoles(_ exchange: Exchange) -> [RoleRecord] {
         RoleAccess(exchange: exchange).limitingRoles(.anyPermission) ?? Array(exchange.state.roles.values)
     }
@@ -63,6 +64,7 @@ enum RoleEndpoints {
         let entityTag: String
     }
 
+    /// Creates a role if the change has a `newID`, and otherwise updates one.
     private static func put(_ change: PutRole, _ exchange: Exchange) async throws -> StoredRole {
         try change.check()
         // An update reports its effect on existing credentials, which needs the view from before it.
@@ -159,6 +161,7 @@ enum RoleEndpoints {
         return exchange.member.view.tokens
     }
 
+    /// - Parameter changed: The role after the change, or nil if it is removed.
     private static func effect(
         onRole id: String, becoming changed: RoleRecord?, from before: TokenView, to after: TrustState, at now: Int64
     ) -> Body<RoleEffectFields> {

@@ -50,7 +50,8 @@ enum APIKeyEndpoints {
         }
     }
 
-    /// Below feature level 5, the log keeps only one replaced secret.
+    /// Rejects a rotation that would drop a replaced secret that is still valid. Below feature level 5, the log keeps
+    /// only one replaced secret.
     static func requireRoom(forOverlap seconds: Int64, besides validCount: Int, in state: TrustState) throws(Problem) {
         guard seconds > 0, validCount > 0, !state.supports(.severalPreviousSecrets) else { return }
         throw .conflict(
@@ -116,6 +117,7 @@ enum APIKeyEndpoints {
         var grant = MintRequest(subject: record.subject, scopes: edit.scopes ?? record.scopes)
         grant.name = edit.name
         grant.audiences = edit.audiences ?? record.audiences ?? []
+        // Zero means that the setting for the longest lifetime does not apply. `grant` has no lifetime to check.
         try grant.checkForAPIKey(secondsMax: 0)
         if let metadata: JSONObject = body.metadata { edit.metadata = try APIKeyMinter.encoded(metadata) ?? [] }
         guard edit != APIKeyEdit(of: record) else { throw Problem.badRequest("the request has no field to change") }
@@ -156,6 +158,7 @@ enum APIKeyEndpoints {
         Body {
             $0.token = secret.text
             $0.id = id
+            // An API key is not signed, so it has no signing key.
             $0.keyID = ""
             $0.expiresAt = expiresAt
         }

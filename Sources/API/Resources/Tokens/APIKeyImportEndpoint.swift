@@ -37,6 +37,7 @@ enum APIKeyImportEndpoint {
             throw problem
         }
         var result: Body<APIKeyImportResultFields> = plan.result
+        // Every import waits as `plan.wait` requests, but only an update reports the result.
         let effect: Body<ChangeEffectFields> = await exchange.effect(wait: plan.wait)
         if plan.updates { result.effect = effect }
         return .sync(result.json)

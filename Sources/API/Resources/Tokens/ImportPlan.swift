@@ -11,9 +11,12 @@ struct ImportPlan: Sendable {
 
     let role: RoleRecord?
     let isDryRun: Bool
+    /// Whether stored keys are corrected to match the request.
     let updates: Bool
     let wait: String
+    /// The keys to store. It stays empty in a dry run.
     private(set) var new: [ImportAPIKeys.Key] = []
+    /// `edits`, divided into changes for the log. It is empty unless `updates` is set.
     private(set) var corrections: [EditAPIKeys] = []
     /// How stored keys differ from their entries in the request. They are applied only if `updates` is set.
     private var edits: [APIKeyEdit] = []
@@ -43,6 +46,7 @@ struct ImportPlan: Sendable {
     /// The shortest limit of the settings and the role, or 0 if neither has one.
     private static func lifetimeSecondsMax(through role: RoleRecord?, in state: TrustState) -> Int64 {
         let ofRole: Int64 = role?.limits.secondsMax ?? 0
+        // The role's limit is reduced by the tolerance, unless nothing would remain of it.
         let limits: [Int64] = [state.settings.apiKeySecondsMax, ofRole, ofRole - clockToleranceSeconds]
         return limits.filter { $0 > 0 }.min() ?? 0
     }
@@ -89,6 +93,7 @@ struct ImportPlan: Sendable {
         counts[outcome.rawValue] += 1
         guard outcome == .alreadyStored, let record: NamedTokenRecord = state.apiKey(withHash: key.hash) else { return }
         var edit: APIKeyEdit = APIKeyEntry.correction(of: record, to: key, from: entry)
+        // A nil field keeps its value, so a request without a role leaves the key in its current role.
         if role?.id != record.roleID { edit.roleID = role?.id }
         guard edit != APIKeyEdit(of: record) else { return }
         if updates { try edit.check(in: state) }

@@ -7,6 +7,7 @@ import TrustStore
 
 /// Decides which tokens belong to the caller's roles.
 struct RoleTokenAccess {
+    /// A role needs one of these permissions to have a token explained.
     static let explaining = RoleRequirement.anyOf(.tokens, .revoke)
 
     let exchange: Exchange
@@ -42,6 +43,7 @@ struct RoleTokenAccess {
 
     /// An ID proves nothing, so access to the Unix socket is not enough.
     private func mayExplain(id: String) -> Bool {
+        // No roles limit a caller with the read scope.
         guard let roles = RoleAccess(exchange: exchange).limitingRoles(Self.explaining) else { return true }
         guard let record = exchange.state.namedTokens[id] else {
             return roles.contains { exchange.state.roleID(ofRevokedToken: id) == $0.id }

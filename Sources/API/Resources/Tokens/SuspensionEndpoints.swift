@@ -56,6 +56,7 @@ enum SuspensionEndpoints {
         let holds: [Hold] = view.state.suspension(of: subject)?.holds ?? []
         let isKnown: Bool =
             !holds.isEmpty || view.state.tokens(ofSubject: subject).contains { $0.subject.hasSameBytes(as: subject) }
+        // With `unseen`, the caller confirms a subject of which the cluster has no record.
         guard isKnown || body.unseen else {
             throw .notFound(
                 "no stored token has this subject, so nothing was changed; check the spelling, or add --unseen")
@@ -91,6 +92,7 @@ enum SuspensionEndpoints {
             isSuspended
                 ? "the subject has been resumed since; send a new request"
                 : "your suspension is lifted, but an administrator or another role has also suspended this subject")
+        // This stops the API handler from catching up with the leader and trying the request again.
         problem.isNewest = true
         throw problem
     }
@@ -100,6 +102,7 @@ enum SuspensionEndpoints {
         let state: TrustState = exchange.state
         let subject: String? =
             if exchange.query.isGiven("subject") { try exchange.query.value("subject") ?? "" } else { nil }
+        // Nil for a caller with the read scope, who sees every subject.
         let patterns: [String]? = RoleAccess(exchange: exchange).limitingRoles(.credentials)?.flatMap(\.limits.subjects)
         return try await exchange.list {
             var items: [Body<SuspensionFields>] = []
