@@ -8,7 +8,8 @@ package enum Input: Sendable {
     case start
     /// The member withdraws its freshness, fails all waiting calls and ignores later events.
     case stop
-    /// The timer of `Effect.scheduleTicks` has fired.
+    /// The timer of `Effect.scheduleTicks` has fired. The value counts the tokens that this member has accepted and
+    /// rejected, for its reports.
     case tick(JudgedTotals)
     /// The time for `Effect.later` or `Effect.setBatchTimer` has come.
     case deferred(DeferredWork)
@@ -38,7 +39,8 @@ package enum Input: Sendable {
     case peerGreeted(MemberID)
     /// `asVerifier` is the value of `MemberCore.isVerifier` when the connection was opened.
     case received(PeerFrame, from: MemberID, asVerifier: Bool)
-    /// A peer responded to this member's hello with `PeerFrame.fenced`.
+    /// A peer responded to this member's hello with `PeerFrame.fenced`. This member halts permanently, unless the peer
+    /// is a verifier.
     case fenced(String, byVerifier: Bool)
     /// The successor of this member's cluster has proved its identity. The member stops verifying, for this reason.
     case superseded(String)

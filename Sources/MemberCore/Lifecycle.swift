@@ -3,7 +3,8 @@ package struct Lifecycle: Equatable, Sendable {
     /// A quarantined member confirms no freshness, applies no entries and accepts no changes. It continues to replicate
     /// and vote, so the cluster loses no voter. A snapshot from the leader ends the quarantine.
     package internal(set) var quarantineReason: String?
-    /// A halted member has left Raft permanently. It verifies tokens until it becomes stale.
+    /// A halted member has left Raft permanently. It verifies tokens until it becomes stale, unless it halted because
+    /// its cluster was superseded. In that case, it rejects them immediately.
     package internal(set) var haltReason: String?
     package internal(set) var isStopped = false
 

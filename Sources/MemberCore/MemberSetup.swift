@@ -5,6 +5,7 @@ package struct MemberSetup: Sendable {
     package var clusterID: String
     /// The version of the binary, which is part of each status report.
     package var version: String
+    /// True for a member that runs alongside an application, and only follows the log and verifies tokens.
     package var isVerifier = false
     /// False if the member's own addresses are a guess, which must not replace the stored addresses.
     package var announcesAddresses = false

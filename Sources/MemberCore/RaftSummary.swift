@@ -10,6 +10,7 @@ struct RaftSummary {
     /// True while the log has entries that are not durable on this member.
     var hasUnwrittenEntries = false
     var incomingSnapshot: SnapshotProgress?
+    /// True if a write has been pending for more than an election timeout.
     var isDiskSlow: Bool = false
 }
 

@@ -27,6 +27,7 @@ struct AuditBackfill {
     private var ownGaps: AuditGaps?
     /// The gaps to fill. They omit the entries that this member's retention would delete.
     private var wanted: AuditGaps = .none
+    /// The ranges of entries that each peer lacks, as it last announced them.
     private var peerGaps: [MemberID: AuditGaps] = [:]
     /// The peers to which the current gaps were sent.
     private var informed: Set<MemberID> = []

@@ -230,6 +230,7 @@ struct ClusterClock: Sendable {
         init(clocks: [Int64], voters: Int, earliest: Int64) {
             let missingCount = voters - clocks.count
             let usable = clocks.filter { $0 >= earliest }.sorted()
+            // A voter that has not reported counts toward the total. A voter whose clock was never set does not.
             let majority = (usable.count + missingCount) / 2 + 1
             isVoterMissing = missingCount > 0
             if usable.count >= majority {

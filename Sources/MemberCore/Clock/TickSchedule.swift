@@ -2,6 +2,7 @@
 /// each firing, or turn, counts as several Raft ticks.
 struct TickSchedule {
     private static let replicaTicksPerTurn = 10
+    /// A turn is divided into this many beats. A replica's timer is aligned to the nearest one.
     private static let beatsPerTurn = 4
 
     /// The number of Raft ticks for each firing of the timer.

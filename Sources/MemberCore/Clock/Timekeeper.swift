@@ -9,6 +9,7 @@ struct Timekeeper {
     private static let warningPeriod: Duration = .seconds(600)
 
     private(set) var clock: ClusterClock
+    /// Notices when the wall clock jumps ahead of the monotonic clock, which suggests a pause.
     private var watch = ClockWatch()
     private var warnings: [MemberID: Throttle] = [:]
 

@@ -26,6 +26,7 @@ struct Detours {
         let voters: [MemberID] = context.otherVoters.filter { Self.isLinked($0, reports, context) }
         let previous: [MemberID: MemberID] = exchange(&routes, with: [:])
         for peer in context.state.members.keys where peer != context.id && !Self.isLinked(peer, reports, context) {
+            // The route is the first voter that has recently received a report from the peer.
             routes[peer] = voters.first { reports.connectivity(of: $0)?.hears.contains(peer) == true }
         }
         let changed: [MemberID] = Set(previous.keys).union(routes.keys).filter { previous[$0] != routes[$0] }.sorted()

@@ -8,6 +8,7 @@ struct AddressBook {
     /// The addresses that peers have advertised on their own connections.
     private var advertised: [MemberID: [String]] = [:]
     private var announcements = Throttle(.seconds(2))
+    /// The leader at the time of the last announcement.
     private var announcedTo: MemberID?
 
     /// - Parameter announces: False if `own` is a guess, which must not replace the stored addresses.

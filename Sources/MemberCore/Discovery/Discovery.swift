@@ -62,7 +62,8 @@ struct Discovery {
         return introduced.first { $0.publicKey == key }
     }
 
-    /// Returns the response to a key that belongs to no peer.
+    /// Returns the response to a key that belongs to no peer. `removed` is nil if no removed member had that key
+    /// either.
     static func objection(toFormerMember removed: RemovedMemberRecord?) -> PeerObjection {
         guard let removed else { return .dismissed("the remote member does not recognize this member's key") }
         return removed.isLeftBehind ? .dismissed(leftBehindReason) : .fenced(Lifecycle.removedReason)

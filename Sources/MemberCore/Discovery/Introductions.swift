@@ -19,6 +19,7 @@ struct Introductions {
     }
 
     private(set) var rosters: [MemberID: PeerRoster] = [:]
+    /// The members from which a roster was requested in this round.
     private var asked: Set<MemberID> = []
 
     /// The members that any roster lists, whether or not that roster is trusted.

@@ -7,6 +7,7 @@ struct SearchPace {
     private static let choicePeriod: Duration = .seconds(5)
 
     private var nextRound: MonotonicInstant?
+    /// When a replica may next choose other replicas to dial. Nil until it finds that it can reach no member.
     private var nextChoice: MonotonicInstant?
 
     /// Returns true if it is time to request rosters. The first round is one period after the leader was lost.

@@ -71,6 +71,7 @@ extension [UInt8] {
         append(record.entry.kind.rawValue)
         appendCounted(record.entry.payload)
         append(contentsOf: record.chain)
+        // An unknown outcome is sent as an empty field, which is decoded as nil.
         appendCounted(record.outcome?.encodedJSON.encoded() ?? [])
     }
 

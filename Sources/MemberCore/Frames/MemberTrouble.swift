@@ -16,6 +16,7 @@ package enum MemberTrouble: UInt8, CaseIterable, Sendable {
     /// Members of a lower feature level reject a report with this field.
     static let featureLevel: UInt32 = 4
     private static let slowDiskLevel: Int64 = 5
+    /// The cluster's feature level from which `stopping` is reported.
     static let stoppingLevel: Int64 = 6
 
     /// Whether the member still counts toward a quorum.

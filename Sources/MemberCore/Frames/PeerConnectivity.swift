@@ -13,7 +13,8 @@ package struct JudgedTotals: Equatable, Sendable {
     }
 }
 
-/// The peers that a member can reach, and its token counters. Only the status displays use this.
+/// The peers that a member can reach, and its token counters. The status displays show both, and the leader uses the
+/// peers to choose detours.
 package struct PeerConnectivity: Equatable, Sendable {
     /// The members from which the sender has recently received a report.
     package let hears: [MemberID]

@@ -5,6 +5,9 @@ import TrustStore
 
 /// Detects a log or state that differs from the leader's, a damaged state file, and a data directory that was restored
 /// from an old copy or runs twice (docs/consensus.md §10). It returns its findings, and `MemberCore` acts on them.
+///
+/// A digest holds the hashes of the log and of its effects up to one index. A lineage holds a data directory's run
+/// counter and a random value for the current run. Peers exchange lineages in their hellos, which reveals a copy.
 struct Integrity {
     /// The result of checking a peer's hello.
     enum HelloVerdict: Equatable {

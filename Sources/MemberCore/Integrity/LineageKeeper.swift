@@ -1,7 +1,11 @@
 import Instants
 import Raft
 
-/// Maintains the lineage record of one run. A method that returns true has changed the record, which must then be saved.
+/// Maintains the lineage record of one run. A method that returns true has changed the record, which must then be
+/// saved.
+///
+/// A lineage is a counter that only grows, and a random value for the run. Peers remember it, so they recognize an old
+/// or second copy of a data directory.
 struct LineageKeeper {
     private(set) var record: LineageRecord
     /// The highest counter that is known to be on disk.

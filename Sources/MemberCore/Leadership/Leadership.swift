@@ -35,7 +35,7 @@ struct Leadership {
         var steps = Throttle(.seconds(1))
         /// A leader accepts no changes during a transfer, and only a timeout reveals that a target cannot take over.
         var transfers = Throttle(.seconds(30))
-        /// The target of the last transfer, which has evidently failed.
+        /// The target of the last transfer in this term. That transfer has failed if this member is still the leader.
         var lastTarget: MemberID?
     }
 
@@ -48,6 +48,7 @@ struct Leadership {
     private var transfers = WaitList<Transfer>(limit: transfersMax)
     /// Transfers without a caller use the ID zero.
     private var lastTransferID: UInt64 = 0
+    /// Nil while this member is not the leader.
     private var tenure: Tenure?
 
     init(electionTimeout: Duration) { self.electionTimeout = electionTimeout }

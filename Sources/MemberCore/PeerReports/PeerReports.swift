@@ -18,6 +18,7 @@ struct PeerReports {
 
     private(set) var table = ReportTable()
     private var schedule = ReportSchedule()
+    /// This member's counts of accepted and rejected tokens, which it sends with its connectivity.
     private var judged = JudgedTotals.zero
     /// When a voter last relayed reports to this member.
     private var relayedAt: MonotonicInstant?
@@ -94,6 +95,7 @@ struct PeerReports {
 
     /// Asks one voter for its reports if they are needed. The leader is preferred, because its reports are the newest.
     ///
+    /// - Parameter forPropagation: True while a caller waits for `wait=everywhere`.
     /// - Returns: The calls that wait no longer, because they have timed out or no voter is connected.
     mutating func requestRelay(forPropagation: Bool, _ context: MemberContext, _ effects: inout Effects) -> [CallID] {
         let expired = relayWaits.removeExpired(at: context.now).map(\.call)

@@ -80,6 +80,8 @@ struct ReportTable {
     }
 
     /// Returns the direct reports in the form in which they are relayed to a replica.
+    ///
+    /// - Parameter withTrouble: False for a replica that cannot parse `PeerReport.trouble`.
     func reportsToRelay(now: MonotonicInstant, withTrouble: Bool = false) -> [RelayedReport] {
         direct.sorted { $0.key < $1.key }.map { member, received in
             var report: PeerReport = received.report

@@ -35,8 +35,8 @@ struct AppliedTimes {
         marks[own] = [Mark(index: index, at: start, time: nil)]
     }
 
-    /// Returns an upper bound for when this member applied the entry. For an entry that is older than all marks, the
-    /// oldest mark is that bound.
+    /// Returns an upper bound for when this member applied the entry, or nil if it has not applied it. For an entry
+    /// that is older than all marks, the oldest mark is that bound.
     func latestApplying(of index: LogIndex) -> MonotonicInstant? {
         guard let marks = marks[own] else { return nil }
         return Self.position(of: index, in: marks, by: \.index).map { marks[$0].at }

@@ -32,6 +32,7 @@ struct RemovedMembers {
     /// Call this when the membership has changed.
     mutating func update(_ context: MemberContext) {
         let records: TreeDictionary<MemberID, RemovedMemberRecord> = context.state.removedMembers
+        // The last assignment happens in the update that finds them all stopped.
         if mayPreviousMembersRun { previousMembersStoppedAt = context.now }
         mayPreviousMembersRun = records.values.contains(where: \.mayBeRunning)
         removals = removals.filter { id, removal in
@@ -118,6 +119,8 @@ struct RemovedMembers {
     private func progress(
         of removed: RemovedMemberRecord, _ state: TrustState, now: MonotonicInstant
     ) -> Propagation.Progress? {
+        // A removed member is always reported at index zero, so no entry counts as applied on it. One that may still be
+        // running after a restore can be part of another quorum, so it need not become stale.
         if removed.mayBeRunning {
             return Propagation.Progress(member: removed.name, index: .zero, refusesWhenStale: false)
         }

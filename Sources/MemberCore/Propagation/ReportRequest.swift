@@ -4,6 +4,7 @@ import Raft
 ///
 /// The request only saves time. If it is lost, the periodic reports carry the same information.
 struct ReportRequest {
+    /// The entry of the outstanding request.
     private var index = LogIndex.zero
     private var unanswered: Set<MemberID> = []
 

@@ -84,8 +84,8 @@ struct Proposals {
         }
     }
 
-    /// Handles a rejection by `leader`. The caller sees it only if no earlier offer can still be in a log. Otherwise, the
-    /// change is offered again until its deadline.
+    /// Handles a rejection by `leader`. The caller sees it only if no earlier offer can still be in a log, and never
+    /// sees `notLeader`. Otherwise, the change is offered again until its deadline.
     mutating func rejected(_ id: RequestID, _ obstacle: ProposalObstacle, by leader: MemberID, _ effects: inout Effects)
     {
         guard let proposal = pending[id], proposal.offeredTo?.leader == leader else { return }
@@ -119,6 +119,7 @@ struct Proposals {
         }
     }
 
+    /// Fails all pending changes. A caller whose change may have reached a leader is told that the outcome is unknown.
     mutating func failAll(with error: ProposeError, _ effects: inout Effects) {
         for proposal in pendingProposals() {
             finish(proposal.id, .failed(proposal.ending(error)), &effects)
@@ -180,7 +181,8 @@ struct Proposals {
         scheduleBatch(isFirst: offer.isFirst, context, &effects)
     }
 
-    /// Returns nil while this leader does not know the time. The proposer then offers the change again.
+    /// Returns nil while this leader does not know the time, or must first apply the entries of earlier terms. The
+    /// proposer then offers the change again.
     private mutating func stamp(_ proposal: TrustStore.Proposal, _ ledger: Ledger, _ context: MemberContext) -> Command?
     {
         let applied = (stamp: ledger.state.appliedAtMilliseconds, term: ledger.appliedTerm)
@@ -203,6 +205,7 @@ struct Proposals {
 
     /// Returns the Raft input that changes the set of voters.
     mutating func proposeVoters(_ voters: [MemberID]) -> RaftInput {
+        // No caller waits for this change, so its request ID is a placeholder.
         let id = inFlight.reserve(requestID: RequestID(high: 0, low: 0), origin: .configuration)
         return .proposeConfiguration(id: id, Configuration(voters: voters))
     }

@@ -41,9 +41,11 @@ struct Reads {
     private var indexWaits = WaitList<LogIndex>(limit: indexWaitsMax)
     private var barriers = WaitList<BarrierStage>(limit: barriersMax)
     private var barrierRequest: BarrierRequest?
+    /// Matches each ReadIndex response with the time at which its freshness request was sent.
     private var tracker = FreshnessTracker()
     /// The latest instant at which the published state is known to have been up to date.
     private var confirmedAt: MonotonicInstant?
+    /// True from a possible pause of this machine until the next confirmation.
     private var isAgeInDoubt: Bool = false
     private var lastRequestID: UInt64 = 0
 
@@ -152,6 +154,7 @@ struct Reads {
     /// Confirms freshness and ends barriers for the ReadIndex responses whose index this member has applied.
     private mutating func settleConfirmedReads(_ context: MemberContext, _ effects: inout Effects) {
         let applied = context.appliedIndex
+        // The proof is the time at which the newest such freshness request was sent.
         if let proof = tracker.takeProof(applied: applied), !context.lifecycle.isQuarantined {
             let instant = MonotonicInstant(nanoseconds: proof)
             confirmedAt = max(confirmedAt ?? instant, instant)

@@ -17,6 +17,7 @@ package enum TokenJudge {
         switch verdict {
         case .accepted(let verified):
             return (mayVouch(freshness) ? verdict : .rejected(.memberStale, verified), freshness)
+        // `isOfMember` is true for a reason that concerns this member and not the token.
         case .rejected(let reason, let verified) where !freshness.isFresh && !reason.isOfMember:
             // The changes that a stale member has missed could reverse a rejection. This applies under either policy.
             let isFinal: Bool = FinalRejection.applies(

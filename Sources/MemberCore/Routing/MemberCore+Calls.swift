@@ -77,6 +77,7 @@ extension MemberCore {
     func proposeAsLeader(_ change: any Change, _ id: RequestID) {
         let proposal = TrustStore.Proposal(
             requestID: id, proposedAfter: context.appliedIndex, actor: .system, change: change)
+        // As with a change of the voters, no caller waits. The origin `configuration` drops a rejection.
         proposals.accept(proposal.encode(), from: .configuration, ledger, context, &effects)
     }
 

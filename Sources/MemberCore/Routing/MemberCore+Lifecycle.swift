@@ -32,7 +32,8 @@ extension MemberCore {
         halt(reason)
     }
 
-    /// Halts this member without ending its process. It rejects all tokens immediately, under every staleness policy.
+    /// Halts this member without ending its process, because another cluster has replaced its own. It rejects all
+    /// tokens immediately, under every staleness policy.
     func supersede(_ reason: String) {
         reads.withdrawFreshness(&effects)
         reads.discardFreshnessRequests()
@@ -55,6 +56,7 @@ extension MemberCore {
         effects.append(.setLifecycle(context.lifecycle))
         effects.logCritical("this member is out of service", ["reason": reason])
         failAllCalls(with: .halted(reason))
+        // If this member is the leader, it transfers leadership to any other voter.
         step(.unawaitedTransfer(to: nil))
     }
 

@@ -58,6 +58,7 @@ extension MemberCore {
     // MARK: - Frames
 
     func received(_ frame: PeerFrame, fromVerifier peer: MemberID) {
+        // The verifier may have been removed since it opened the connection.
         guard context.isVerifier(peer) else { return }
         switch VerifierFrame(frame, term: context.raft.term) {
         case .heard: received(frame, from: peer)
