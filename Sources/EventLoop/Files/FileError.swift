@@ -1,18 +1,18 @@
 internal import CUV
 internal import Glibc
 
-/// What can go wrong with a file of ours. Each says what to do about it.
+/// A failed file operation.
 package enum FileError: Error, Equatable, Sendable {
     case notFound(path: String)
     case permissionDenied(path: String)
     /// The file holds more than its reader accepts.
     case tooLarge(path: String, bytesMax: Int)
-    /// Others than its owner may read or write a file that holds a secret. `mode` as in chmod(1).
+    /// Users other than its owner may read or write a file that holds a secret. `mode` is as in chmod(1).
     case tooOpen(path: String, mode: UInt32)
     /// The path names a directory, a device or a socket.
     case notAFile(path: String)
     case diskFull(path: String)
-    /// Anything else the kernel said. `code` is a positive `errno`.
+    /// Any other error of a system call. `code` is a positive `errno`.
     case system(operation: String, path: String, code: Int32)
 
     package var isMissing: Bool { if case .notFound = self { true } else { false } }
@@ -24,7 +24,10 @@ package enum FileError: Error, Equatable, Sendable {
     /// The reader of a pipe has closed it.
     package var isBrokenPipe: Bool { if case .system(_, _, EPIPE) = self { true } else { false } }
 
-    /// The cause of a failed system call in the words of strerror(3), for a message that names the file itself.
+    /// A short cause without the path, for a message that names the file itself. Only `system` calls strerror(3). The
+    /// other cases have fixed texts, and some cover several errors: `ENOTDIR` reads as `ENOENT`, `EPERM` reads as
+    /// `EACCES`, and `ENOSPC` and `EDQUOT` share one text. `notAFile` reads "Is a directory" even for a device or a
+    /// socket.
     package var reason: String {
         switch self {
         case .notFound: "No such file or directory"
@@ -37,7 +40,8 @@ package enum FileError: Error, Equatable, Sendable {
         }
     }
 
-    /// Of the call that has just returned `result`, which is negative for a failure.
+    /// Throws if `result` is negative, unless `allowing` contains the error. It reads `errno`, so call it directly
+    /// after the system call.
     static func check(_ operation: String, _ path: @autoclosure () -> String, _ result: Int32, allowing: @autoclosure () -> [Int32] = []) throws(FileError) {
         let code = errno
         if result < 0, !allowing().contains(code) { throw .from(errno: code, operation: operation, path: path()) }
