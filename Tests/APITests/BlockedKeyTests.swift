@@ -15,6 +15,10 @@ struct BlockedKeyTests {
             id: try #require(response.metadata["id"]?.stringValue))
     }
 
+    private func expire(_ key: Key, _ served: ServedMember) async throws {
+        _ = try await served.operate("PATCH", "/1.0/tokens/\(key.id)", ["expires_at": "2020-01-01T00:00:00Z"])
+    }
+
     /// The status and the obstacle in the key's record, which must be the same in its owner's list.
     private func state(of key: Key, _ served: ServedMember) async throws -> [JSON?] {
         let record = try await served.operate("GET", "/1.0/tokens/\(key.id)")
@@ -41,7 +45,7 @@ struct BlockedKeyTests {
         try await ServedMember.with { served async throws in
             let kit = RoleKit(served: served)
             let key = try await createKey(kit)
-            _ = try await served.operate("PATCH", "/1.0/tokens/\(key.id)", ["expires_at": "2020-01-01T00:00:00Z"])
+            try await expire(key, served)
             #expect(try await state(of: key, served) == ["expired", "expired"])
             if route == "/1.0/revoke" {
                 let result = try await served.operate("POST", route, ["text": .string(key.secret)])
@@ -56,6 +60,19 @@ struct BlockedKeyTests {
                 "PATCH", "/1.0/tokens/\(key.id)", ["expires_in": 60], over: ServedMember.root)
             #expect(edit.status == 409)
             #expect(try await kit.reason(key.secret) != nil)
+        }
+    }
+
+    @Test("revoking an expired key again writes nothing to the log")
+    func repeatedRevocation() async throws {
+        try await ServedMember.with { served async throws in
+            let kit = RoleKit(served: served)
+            let key = try await createKey(kit)
+            try await expire(key, served)
+            let form = try await kit.client(scopes: ["admin"]) + "&token=\(key.secret)"
+            for _ in 0..<3 { #expect(try await kit.post("/oauth2/revoke", form: form).status == 200) }
+            let entries = try await served.operate("GET", "/1.0/audit").encodedString
+            #expect(entries.ranges(of: "\"revoke_token\"").count == 1)
         }
     }
 }

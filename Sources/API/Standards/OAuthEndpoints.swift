@@ -49,7 +49,9 @@ enum OAuthEndpoints {
         let known: VerifiedToken?
         switch verdict {
         case .accepted(let token): known = token
-        case .rejected(.expired, let token?): known = token.isExpiryFinal ? nil : token
+        case .rejected(.expired, let token?):
+            // Verification reports the expiry before a revocation. A repeated request must not grow the log.
+            known = token.isExpiryFinal || exchange.state.revokedTokens.contains(token.tokenID) ? nil : token
         case .rejected(.tokenRevoked, _): known = nil
         case .rejected(_, let token): known = token
         }
