@@ -75,4 +75,22 @@ struct BlockedKeyTests {
             #expect(entries.ranges(of: "\"revoke_token\"").count == 1)
         }
     }
+
+    @Test("a rotation is rejected with the cause if the new secret would not work")
+    func rotation() async throws {
+        try await ServedMember.with { served async throws in
+            let key = try await createKey(RoleKit(served: served))
+            func rotate() async throws -> Reception {
+                try await served.send("POST", "/1.0/tokens/\(key.id)/rotate", [:], over: ServedMember.root)
+            }
+            _ = try await served.operate("PATCH", "/1.0/roles/shop", ["scopes": ["other"]])
+            let narrowed = try await rotate()
+            #expect(narrowed.status == 409 && narrowed.text.contains("role_changed"))
+            try await expire(key, served)
+            let expired = try await rotate()
+            #expect(expired.status == 409 && expired.text.contains("extend it"))
+            let explanation = try await served.operate("POST", "/1.0/tokens/explain", ["token": .string(key.secret)])
+            #expect(explanation.encodedString.contains("can extend the key"))
+        }
+    }
 }

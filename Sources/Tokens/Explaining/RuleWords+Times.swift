@@ -38,10 +38,10 @@ extension RuleWords {
         case nil: walk.pass(.times, detail, hint: unitHint)
         case .expired?:
             let expiresAt = token.expiresAt ?? 0
+            let remedy: String? = token.isExpiryFinal ? nil : "`credence token edit` can extend the key"
             walk.fail(
                 .times, .expired, "\(detail): expired \(now - expiresAt) s ago",
-                hint: unitHint ?? slowClockHint(expiresAt)
-            )
+                hint: unitHint ?? slowClockHint(expiresAt) ?? remedy)
         case .datedAhead?:
             let allowance = IssuerClock.allowanceSeconds(in: view.state)
             walk.fail(

@@ -134,12 +134,30 @@ enum APIKeyEndpoints {
         return body.expiresAt
     }
 
+    /// A leaked key is often disabled or suspended first, so such a key can be rotated.
+    private static func requireRotatable(_ standing: CredentialStanding) throws(Problem) {
+        var problem = Problem(CommandRefusal(.apiKeyEnded))
+        switch standing {
+        case .works, .blocked(.keyDisabled), .blocked(.subjectSuspended):
+            return
+        case .expired, .revoked:
+            break
+        case .blocked(.expired):
+            problem.message =
+                "this API key has expired, so a new secret would not work; extend it with `credence token edit`, or create a new key"
+        case .blocked(let reason):
+            problem.message =
+                "this API key is rejected with \(reason.rawValue), so a new secret would not work; `credence token explain` gives the cause"
+        }
+        throw problem
+    }
+
     private static func rotate(_ received: Exchange, _ body: Body<APIKeyRotationFields>) async throws -> Answer {
         // A key that another member has just revoked must not get a secret that never works.
         let view: TokenView = try await received.latestView()
         let record: NamedTokenRecord = try key(received, in: view)
         let now: Int64 = received.member.time.roughSeconds
-        guard view.standing(of: record, at: now).isCurrent else { throw Problem(CommandRefusal(.apiKeyEnded)) }
+        try requireRotatable(view.standing(of: record, at: now))
         try requireRoom(forOverlap: body.overlapSeconds, besides: record.previousSecrets(at: now).count, in: view.state)
         let secret = try APIKeySecret(prefix: body.prefix ?? record.apiKey?.prefix)
         let change: RotateAPIKey = secret.rotation(of: record.id, overlapSeconds: body.overlapSeconds)
