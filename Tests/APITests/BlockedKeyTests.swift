@@ -93,4 +93,16 @@ struct BlockedKeyTests {
             #expect(explanation.encodedString.contains("can extend the key"))
         }
     }
+
+    @Test("revoking by name warns about an expired key with the same name")
+    func namesake() async throws {
+        try await ServedMember.with { served async throws in
+            let old = try await createKey(RoleKit(served: served))
+            try await expire(old, served)
+            let body: JSON = ["api_key": true, "name": "k", "subject": "shop/alice", "scopes": ["s"], "audience": "a"]
+            _ = try await served.operate("POST", "/1.0/tokens", body)
+            let result = try await served.operate("POST", "/1.0/revoke", ["text": "k"])
+            #expect(result["outcome"] == "revoked" && result["warnings"]?.encodedString.contains(old.id) == true)
+        }
+    }
 }

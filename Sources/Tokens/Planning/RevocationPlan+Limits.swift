@@ -61,6 +61,22 @@ extension RevocationPlan {
         return holder.standing.hasEnded ? ["This credential was already revoked or expired."] : []
     }
 
+    /// A name identifies the current token, so the revocation leaves expired API keys of that name alone.
+    static func expiredNamesakeWarnings(for revocation: AccessRevocation, in view: TokenView, at now: Int64) -> [String]
+    {
+        let holder: Match = revocation.holder
+        guard holder.kind == .token, holder.way == .name else { return [] }
+        let namesakes = view.state.tokens(withNameOrID: holder.name).prefix(Resolver.namesakesMax)
+        let expired: [NamedTokenRecord] = namesakes.filter { record in
+            guard record.id != holder.id, view.standing(of: record, at: now) == .blocked(.expired) else { return false }
+            return Resolver.isVisible(view.item(of: record), to: revocation.roles, in: view.state)
+        }
+        return expired.prefix(Resolver.suggestionsMax).map { record in
+            "An expired API key of \(QuotedText.quoted(record.subject)) has the same name, and an edit can extend it. "
+                + "To revoke it too, run `\(Remedy.revoke(record.id, kind: .token).command)`."
+        }
+    }
+
     /// Other software learns from the cluster's CRL that a certificate which the cluster issued is revoked.
     static func crlWarnings(for revocation: AccessRevocation, _ graph: AccessGraph, in view: TokenView, at now: Int64)
         -> [String]

@@ -39,14 +39,17 @@ package struct RevocationPlan: Sendable {
         if graph.items.contains(where: { !$0.standing.hasEnded && !isVisible($0) }) { working.append(Self.outsideRole) }
         let otherIdentities = OtherIdentities(of: revocation, in: view, at: now)
         working += otherIdentities.entries
-        // Tokens come last, because there can be very many.
+        // Tokens come last, because there can be very many. Blocked ones follow those that work.
         working += remaining.filter { $0.kind != .token }.map { PlanEntry($0) }
-        working += remaining.filter { $0.kind == .token }.map { PlanEntry($0) }
+        let tokens: [AccessItem] = remaining.filter { $0.kind == .token }
+        working += tokens.filter { $0.standing == .works }.map { PlanEntry($0) }
+        working += tokens.filter { $0.standing != .works }.map { PlanEntry($0) }
         stillWorks = Self.entries(working, except: stopping)
 
         warnings =
             Self.warnings(about: holder, in: view, at: now) + otherIdentities.warnings
             + Self.crlWarnings(for: revocation, graph, in: view, at: now)
+            + Self.expiredNamesakeWarnings(for: revocation, in: view, at: now)
     }
 
     /// Keeps one entry for each resource. What the revocation stops needs no further action.
@@ -149,5 +152,4 @@ package struct RevocationPlan: Sendable {
         }
         return entries
     }
-
 }
