@@ -137,6 +137,7 @@ struct StandingTests {
         let loss = CredentialLoss(from: before.view, to: after.view, at: before.now)
         #expect(loss.apiKeyCount == lost.count { $0.record.apiKey != nil }, context)
         #expect(loss.tokenCount == lost.count { $0.record.apiKey == nil }, context)
+        #expect(loss.blockedCount == lost.count { $0.reason != nil }, context)
         let effect = RoleEffect(
             ofRole: StandingHistory.roleID, becoming: role, from: before.view,
             tokens: before.view.state.tokens(issuedThrough: [StandingHistory.roleID]), at: before.now)

@@ -1,12 +1,15 @@
 package import Tokens
 
 package struct CredentialLossFields: Fields {
-    package static let summary: String = "The stored credentials that work now and would stop working."
+    package static let summary: String =
+        "The stored credentials that would stop working, including those that are blocked but can work again."
 
     package let apiKeys = Field("api_keys", .integer)
     package let tokens = Field("tokens", .integer, "Tokens without a name are not stored, and are not counted.")
     package let certificates = Field("certificates", .integer)
     package let permanent = Field("permanent", .boolean, "False if reversing the changes makes them work again.")
+    package let blocked = OptionalField(
+        "blocked", .integer, "How many of them are already disabled, suspended or expired. Omitted if none is.")
 
     package init() {}
 }
@@ -18,5 +21,6 @@ extension Body<CredentialLossFields> {
         self.tokens = Int64(loss.tokenCount)
         self.certificates = Int64(loss.certificateCount)
         self.permanent = loss.isPermanent
+        if loss.blockedCount > 0 { self.blocked = Int64(loss.blockedCount) }
     }
 }

@@ -17,8 +17,12 @@ package struct LossPreview {
         let keys = PlanText.counted(loss.apiKeys, "API key")
         let tokens = PlanText.counted(loss.tokens, "stored token")
         let certificates = PlanText.counted(loss.certificates, "certificate")
-        return "With this change, \(keys), \(tokens) and \(certificates) stop working. "
-            + (loss.permanent ? "This CANNOT be undone." : "They work again if you reverse the change.")
+        var text = "With this change, \(keys), \(tokens) and \(certificates) stop working. "
+        if let blocked: Int64 = loss.blocked {
+            text += "That includes \(blocked) already disabled, suspended or expired. "
+        }
+        if loss.permanent { return text + "This CANNOT be undone." }
+        return text + "\(loss.blocked == nil ? "They" : "The others") work again if you reverse the change."
     }
 
     /// Prints the preview. Without a terminal, it never stops the command.

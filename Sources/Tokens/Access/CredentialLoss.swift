@@ -8,15 +8,23 @@ package struct CredentialLoss: Sendable, Equatable {
     package private(set) var apiKeyCount: Int = 0
     /// Stored JWTs. The cluster does not know how many others exist.
     package private(set) var tokenCount: Int = 0
-    package let certificateCount: Int
+    package private(set) var certificateCount: Int = 0
+    /// How many of all these were blocked before the change.
+    package private(set) var blockedCount: Int = 0
     /// False if reversing the change makes the credentials work again.
     package let isPermanent: Bool
 
     package init(from before: TokenView, to after: TokenView, at now: Int64) {
-        certificateCount = before.state.certificates.values.count { Self.isLost($0, from: before, to: after, at: now) }
         isPermanent = Self.isPermanent(from: before.state, to: after.state)
-        for record in before.state.namedTokens.values where Self.isLost(record, from: before, to: after, at: now) {
+        for record in before.state.certificates.values where Self.isLost(record, from: before, to: after, at: now) {
+            certificateCount += 1
+            if before.standing(of: record, at: now) != .works { blockedCount += 1 }
+        }
+        for record in before.state.namedTokens.values {
+            let standing: CredentialStanding = before.standing(of: record, at: now)
+            guard !standing.hasEnded, Self.isWorse(record, from: before, to: after, at: now) else { continue }
             if record.apiKey == nil { tokenCount += 1 } else { apiKeyCount += 1 }
+            if standing != .works { blockedCount += 1 }
         }
     }
 
@@ -41,11 +49,11 @@ package struct CredentialLoss: Sendable, Equatable {
         return !before.standing(of: record, at: now).hasEnded
     }
 
-    private static func isLost(_ record: NamedTokenRecord, from before: TokenView, to after: TokenView, at now: Int64)
+    private static func isWorse(_ record: NamedTokenRecord, from before: TokenView, to after: TokenView, at now: Int64)
         -> Bool
     {
         let standing: CredentialStanding = after.standing(of: record, at: now)
-        guard standing != .works, !before.standing(of: record, at: now).hasEnded else { return false }
+        guard standing != .works else { return false }
         guard !standing.hasEnded, let token = StoredTokenRules.token(of: record, in: after, at: now) else {
             return true
         }
