@@ -90,8 +90,9 @@ extension TokenCommand {
             if let text: String = connection.format.text(of: result.json) { Terminal.out(text) }
             try result.effect.requireEverywhere("change")
             let key: Body<TokenFields> = result.token
+            let status: String = StatusText.of(key.status ?? "", blockedBy: key.blockedBy)
             Terminal.error(
-                "The key \(Table.printable(key.id)) is \(Table.cell(key[\.status])) on every member. Scopes: \(Table.cell(key[\.scopes])). Expires: \(TokenCommand.expiry(key.expiresAt))."
+                "The key \(Table.printable(key.id)) is \(Table.printable(status)) on every member. Scopes: \(Table.cell(key[\.scopes])). Expires: \(TokenCommand.expiry(key.expiresAt))."
             )
         }
 

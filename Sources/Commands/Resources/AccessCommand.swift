@@ -34,7 +34,8 @@ extension AccessCommand {
             let access = try await Access.of(holder, since: start, connection.remote())
             connection.format.show(
                 access.items,
-                columns: Access.columns + (connection.format == .csv ? Access.earlierColumns : []))
+                columns: Access.columns(in: connection.format)
+                    + (connection.format == .csv ? Access.earlierColumns : []))
             if access.count > access.items.count {
                 Terminal.error("showing \(access.items.count) of \(access.count) credentials, working ones first")
             }
@@ -110,12 +111,13 @@ enum Access {
         [.init("WHAT", \.kind), .init("FOR", \.subject), .init("UNTIL", \.expiresAt)]
     }
 
-    static var columns: [Table.Column<Item>] {
+    static func columns(in format: OutputFormat) -> [Table.Column<Item>] {
         [
             .init("KIND", \.kind), .init("NAME", \.name),
             // An ID of 64 characters is a fingerprint, of which tables show 12 digits.
             .init("ID") { .string(String($0.id.prefix($0.id.count == 64 ? 12 : 64))) },
-            .init("SUBJECT", \.subject), .init("SCOPES", \.scopes).optional(priority: 1), .init("STATE", \.state),
+            .init("SUBJECT", \.subject), .init("SCOPES", \.scopes).optional(priority: 1),
+            .init("STATE") { .string(StatusText.cell($0.state, blockedBy: $0.blockedBy, in: format)) },
             .maker { ($0.createdByName, $0.createdBy) }.optional(),
             .init("EXPIRES", \.expiresAt).shortened(to: .date).optional(priority: 2), .lastUse().optional(priority: 1),
         ]

@@ -167,13 +167,15 @@ extension TokenCommand {
 
         func perform() async throws(CommandFailure) {
             let filter = ListFilter(subject: subject, scope: scope, expiresBefore: expiresBefore, unusedFor: unusedFor, lastFour: lastFour)
-            let isTable: Bool = connection.format == .table
+            let format: OutputFormat = connection.format
+            let isTable: Bool = format == .table
             var list = ListText<TokenFields>(
                 connection.format,
                 columns: [
                     .init("NAME", \.name), .init("ID", \.id), .init("SUBJECT", \.subject), .init("SCOPES", \.scopes).optional(priority: 2),
                     .init("EXPIRES") { isTable && $0.key.apiKey == true && $0.expiresAt == StoredAPIKey.neverExpiresAt ? "never" : $0[\.expiresAt] }.shortened(to: .date).optional(priority: 3),
-                    .init("REVOKED", \.revoked).optional(), .maker { ($0.createdByName, $0.createdBy) }.optional(), .lastUse().optional(priority: 2), .init("STATUS", \.status),
+                    .init("REVOKED", \.revoked).optional(), .maker { ($0.createdByName, $0.createdBy) }.optional(), .lastUse().optional(priority: 2),
+                    .init("STATUS") { token in token.status.map { .string(StatusText.cell($0, blockedBy: token.blockedBy, in: format)) } ?? token[\.status] },
                 ])
             list.rows = try await filter.list("/1.0/tokens", by: \.id, at: connection, keeping: list.row)
             list.show()

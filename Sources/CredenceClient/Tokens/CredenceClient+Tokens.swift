@@ -45,8 +45,11 @@ extension CredenceClient {
         public let expiresAt: Date
         /// True if the token was revoked and has not expired yet.
         public let isRevoked: Bool
-        /// True if the token is rejected for a reason that can pass, such as a suspended subject or a narrowed role.
+        /// True if only the suspension of its subject keeps the token from working.
         public var isSuspended: Bool = false
+        /// The reason, such as `role_changed`, if the token is rejected now but can work again. Members before 0.6.0 give
+        /// none.
+        public var blockedBy: String?
         /// The role through which the token was issued, as long as that role exists.
         public let role: String?
         /// When the token was last used.
@@ -159,6 +162,7 @@ struct StoredTokenBody: Decodable {
     let previousSecrets: [CredenceClient.PreviousSecret]?
     let disabled: Bool?
     let status: String?
+    let blockedBy: String?
 
     var token: CredenceClient.StoredToken {
         var details = CredenceClient.APIKeyDetails(
@@ -171,7 +175,9 @@ struct StoredTokenBody: Decodable {
             expiresAt: expiresAt?.asExpiry ?? .distantFuture, isRevoked: revoked, role: role,
             usage: CredenceClient.Usage(lastUsedOn: lastUsedOn, trackedSince: useTrackedSince),
             apiKey: apiKey == true ? details : nil)
-        token.isSuspended = status == "suspended"
+        token.blockedBy = blockedBy
+        // The status is also `suspended` for other reasons that can pass.
+        token.isSuspended = status == "suspended" && [nil, "subject_suspended"].contains(blockedBy)
         return token
     }
 }
