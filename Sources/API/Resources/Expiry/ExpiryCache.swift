@@ -56,7 +56,7 @@ final class ExpiryCache: Sendable {
     private static func haveSameCertificates(_ old: TrustState, _ new: TrustState) -> Bool {
         old.certificates == new.certificates && old.broadRevocations == new.broadRevocations
             && old.revocationLists == new.revocationLists
-            && old.authorities == new.authorities
+            && old.authorities == new.authorities && old.roles == new.roles
     }
 
     private static func sorted(_ items: [ExpiringItem]) -> [ExpiringItem] { items.sorted { $0.place < $1.place } }
