@@ -2,6 +2,7 @@
 /// To add a resource, define it in its own file and add a line here.
 enum Registry {
     /// One resource, with the types of its rows and of its changes. Either list can be empty.
+    /// A type that is in both lists is a change that stores itself as a row.
     struct Thing: Sendable {
         let rows: [any Row.Type]
         let changes: [any AppliedChange.Type]

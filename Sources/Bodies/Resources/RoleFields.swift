@@ -23,14 +23,15 @@ package struct RoleFields: Fields {
 package struct RoleLimitFields: Fields {
     package let subjects = OptionalField(
         "subjects", .patterns,
-        "Patterns for token subjects and certificate names. * matches any characters except /, and ** matches any characters. Required for tokens, certificates and revoke."
+        "Patterns for token subjects and certificate names. * matches any characters except /, and ** matches any characters. Required if allow contains tokens, certificates or revoke."
     )
     package let scopes = OptionalField(
         "scopes", .patterns, "Patterns for the scopes of tokens. A wildcard must follow text and a colon, as in shop:*."
     )
     package let audiences = OptionalField(
         "audiences", .patterns,
-        "Patterns for the audiences of the tokens that the role issues or introspects. Required for tokens.")
+        "Patterns for the audiences of the tokens that the role issues or introspects. Required if allow contains tokens."
+    )
     package let projects = OptionalField("projects", .patterns, "Patterns for the projects of certificates.")
     package let expiresInMax = OptionalField(
         "expires_in_max", .duration,

@@ -50,6 +50,7 @@ extension IssuerCommand {
                 try await ExistingResources(remote: connection.remote()).issuer(named: name)
             }
             if exists { return }
+            // The member fetches the issuer's keys before it responds, so the request has a long timeout.
             let added = try await connection.remote().postLong(IssuerCommand.path, body.object)
             if let text = connection.format.text(of: added) { return Terminal.out(text) }
             Terminal.error(
@@ -72,6 +73,7 @@ extension IssuerCommand {
                     .init("CLIENT ID", \.clientID).optional(),
                     .init("KEYS") { .integer(Int64($0.keys.count)) },
                     .init("RULES") { .integer(Int64($0.rules.count)) },
+                    // Scripts read FAULT in CSV, and a table shows ERROR.
                     .init("FAULT", \.fault, heading: "ERROR"),
                 ])
         }

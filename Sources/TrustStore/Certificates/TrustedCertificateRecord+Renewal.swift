@@ -15,7 +15,9 @@ extension TrustedCertificateRecord {
         guard let issued = state.issuedCertificates[fingerprint] else {
             throw .invalid("renewable", "can be true only for a certificate that the cluster CA issued")
         }
-        // The successors of a superseded certificate would count as lost renewals of the new entry.
+        // A certificate that was already renewed can be trusted again, in an entry of its own. If that entry were
+        // renewable, the later certificates would look like its own renewals that a restore lost, and could claim it.
+        // Entries from below the feature level were accepted, and must replay with the same result.
         if issued.isSuperseded, state.supports(.renewalTerms) {
             throw CommandRefusal(.certificateSuperseded, arguments: [])
         }
@@ -29,9 +31,6 @@ extension TrustedCertificateRecord {
     /// Identifies the entry across renewals.
     package var firstFingerprint: String { history?.firstFingerprint ?? fingerprint }
 
-    /// For a record that stands for the previous certificate, the last second of the overlap. Nil otherwise.
-    package var trustedUntil: Int64? { successor == nil ? nil : history?.previousTrustedUntil }
-
     /// The entry with its previous certificate in place of the current one, and with `successor` set to the current
     /// fingerprint. It is never stored. Nil if the entry was never renewed, or if this record is already such a copy.
     package var previous: TrustedCertificateRecord? {
@@ -42,4 +41,7 @@ extension TrustedCertificateRecord {
         record.entry.certificate = history.previousCertificate
         return record
     }
+
+    /// For the copy that `previous` returns, the last second of the overlap. Nil otherwise.
+    package var trustedUntil: Int64? { successor == nil ? nil : history?.previousTrustedUntil }
 }

@@ -1,6 +1,6 @@
 package import Raft
 
-/// Replaces a member's addresses.
+/// Replaces a member's addresses. It is rejected for a verifier, which has none because no member dials it.
 package struct ChangeMemberAddresses: AppliedChange {
     static let kind = ChangeKind("change_member_addresses", event: "cluster-member-updated")
     var facts: ChangeFacts { .neutral }

@@ -2,8 +2,8 @@ import HashTreeCollections
 
 /// Revocations that come from back-channel logouts. They share a table with the revocations that administrators create.
 package enum SignOuts {
-    /// The size of the table for changes other than logouts. It is above the limit of earlier versions, so that a table that is already
-    /// full has room after the upgrade.
+    /// Logouts may fill the table up to `broadRevocationsMax`. Other revocations may use 20,000 more rows, so that logouts
+    /// cannot crowd them out. The rows are additional, so a table that an earlier version filled has them too.
     package static let tableSizeWithReserve = StateLimits.broadRevocationsMax + 20_000
     /// The authentication method of a logout in the log.
     package static let method = "logout-token"
@@ -12,6 +12,7 @@ package enum SignOuts {
     package static func reason(issuer: String) -> String { "signed out at \(issuer)" }
 
     /// How long the logout of a subject is stored: until every token that the cluster issued before it has expired.
+    /// It is stored at least as long as a token of the user's session at the issuer can be valid.
     static func retentionSeconds(in state: TrustState) -> Int64 {
         let lifetimes = state.signingKeys.values.map(\.tokenSecondsMax) + [state.settings.tokenSecondsMax]
         return lifetimes.reduce(Revoke.sessionSecondsMax, max)
@@ -29,7 +30,8 @@ package enum SignOuts {
     /// Whether a stored revocation already rejects every token that `target` names. This is unrelated to the flag
     /// `BroadRevocationRecord.isCovered`.
     package static func isCovered(_ target: Revoke.Target, in state: TrustState, at now: Int64) -> Bool {
-        let wanted = Revoke(target, reason: nil).target(at: now)
+        // The stored form of the target has `now` as its cutoff if it names none.
+        let wanted: RevocationTarget = Revoke(target, reason: nil).target(at: now)
         guard let stored = state.broadRevocations[wanted.name] else { return false }
         return stored.target.includes(wanted)
     }

@@ -30,9 +30,10 @@ enum PreviousMemberEndpoint {
             throw .notFound(
                 "not every name belongs to a previous member, so nothing was changed; `credence doctor` lists them")
         }
+        // A member that has stopped can still have revocations that this cluster lacks, so discarding concerns it too.
         let affected: [MemberID] = members.filter { $0.mayBeRunning || request.discardRevocations }.map(\.id)
         if !affected.isEmpty {
-            // With `discardRevocations`, the operator agrees to lose all log entries that only these members have.
+            // Revocations cannot be discarded alone. The operator agrees to lose every entry that only these members have.
             let discardThrough = request.discardRevocations ? SettlePreviousMembers.allEntries : .zero
             _ = try await exchange.propose(
                 SettlePreviousMembers(affected, haveStopped: true, discardThrough: discardThrough))
