@@ -9790,7 +9790,7 @@ paths:
                     - "null"
                   items:
                     type: string
-                  description: "Patterns for token subjects and certificate names. * matches any characters except /, and ** matches any characters. Required for tokens, certificates and revoke."
+                  description: "Patterns for token subjects and certificate names. * matches any characters except /, and ** matches any characters. Required if allow contains tokens, certificates or revoke."
                 scopes:
                   type:
                     - array
@@ -9804,7 +9804,7 @@ paths:
                     - "null"
                   items:
                     type: string
-                  description: "Patterns for the audiences of the tokens that the role issues or introspects. Required for tokens."
+                  description: "Patterns for the audiences of the tokens that the role issues or introspects. Required if allow contains tokens."
                 projects:
                   type:
                     - array
@@ -9994,7 +9994,7 @@ paths:
                     - "null"
                   items:
                     type: string
-                  description: "Patterns for token subjects and certificate names. * matches any characters except /, and ** matches any characters. Required for tokens, certificates and revoke."
+                  description: "Patterns for token subjects and certificate names. * matches any characters except /, and ** matches any characters. Required if allow contains tokens, certificates or revoke."
                 scopes:
                   type:
                     - array
@@ -10008,7 +10008,7 @@ paths:
                     - "null"
                   items:
                     type: string
-                  description: "Patterns for the audiences of the tokens that the role issues or introspects. Required for tokens."
+                  description: "Patterns for the audiences of the tokens that the role issues or introspects. Required if allow contains tokens."
                 projects:
                   type:
                     - array
@@ -10217,7 +10217,7 @@ paths:
                     - "null"
                   items:
                     type: string
-                  description: "Patterns for token subjects and certificate names. * matches any characters except /, and ** matches any characters. Required for tokens, certificates and revoke."
+                  description: "Patterns for token subjects and certificate names. * matches any characters except /, and ** matches any characters. Required if allow contains tokens, certificates or revoke."
                 scopes:
                   type:
                     - array
@@ -10231,7 +10231,7 @@ paths:
                     - "null"
                   items:
                     type: string
-                  description: "Patterns for the audiences of the tokens that the role issues or introspects. Required for tokens."
+                  description: "Patterns for the audiences of the tokens that the role issues or introspects. Required if allow contains tokens."
                 projects:
                   type:
                     - array
@@ -15577,7 +15577,11 @@ components:
         permanent:
           type: boolean
           description: "False if reversing the changes makes them work again."
-      description: "The stored credentials that work now and would stop working."
+        blocked:
+          type: integer
+          format: int64
+          description: "How many of them are already disabled, suspended or expired. Omitted if none is."
+      description: "The stored credentials that would stop working, including those that are blocked but can work again."
     CredentialMatch:
       type: object
       required:
