@@ -31,13 +31,13 @@ enum AccessReport {
             $0.subject = item.subject
             $0.scopes = item.scopes
             $0.state = item.standing == .works ? "works" : TokenStatus(item.standing).rawValue
-            $0.blockedBy = item.standing.obstacle?.rawValue
             $0.own = !item.isMade
             $0.createdAt = item.createdAt
             $0.createdBy = item.createdBy
             $0.createdByName = state.certificates[item.createdBy]?.name
             $0.expiresAt = item.expiresAt
             $0.use = Body<ClientUseFields>(ofKind: item.kind.rawValue, id: item.id, in: state)
+            $0.blockedBy = item.standing.obstacle?.rawValue
         }
     }
 

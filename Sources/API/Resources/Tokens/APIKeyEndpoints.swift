@@ -92,8 +92,13 @@ enum APIKeyEndpoints {
         _ = try await RoleAccess(exchange: exchange).acting(.tokens, making: [change]).propose(change)
         let after: TokenView = exchange.member.view.tokens
         var result = Body<EditedAPIKeyFields>()
-        result.token = TokenEndpoints.describe(after.state.namedTokens[record.id] ?? record, in: after, at: now)
+        var token: Body<TokenFields> = TokenEndpoints.describe(
+            after.state.namedTokens[record.id] ?? record, in: after, at: now)
+        // The fields are also CSV columns, so a new one must follow the released fields of the effect.
+        let blockedBy: String? = token.blockedBy.take()
+        result.token = token
         result.effect = await exchange.effect(wait: body.wait)
+        result.token.blockedBy = blockedBy
         return .sync(result.json)
     }
 
