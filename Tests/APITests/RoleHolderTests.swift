@@ -88,7 +88,11 @@ struct RoleHolderTests {
                             && step?["detail"]?.stringValue?.contains(words) == true, "\(steps)")
                 }
                 let record: JSON? = try await served.operate("GET", "/1.0/tokens?name_or_id=cart").arrayValue?.first
-                #expect(record?["revoked"] == .bool(reason != nil))
+                // Only the removal of the role is permanent.
+                let isRemoved = words == "removed"
+                #expect(record?["revoked"] == .bool(isRemoved))
+                #expect(record?["blocked_by"]?.stringValue == (isRemoved ? nil : reason))
+                #expect((record?["status"] == "active") == (reason == nil))
             }
             let narrowings: [(JSON, String)] = [
                 (["scopes": ["shop:write"]], "scope"), (["subjects": ["shop/bob"]], "subject"),
