@@ -1,4 +1,5 @@
 import Crypto
+import FoundationEssentials
 import HashTreeCollections
 import JOSE
 import Testing
@@ -10,7 +11,8 @@ import TrustStore
 /// everything that can block it has been lifted.
 @Suite("Every view of a credential agrees with its verification")
 struct StandingTests {
-    private static let seeds: Range<UInt64> = 0..<30
+    private static let isLong = ProcessInfo.processInfo.environment["CREDENCE_LONG_TESTS"] != nil
+    private static let seeds: Range<UInt64> = isLong ? 0..<200 : 0..<16
     private static let stepsCount = 40
 
     /// What the verifier says about a token, now and after everything is unblocked.
