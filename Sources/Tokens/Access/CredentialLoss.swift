@@ -20,9 +20,9 @@ package struct CredentialLoss: Sendable, Equatable {
             certificateCount += 1
             if before.standing(of: record, at: now) != .works { blockedCount += 1 }
         }
-        for record in before.state.namedTokens.values {
+        for record in before.state.namedTokens.values where Self.isWorse(record, from: before, to: after, at: now) {
             let standing: CredentialStanding = before.standing(of: record, at: now)
-            guard !standing.hasEnded, Self.isWorse(record, from: before, to: after, at: now) else { continue }
+            guard !standing.hasEnded else { continue }
             if record.apiKey == nil { tokenCount += 1 } else { apiKeyCount += 1 }
             if standing != .works { blockedCount += 1 }
         }
