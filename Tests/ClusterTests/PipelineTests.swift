@@ -35,6 +35,17 @@ extension ClusterTests {
             try await withCluster(["m1"]) { cluster in _ = try await run(script, in: cluster, at: place) }
         }
 
+        @Test("revoking a subject fails if a disabled key has another Unicode spelling of it")
+        func disabledKeyWithOtherSpelling() async throws {
+            try await check(
+                """
+                credence token create --api-key --name k --subject $'Jose\\xcc\\x81' --scope s --audience a > /dev/null
+                credence token edit k --disable
+                fails 1 credence revoke subject $'Jos\\xc3\\xa9' 2> said
+                grep 'different Unicode bytes' said
+                """)
+        }
+
         @Test("a backup is saved into a pipe, and inspected and restored from one")
         func streamedBackup() async throws {
             try await check(

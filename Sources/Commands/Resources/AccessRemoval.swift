@@ -71,7 +71,8 @@ struct AccessRemoval {
         try await checkEncoding(of: holder)
         // A member of version 0.1.0 has no such list.
         guard let items = try? await Access.of(holder, options.connection.remote()).items else { return }
-        let working: [Access.Item] = items.filter { $0.state == "works" }
+        // A blocked credential can work again, so it counts as working.
+        let working: [Access.Item] = items.filter { $0.state == "works" || $0.blockedBy != nil }
         try Self.checkSpelling(of: target, among: working)
         showDescendants(working.filter { !$0.own }, of: holder, after: response.remainder)
     }
