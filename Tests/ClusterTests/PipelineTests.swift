@@ -46,6 +46,28 @@ extension ClusterTests {
                 """)
         }
 
+        @Test("--if-not-exists replaces a key beyond its narrowed role, but not a disabled key")
+        func replacementOfBlockedKey() async throws {
+            try await check(
+                """
+                credence role create shop --allow tokens --subject 'c/*' --scope 's:*' --audience a
+                holder=$(credence token create --subject backend --scope role:shop)
+                create() {
+                    credence token create --address "$address" --fingerprint "$pin" --token "$holder" \\
+                        --api-key --name "$1" --subject c/1 --scope "$2" --audience a --if-not-exists > /dev/null
+                }
+                address=$(credence cluster list --format json | jq -r '.[0].url')
+                pin=$(credence cluster certificate | openssl x509 -outform der | sha256sum | cut -d' ' -f1)
+                create wide s:write
+                create off s:read
+                credence token edit off --disable
+                credence role edit shop --scope s:read
+                create wide s:read
+                create off s:read
+                [ "$(credence token list --subject c/1 --format json | jq -c 'map(.name) | sort')" = '["off","wide","wide"]' ]
+                """)
+        }
+
         @Test("a backup is saved into a pipe, and inspected and restored from one")
         func streamedBackup() async throws {
             try await check(

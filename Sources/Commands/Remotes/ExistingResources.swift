@@ -4,6 +4,7 @@ import EventLoop
 import HTTP
 import JOSE
 import Notation
+import Tokens
 import TrustStore
 
 /// Finds the resource that a command with `--if-not-exists` would create again.
@@ -57,11 +58,15 @@ struct ExistingResources {
             "/1.0/tokens?resolve=true&name_or_id=\(PercentEncoding.encode(text))\(issuing)", by: \.id)
     }
 
-    /// Expired and revoked tokens do not count, so that the command replaces them.
+    /// Expired and revoked tokens do not count, so that the command replaces them. Nor do those beyond a narrowed role
+    /// or client. A token that an operator has disabled or suspended counts, so that it is not replaced.
     /// A name belongs to one subject and to the role that issued the token, so other tokens do not count either.
     func token(named name: String, subject: String) async throws(CommandFailure) -> JSON? {
-        try await tokens(withNameOrID: name, issuingFor: subject).first {
-            $0.name == name && $0.subject == subject && !$0.revoked && $0.expiresAt > WallClock.nowSeconds()
+        let holds: [String] = [RejectionReason.keyDisabled.rawValue, RejectionReason.subjectSuspended.rawValue]
+        return try await tokens(withNameOrID: name, issuingFor: subject).first { token in
+            guard token.name == name, token.subject == subject else { return false }
+            if let reason: String = token.blockedBy, !holds.contains(reason) { return false }
+            return !token.revoked && token.expiresAt > WallClock.nowSeconds()
         }?.json
     }
 
