@@ -226,10 +226,8 @@ extension ClusterTests {
                 #expect(try await first.operate("snapshot", "save", file, "--key-in-clear").exitCode == 0)
                 let target = try await cluster.newMember("r1")
                 let arguments = ["snapshot", "restore", file] + target.restoreArguments + ["--encrypt-keystore", "false"]
-                var unfinished = 0
-                // Each of these appears in turn, and the kill comes as soon as it is there; the last time the restore has just begun.
-                let written = ["lock", "state.db", "log.db", "keystore.key", "keystore.json"]
-                for name in written + written + ["member.json"] {
+                /// Kills a restore as soon as the file appears, and returns whether that left it unfinished.
+                func interrupt(at name: String) async throws -> Bool {
                     if FileManager.default.fileExists(atPath: target.data) { try FileManager.default.removeItem(atPath: target.data) }
                     let restore = try await Server.start(arguments, log: "\(cluster.directory)/restore.log")
                     while restore.isRunning, !FileManager.default.fileExists(atPath: "\(target.data)/\(name)") { await Task.yield() }
@@ -238,13 +236,18 @@ extension ClusterTests {
                         Binary.path, target.serveArguments(["--exit-after-init", "--encrypt-keystore", "false"]))
                     if served.exitCode == 1 {
                         #expect(served.errorOutput.contains("snapshot restore"), "\(served.transcript)")
-                        unfinished += 1
                     } else {
                         // Whole, or nothing had been written and an empty directory founded a cluster of its own.
                         #expect(served.exitCode == 0, "\(served.transcript)")
                     }
+                    return served.exitCode == 1
                 }
-                #expect(unfinished > 0, "no kill came in the middle")
+                let written = ["lock", "state.db", "log.db", "keystore.key", "keystore.json"]
+                for name in written + written { _ = try await interrupt(at: name) }
+                // On a busy machine the restore can finish before the kill. Only an unfinished one can be repeated.
+                var isUnfinished = false
+                for _ in 0..<20 where !isUnfinished { isUnfinished = try await interrupt(at: "member.json") }
+                try #require(isUnfinished, "no kill came in the middle")
                 let last = try await restore(file, as: target, cluster)
                 #expect(last.exitCode == 0, "\(last.transcript)")
                 try await cluster.start(target)
