@@ -18,8 +18,9 @@ package enum MemberCall: Sendable {
     case waitUntilApplied(LogIndex, timeout: Duration)
     /// The result is `applied` once this member's view contains every change that was acknowledged before the call.
     case readBarrier(timeout: Duration)
-    /// The result is `propagated` once every member has applied the entry or the staleness bound has passed.
-    case waitEverywhere(LogIndex)
+    /// The result is `propagated` once every member has applied the entry or the staleness bound has passed. A member
+    /// that is stale already is not waited for. `limit` ends the wait earlier.
+    case waitEverywhere(LogIndex, limit: Duration? = nil)
     /// The result is `transferred`. Without a name, the leader chooses the voter that is furthest along.
     case transferLeadership(to: String?, timeout: Duration)
     /// Makes a replica request the other members' reports from a voter. The result is always `done`.

@@ -43,6 +43,7 @@ struct FrameTests {
         .goodbye("no"), .transfer(to: nil), .transfer(to: other), .fenced("cloned"),
         .audit(.gaps(AuditGaps([LogIndex(1)...LogIndex(4), LogIndex(9)...LogIndex.max]))), .audit(.request(LogIndex(2)...LogIndex(7))),
         .audit(.page(AuditBackfillTests.page)), .audit(.unavailable),
+        .staleMembers(StaleMembers(commitIndex: LogIndex(7), boundMilliseconds: 5_000, members: [member, other])),
     ]
 
     static func encoded(_ frames: [PeerFrame]) -> [UInt8] {

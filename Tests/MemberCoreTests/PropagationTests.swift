@@ -51,6 +51,27 @@ final class PropagationTests {
         #expect(effects.results == result(.applied, .applied, .unknown))
     }
 
+    @Test("a shorter wait names the members that have not confirmed")
+    func shorterWait() {
+        propagation.begin(CallID(1), index: LogIndex(100), limit: .seconds(1), context, &effects)
+        update([2: 100, 3: 99], at: 999)
+        #expect(effects.results.isEmpty)
+        update([2: 100, 3: 99], at: 1_000)
+        #expect(effects.results == result(.applied, .applied, .waiting))
+    }
+
+    @Test(
+        "a leader's statement ends a wait only if it covers the entry and the bound",
+        arguments: [(100, 5_000, true), (101, 9_000, true), (99, 5_000, false), (100, 4_999, false)])
+    func statement(index: Int, bound: Int, endsWait: Bool) {
+        begin()
+        propagation.received(
+            StaleMembers(
+                commitIndex: LogIndex(UInt64(index)), boundMilliseconds: Int64(bound), members: [Fixtures.id(3)]))
+        update([2: 100, 3: 50])
+        #expect(effects.results == (endsWait ? result(.applied, .applied, .stale) : []))
+    }
+
     @Test("a removed member is waited for until it is stale")
     func removedMember() {
         context = Fixtures.context(members: 4, then: Fixtures.removal(of: 4))

@@ -16,6 +16,8 @@ package enum MemberMutant: String, CaseIterable, Sendable {
     case dropsReportedUses = "N12"
     case validityIgnoresAge = "N13"
     case validWhileStale = "N14"
+    case ignoresEarlierLeaders = "N15"
+    case ignoresDetouredRequests = "N16"
     case forwardsAgain = "M55"
     case measuresFreshnessFromResponse = "M60"
     /// This bug is in the simulated clock.

@@ -90,8 +90,8 @@ extension MemberDriver {
         return applied
     }
 
-    nonisolated func waitEverywhere(_ index: LogIndex) async throws(ProposeError) -> [MemberEffect] {
-        let result = await call(.waitEverywhere(index))
+    nonisolated func waitEverywhere(_ index: LogIndex, limit: Duration?) async throws(ProposeError) -> [MemberEffect] {
+        let result = await call(.waitEverywhere(index, limit: limit))
         guard case .propagated(let members) = result else { throw result.error }
         return members
     }

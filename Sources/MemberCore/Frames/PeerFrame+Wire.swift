@@ -27,6 +27,7 @@ extension PeerFrame {
         static let use: UInt8 = 24
         static let detoured: UInt8 = 25
         static let audit: UInt8 = 26
+        static let staleMembers: UInt8 = 27
     }
 
     /// Appends the whole frame, length first.
@@ -104,6 +105,9 @@ extension PeerFrame {
         case .audit(let message):
             bytes.append(Kind.audit)
             message.encode(into: &bytes)
+        case .staleMembers(let stale):
+            bytes.append(Kind.staleMembers)
+            stale.encode(into: &bytes)
         case .use(let message):
             bytes.append(Kind.use)
             message.encode(into: &bytes)
@@ -135,6 +139,7 @@ extension PeerFrame {
         case Kind.use: frame = UseMessage(from: &reader).map(PeerFrame.use)
         case Kind.detoured: frame = (try? Message(decoding: Array(reader.takeRest()))).map(PeerFrame.detoured)
         case Kind.audit: frame = AuditMessage(from: &reader).map(PeerFrame.audit)
+        case Kind.staleMembers: frame = StaleMembers(from: &reader).map(PeerFrame.staleMembers)
         default: throw .unknownKind(kind)
         }
         guard let frame, reader.isAtEnd else { throw .malformed(kind: kind) }

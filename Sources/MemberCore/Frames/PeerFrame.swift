@@ -37,11 +37,13 @@ package enum PeerFrame: Equatable, Sendable {
     case detoured(Message)
     /// Sent only to members that report feature level 6.
     case audit(AuditMessage)
+    /// Sent only to members that report feature level 6.
+    case staleMembers(StaleMembers)
 
     /// What closes the connection of a member that does not know it.
     package var needsBothWays: Bool {
         switch self {
-        case .reached, .rosterAsked, .roster, .connectivity, .relayAsked, .relayed, .reportWanted, .relayWanted, .use, .detoured, .audit: true
+        case .reached, .rosterAsked, .roster, .connectivity, .relayAsked, .relayed, .reportWanted, .relayWanted, .use, .detoured, .audit, .staleMembers: true
         case .hello, .raft, .proposal, .proposalRejected, .status, .goodbye, .transfer, .fenced: false
         }
     }

@@ -32,7 +32,7 @@ enum VerifierFrame: Equatable {
             default: self = .ignored
             }
         case .hello, .goodbye, .proposalRejected, .transfer, .fenced, .reached, .roster, .relayed, .reportWanted,
-            .relayWanted, .use(.reportTimes), .audit:
+            .relayWanted, .use(.reportTimes), .audit, .staleMembers:
             self = .ignored
         }
     }

@@ -4,8 +4,8 @@ package struct MemberEffect: Equatable, Sendable {
     package enum Standing: String, Sendable {
         /// The member has reported that it applied the change.
         case applied
-        /// More than `max_staleness` has passed since the acknowledgement. A member that has not applied the change by
-        /// now is stale, and rejects all tokens (docs/architecture.md).
+        /// The member rejects all tokens until it has applied the change. It was stale already, or more than
+        /// `max_staleness` has passed since the acknowledgement (docs/consensus.md §5).
         case stale
         /// The member is not known to have applied the change, and may still accept tokens. It has the policy `serve`,
         /// or it may be partitioned and still use an older staleness bound or policy.

@@ -13,12 +13,24 @@ struct Propagation {
         let index: LogIndex
         /// True if the member is known to reject tokens once it is stale by the cluster's current bound.
         let refusesWhenStale: Bool
+        /// The member is stale already, and stays so until it has applied this index. Zero if that is not known.
+        var staleUntil: LogIndex = .zero
+
+        /// Waiting for this entry or an earlier one cannot improve the member's standing.
+        var settledIndex: LogIndex { max(index, staleUntil) }
 
         func effect(of entry: LogIndex, hasBoundPassed: Bool) -> MemberEffect {
             guard index < entry else { return MemberEffect(member: member, standing: .applied) }
-            guard hasBoundPassed else { return MemberEffect(member: member, standing: .waiting) }
+            guard hasBoundPassed || entry <= staleUntil else { return MemberEffect(member: member, standing: .waiting) }
             return MemberEffect(member: member, standing: refusesWhenStale ? .stale : .unknown)
         }
+    }
+
+    /// The entry for which a caller waits.
+    private struct AwaitedEntry {
+        let index: LogIndex
+        /// From this instant, every member that lacks the entry is stale.
+        let boundPassesAt: MonotonicInstant
     }
 
     /// A wait on behalf of a replica, which has no connection to the other replicas.
@@ -29,7 +41,7 @@ struct Propagation {
 
     static let waitsMax = 4_096
 
-    private var waits = WaitList<LogIndex>(limit: waitsMax)
+    private var waits = WaitList<AwaitedEntry>(limit: waitsMax)
     /// Only the latest wait of each replica is kept.
     private var replicaWaits: [MemberID: ReplicaWait] = [:]
     private var request = ReportRequest()
@@ -39,6 +51,7 @@ struct Propagation {
     /// The members as of the last change of the membership.
     private var knownMembers: TreeDictionary<MemberID, MemberRecord>
     private var appliedTimes: AppliedTimes
+    private var proof = StalenessProof()
     /// The ephemeral verifiers that have reported their stop, until they are forgotten.
     private var stopped: Set<MemberID> = []
 
@@ -58,9 +71,15 @@ struct Propagation {
     // MARK: - Waiting
 
     /// Starts a wait for an entry that is already committed. Call `update` afterwards.
-    mutating func begin(_ call: CallID, index: LogIndex, _ context: MemberContext, _ effects: inout Effects) {
-        let deadline = context.now + Self.certainlyStale(after: context.settings.maxStalenessMilliseconds)
-        if !waits.add(call, index, deadline: deadline) { effects.fail(call, .busy) }
+    ///
+    /// - Parameter limit: Ends the wait before the staleness bound has passed.
+    mutating func begin(
+        _ call: CallID, index: LogIndex, limit: Duration? = nil, _ context: MemberContext, _ effects: inout Effects
+    ) {
+        let longest: Duration = Self.certainlyStale(after: context.settings.maxStalenessMilliseconds)
+        let entry = AwaitedEntry(index: index, boundPassesAt: context.now + longest)
+        let deadline: MonotonicInstant = context.now + min(limit ?? longest, longest)
+        if !waits.add(call, entry, deadline: deadline) { effects.fail(call, .busy) }
     }
 
     /// Starts a short wait on behalf of a replica, and returns whether it did. Call `update` afterwards.
@@ -78,13 +97,14 @@ struct Propagation {
     mutating func update(_ reports: ReportTable, _ context: MemberContext, _ effects: inout Effects) -> [MemberID] {
         guard isWaiting else { return [] }
         let members = progress(reports, context)
-        let appliedByAll = members.lazy.map(\.index).min() ?? .max
+        let settledByAll = members.lazy.map(\.settledIndex).min() ?? .max
         let now = context.now
-        for wait in waits.remove(where: { $0.value <= appliedByAll || $0.deadline <= now }) {
-            let result: [MemberEffect] = members.map { $0.effect(of: wait.value, hasBoundPassed: wait.deadline <= now) }
+        for wait in waits.remove(where: { $0.value.index <= settledByAll || $0.deadline <= now }) {
+            let hasBoundPassed: Bool = wait.value.boundPassesAt <= now
+            let result: [MemberEffect] = members.map { $0.effect(of: wait.value.index, hasBoundPassed: hasBoundPassed) }
             effects.answer(wait.call, .propagated(result))
         }
-        let replicas = replicaWaits.filter { $0.value.index <= appliedByAll || $0.value.deadline <= now }.keys.sorted()
+        let replicas = replicaWaits.filter { $0.value.index <= settledByAll || $0.value.deadline <= now }.keys.sorted()
         for replica in replicas { replicaWaits[replica] = nil }
         requestReports(reports, context, &effects)
         return replicas
@@ -117,12 +137,15 @@ struct Propagation {
     private func progress(_ reports: ReportTable, _ context: MemberContext) -> [Progress] {
         // A member that lacks this entry may use an older staleness bound or policy.
         let settingsIndex = context.state.cluster?.freshnessSince ?? .zero
+        let stale: [MemberID: LogIndex] = proof.staleMembers(context)
         let members = context.state.members.values.map { member in
             let reported = reports.latest(of: member.id)?.report.appliedIndex ?? .zero
             let index = member.id == context.id ? context.appliedIndex : reported
             let hasSettings: Bool = index >= settingsIndex || minimumIndex(of: member, reports) >= settingsIndex
             let refuses = context.state.stalenessPolicy(of: member.id) == .refuse
-            return Progress(member: member.name, index: index, refusesWhenStale: refuses && hasSettings)
+            return Progress(
+                member: member.name, index: index, refusesWhenStale: refuses && hasSettings,
+                staleUntil: stale[member.id] ?? .zero)
         }
         return members.sorted { $0.member < $1.member } + removals.thatMayAcceptTokens(context.state, now: context.now)
     }
@@ -139,7 +162,7 @@ struct Propagation {
     /// Asks the peers to report as soon as they have applied the awaited entry, so that the wait does not depend on the
     /// report interval. A replica lets the leader ask.
     private mutating func requestReports(_ reports: ReportTable, _ context: MemberContext, _ effects: inout Effects) {
-        let awaited = waits.waits.map(\.value) + replicaWaits.values.map(\.index)
+        let awaited = waits.waits.map(\.value.index) + replicaWaits.values.map(\.index)
         guard context.lifecycle.isRunning, let index = request.next(for: awaited) else { return }
         guard !context.isReplica else {
             if let leader = context.raft.leader { effects.send(.relayWanted(index), to: leader) }
@@ -157,7 +180,8 @@ struct Propagation {
             // A leader of version 0.2.0 may hold the entry back from other members until it receives this frame.
             guard appliedByPeer < index || peer == context.raft.leader else { continue }
             effects.send(.reportWanted(index), to: peer)
-            request.sent(to: peer)
+            // The connection to a member that was switched off can stay open, and no response will arrive.
+            if reports.isReachable(peer, now: context.now) { request.sent(to: peer) }
         }
     }
 
@@ -180,6 +204,26 @@ struct Propagation {
         let due = owedReports.filter { $0.value <= applied }.keys.sorted()
         for peer in due { owedReports[peer] = nil }
         return due
+    }
+
+    // MARK: - Stale members
+
+    /// Call this before Raft handles the message.
+    mutating func received(_ message: Message, at now: MonotonicInstant) { proof.received(message, at: now) }
+
+    mutating func received(_ stale: StaleMembers) { proof.received(stale) }
+
+    /// Call this after each step of Raft.
+    mutating func noteLeadership(_ context: MemberContext) { proof.noteLeadership(context) }
+
+    /// On the leader, tells the peers which members are stale.
+    func sendStaleMembers(
+        to peers: [MemberID], _ reports: ReportTable, _ context: MemberContext, _ effects: inout Effects
+    ) {
+        guard !peers.isEmpty, let stale: StaleMembers = proof.ownStatement(context) else { return }
+        for peer in peers where reports.supports(featureLevel: StaleMembers.featureLevel, peer, now: context.now) {
+            effects.send(.staleMembers(stale), to: peer)
+        }
     }
 
     // MARK: - This member's state
@@ -226,5 +270,6 @@ struct Propagation {
     mutating func retain(_ peers: Set<MemberID>, _ context: MemberContext) {
         owedReports = owedReports.filter { peers.contains($0.key) }
         appliedTimes.keep { peers.contains($0) || $0 == context.id }
+        proof.forgetOldRequests(now: context.now)
     }
 }

@@ -121,13 +121,10 @@ struct RemovedMembers {
     ) -> Propagation.Progress? {
         // A removed member is always reported at index zero, so no entry counts as applied on it. One that may still be
         // running after a restore can be part of another quorum, so it need not become stale.
-        if removed.mayBeRunning {
-            return Propagation.Progress(member: removed.name, index: .zero, refusesWhenStale: false)
-        }
+        if removed.mayBeRunning { return neverCertain(removed, state, now: now) }
         guard state.stalenessPolicy(of: removed.id) == .refuse else {
             // A member that a recovery left behind is no longer part of this cluster.
-            if removed.isLeftBehind { return nil }
-            return Propagation.Progress(member: removed.name, index: .zero, refusesWhenStale: false)
+            return removed.isLeftBehind ? nil : neverCertain(removed, state, now: now)
         }
         let removal: Removal? = removals[removed.id]
         let appliedIndex = max(removal?.note.appliedIndex ?? .zero, removed.joinedIndex)
@@ -138,5 +135,16 @@ struct RemovedMembers {
         let age = removal?.age(at: now) ?? .zero
         guard age <= Propagation.certainlyStale(after: bound) else { return nil }
         return Propagation.Progress(member: removed.name, index: .zero, refusesWhenStale: hasCurrentSettings)
+    }
+
+    /// Returns the progress of a removed member that no passing of time makes certain. Callers wait for it only until
+    /// this cluster's last confirmation of its state has expired.
+    private func neverCertain(
+        _ removed: RemovedMemberRecord, _ state: TrustState, now: MonotonicInstant
+    ) -> Propagation.Progress {
+        let age: Duration = removals[removed.id]?.age(at: now) ?? .zero
+        let isStale: Bool = age > Propagation.certainlyStale(after: state.settings.maxStalenessMilliseconds)
+        return Propagation.Progress(
+            member: removed.name, index: .zero, refusesWhenStale: false, staleUntil: isStale ? .max : .zero)
     }
 }

@@ -14,9 +14,9 @@ extension MemberCore {
             guard admits(id) else { return }
             reads.addBarrier(id, timeout: timeout, context, &effects)
             requestBarriers()
-        case .waitEverywhere(let index):
+        case .waitEverywhere(let index, let limit):
             guard admits(id) else { return }
-            propagation.begin(id, index: index, context, &effects)
+            propagation.begin(id, index: index, limit: limit, context, &effects)
             updatePropagation()
         case .transferLeadership(let name, let timeout):
             if let input = leadership.beginTransfer(id, to: name, timeout: timeout, context, &effects) { step(input) }

@@ -95,6 +95,7 @@ extension MemberCore {
         case .audit(let message): backfill.received(message, from: peer, context, &effects)
         case .relayAsked: relayReports(to: peer)
         case .relayed(let relayed): received(relayed, from: peer)
+        case .staleMembers(let stale): received(stale, from: peer)
         case .reportWanted(let index):
             propagation.oweReport(of: index, to: peer)
             sendReport(to: propagation.takeOwedReports(applied: context.appliedIndex))

@@ -8,8 +8,10 @@ extension MemberCore {
     /// Passes one input to Raft, and hands each part of its output to the driver or to an owner.
     func step(_ input: RaftInput) {
         guard context.lifecycle.isRunning else { return }
+        if case .received(let message) = input { propagation.received(message, at: context.now) }
         let output = raft.step(input)
         context.raft = RaftSummary(&raft)
+        propagation.noteLeadership(context)
         needsFlush = true
         for operation in output.storage {
             effects.append(.persist(operation, featureLevel: context.state.featureLevel))

@@ -28,6 +28,13 @@ extension MemberCore {
         updatePropagation()
     }
 
+    /// Only a voter can have been the leader.
+    func received(_ stale: StaleMembers, from peer: MemberID) {
+        guard context.isVoter(peer) else { return }
+        propagation.received(stale)
+        updatePropagation()
+    }
+
     func relayReports(to replica: MemberID) {
         // A member's trouble is a condition that its peers cannot observe, such as a full disk. Older members reject a
         // report that contains it.
@@ -36,12 +43,15 @@ extension MemberCore {
             reports.table.reportsToRelay(now: context.now, withTrouble: withTrouble)
             + propagation.reportsOfRemovedMembers(now: context.now)
         effects.send(.relayed(all), to: replica)
+        propagation.sendStaleMembers(to: [replica], reports.table, context, &effects)
     }
 
     func sendDueReports() { sendReport(to: reports.takeDuePeers(context, &effects)) }
 
     func sendReport(to peers: [MemberID]) {
         guard !peers.isEmpty, context.lifecycle.isRunning else { return }
+        // A replica gets the statement with the relayed reports, which it requests while a caller waits.
+        propagation.sendStaleMembers(to: peers.filter { !context.isReplica($0) }, reports.table, context, &effects)
         var report = ownReport()
         guard let trouble = MemberTrouble(context, isRecovering: raft.isRecovering) else {
             return reports.send(report, to: peers, &effects)

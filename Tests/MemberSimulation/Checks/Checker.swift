@@ -119,11 +119,14 @@ final class Checker {
     }
 
     /// Handles the response of `wait=everywhere`.
-    func propagated(_ tokenID: String, to members: [MemberEffect], on process: MemberProcess) {
+    func propagated(_ tokenID: String, to members: [MemberEffect], since start: TrueTime, on process: MemberProcess) {
         answered(tokenID, members, on: process)
         guard members.allSatisfy(\.isCertain) else { return cluster.coverage.note(.everywhereUncertain) }
         cluster.coverage.note(
             members.contains { $0.standing == .stale } ? .everywhereWithStaleMember : .everywhereWithAllApplied)
+        if members.contains(where: { $0.standing == .stale }), !isOlderThanBound(start, on: process) {
+            cluster.coverage.note(.everywhereWithoutWaitingForStaleMember)
+        }
         if cluster.liveProcesses.contains(where: { tokens.isValid(tokenID, in: $0.view) }) {
             cluster.coverage.note(.everywhereWithUninformedMember)
         }

@@ -6,6 +6,8 @@ struct Coverage: Sendable {
         case everywhereWithStaleMember
         /// A member still lacked the revocation, so only its staleness made it reject the token.
         case everywhereWithUninformedMember
+        /// A member was stale before the revocation, so the response did not wait for the staleness bound.
+        case everywhereWithoutWaitingForStaleMember
         case everywhereWithRemovedMember
         case everywhereThroughReplica
         case everywhereUncertain

@@ -183,11 +183,12 @@ final class SimulatedCluster {
                 }
                 return
             }
+            let start: TrueTime = now
             calls.begin(.waitEverywhere(committed.index), on: process) { [unowned self] result in
                 guard case .propagated(let members) = result else { return }
                 revocation.members = Dictionary(
                     members.map { ($0.member, $0.standing) }, uniquingKeysWith: { first, _ in first })
-                checker.propagated(tokenID, to: members, on: process)
+                checker.propagated(tokenID, to: members, since: start, on: process)
             }
         }
         return revocation

@@ -50,6 +50,13 @@
                     .effectiveEverywhere,
                     { $0.faults.contains(.isolateFreshMember) && $0.profile.clockErrorPerMillion > 0 && $0.isFast }
                 )
+            case .ignoresEarlierLeaders:
+                (.effectiveEverywhere, { $0.profile.voters > 1 && $0.faults.contains(.isolate) })
+            case .ignoresDetouredRequests:
+                (
+                    .effectiveEverywhere,
+                    { $0.faults.contains(.blockOneDirection) && $0.profile.settings.maxStalenessMilliseconds <= 2_000 }
+                )
             case .ignoresRemovedMembers: (.effectiveEverywhere, { $0.faults.contains(.removeIsolatedMember) })
             case .refusesChangeOfferedTwice:
                 (.honestFailure, { $0.faults.contains(.crashLeaderDuringBurst) && $0.limitsUncommittedEntries })
