@@ -93,7 +93,7 @@ let package = Package(
         layer("Cluster", ["MemberCore", "Raft", "TrustStore", "Tokens", "Intake", "JOSE", "Storage", "HTTP", "TLS", crypto, "EventLoop", "Notation", collections, httpTypes, logging]),
         .plugin(name: "EmbedConsole", capability: .buildTool(), path: "cluster/EmbedConsole"),
         .target(name: "Console", exclude: ["Web"], swiftSettings: strict, plugins: ["EmbedConsole"]),
-        layer("Bodies", ["TrustStore", "Tokens", "JOSE", crypto, "Notation"]),
+        layer("Bodies", ["TrustStore", "Tokens", "Intake", "JOSE", crypto, "Notation"]),
         layer("Health", ["Bodies", "Tokens", "JOSE", crypto, "EventLoop", "Notation"], settings: unoptimized),
         layer("SignIn", ["Bodies", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", httpTypes], settings: unoptimized),
         layer("API", ["Bodies", "Health", "SignIn", "Console", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "Raft", "HTTP", "TLS", crypto, "EventLoop", "Notation", httpTypes, logging, collections]),

@@ -1,8 +1,8 @@
-import JOSE
+package import JOSE
 import Notation
 
-/// Parses a time: RFC 3339 with any offset, a UTC date, `today`, `tomorrow`, Unix seconds, or a duration relative to
-/// now.
+/// Parses the times that users give to the API, to the CLI and in imported files: a timestamp with any offset, a UTC
+/// date, Unix seconds, `today`, `tomorrow`, or a duration relative to now.
 package enum TimeText {
     /// The direction of a bare duration. `--since 12h` is in the past, and `--expires-at 30d` is in the future.
     package enum Direction: Sendable { case past, future }
@@ -11,6 +11,10 @@ package enum TimeText {
         case unreadable
         case ambiguous(String)
     }
+
+    /// The error text for a field that `absoluteSeconds` rejects. It does not repeat the value, which could be a secret.
+    package static let absoluteRule: String =
+        "must be a date, Unix seconds (not milliseconds), or a time with its zone, such as 2027-01-31T12:00:00Z"
 
     private static let day: Int64 = 86_400
     /// As seconds, this value is in the year 5138. As milliseconds, it is in 1973.
@@ -21,7 +25,7 @@ package enum TimeText {
     /// Returns the range of Unix seconds that the text denotes, which is either one second or a whole day.
     package static func seconds(_ text: String, now: Int64, _ direction: Direction) throws(Flaw) -> ClosedRange<Int64> {
         let text = PlainText.trimmed(PlainText.visible(text))
-        if let seconds = try unixSeconds(text) { return seconds...seconds }
+        if let range = try absoluteRange(text) { return range }
         let today = now - now % day
         switch text.lowercased() {
         case "now": return now...now
@@ -30,13 +34,31 @@ package enum TimeText {
         case "tomorrow": return wholeDay(today + day)
         default: break
         }
+        let seconds = try relative(text, now: now, direction)
+        return seconds...seconds
+    }
+
+    /// Parses a time that does not depend on the current time, so that a repeated request means the same. A date means
+    /// its first second. A JSON integer means Unix seconds.
+    package static func absoluteSeconds(_ value: JSON) throws(Flaw) -> Int64 {
+        guard let given: String = value.stringValue ?? value.integerValue.map(String.init) else { throw .unreadable }
+        let text: String = PlainText.trimmed(PlainText.visible(given))
+        // A shorter number is more likely a lifetime or a year than a time before 2001.
+        guard text.utf8.count >= dateLength, let seconds: Int64 = try absoluteRange(text)?.lowerBound,
+            (0...RFC3339.secondsMax).contains(seconds)
+        else { throw .unreadable }
+        return seconds
+    }
+
+    /// Returns nil if the text is not Unix seconds, a date or a timestamp.
+    private static func absoluteRange(_ text: String) throws(Flaw) -> ClosedRange<Int64>? {
+        if let seconds = try unixSeconds(text) { return seconds...seconds }
         if text.utf8.count == dateLength, let seconds = midnight(of: text) { return wholeDay(seconds) }
-        if let seconds = try dateTime(text) { return seconds...seconds }
+        if let seconds = try TimestampText.seconds(text) { return seconds...seconds }
         if isDateOfUnknownOrder(text) {
             throw .ambiguous("the order of day and month is ambiguous; write the year first, as in 2026-01-31")
         }
-        let seconds = try relative(text, now: now, direction)
-        return seconds...seconds
+        return nil
     }
 
     private static func wholeDay(_ start: Int64) -> ClosedRange<Int64> { start...(start + day - 1) }
@@ -59,43 +81,6 @@ package enum TimeText {
             throw .ambiguous("write a date as \(date); as Unix seconds, this number is a time in 1970")
         }
         return seconds
-    }
-
-    /// Parses `2026-01-31T12:00[:00[.5]]` followed by an offset. A space may replace the `T`. Returns nil if the text
-    /// is not a date and time.
-    private static func dateTime(_ text: String) throws(Flaw) -> Int64? {
-        let date = String(text.prefix(dateLength))
-        guard text.utf8.count > dateLength + 1, midnight(of: date) != nil else { return nil }
-        guard let separator = text.dropFirst(dateLength).first, "Tt ".contains(separator) else { return nil }
-
-        let clockAndZone = text.dropFirst(dateLength + 1)
-        var clock = String(clockAndZone.prefix { $0.isNumber || $0 == ":" || $0 == "." })
-        let zone = clockAndZone.dropFirst(clock.count).drop { $0 == " " }
-        let lacksSeconds: Bool = clock.utf8.count == "12:00".utf8.count
-        if lacksSeconds { clock += ":00" }
-
-        guard let localSeconds = RFC3339.seconds("\(date)T\(clock)Z") else { return nil }
-        guard !zone.isEmpty else {
-            throw .ambiguous("the time zone is missing; write \(text)Z for UTC, or add an offset such as +01:00")
-        }
-        guard let offset = offsetSeconds(ofZone: String(zone)) else { return nil }
-        return localSeconds - offset
-    }
-
-    /// Parses `Z`, `UTC`, `GMT`, `+01:00` or `-0130`.
-    private static func offsetSeconds(ofZone zone: String) -> Int64? {
-        if ["z", "utc", "gmt"].contains(zone.lowercased()) { return 0 }
-        let sign: Int64
-        switch zone.first {
-        case "+": sign = 1
-        case "-": sign = -1
-        default: return nil
-        }
-        let digits = zone.dropFirst().filter { $0 != ":" }
-        guard digits.utf8.count == 4, let number = Int64(digits), number >= 0 else { return nil }
-        let (hours, minutes) = number.quotientAndRemainder(dividingBy: 100)
-        guard hours <= 23, minutes <= 59 else { return nil }
-        return sign * (hours * 3_600 + minutes * 60)
     }
 
     /// `31.1.2026`, `1/31/2026`, `31/01/26`.

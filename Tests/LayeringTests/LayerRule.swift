@@ -39,7 +39,7 @@ struct LayerRule: Sendable, CustomTestStringConvertible {
         LayerRule("MemberCore", imports: ["Raft", "TrustStore", "Tokens", "JOSE", "Instants", "Notation"]),
         LayerRule("Cluster", imports: ["MemberCore", "Raft", "TrustStore", "Tokens", "Intake", "JOSE", "Storage", "HTTP", "TLS", "Crypto", "EventLoop", "Notation"]),
         LayerRule("Console"),
-        LayerRule("Bodies", imports: ["TrustStore", "Tokens", "JOSE", "Crypto", "Notation"]),
+        LayerRule("Bodies", imports: ["TrustStore", "Tokens", "Intake", "JOSE", "Crypto", "Notation"]),
         LayerRule("Health", imports: ["Bodies", "Tokens", "JOSE", "Crypto", "EventLoop", "Notation"]),
         LayerRule("SignIn", imports: ["Bodies", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation"]),
         LayerRule("Commands", imports: ["CLinux", "Bodies", "Health", "SignIn", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", "YAMLSyntax"]),

@@ -1,3 +1,4 @@
+import Intake
 import JOSE
 import Notation
 
@@ -130,13 +131,14 @@ extension FieldKind<Int64> {
             })
     }
 
-    /// Unix seconds, written in RFC 3339 format.
+    /// Unix seconds, written in RFC 3339 format. A request may use any form that `TimeText` reads as an absolute time.
     static var time: Self {
-        let read: @Sendable (JSON) -> Int64? = { $0.stringValue.flatMap { RFC3339.seconds($0) } }
+        let readWritten: @Sendable (JSON) -> Int64? = { $0.stringValue.flatMap { RFC3339.seconds($0) } }
+        let read: @Sendable (JSON) -> Int64? = { readWritten($0) ?? (try? TimeText.absoluteSeconds($0)) }
         return Self(
-            .time, read: read, write: { .string(RFC3339.text($0)) },
+            .time, read: read, write: { .string(RFC3339.text($0)) }, accepts: { readWritten($0) != nil },
             check: { (name, reader) throws(JSONFieldError) in
-                if read(try reader.value(name)) == nil { throw reader.error(name, "must be an RFC 3339 time in UTC") }
+                if read(try reader.value(name)) == nil { throw reader.error(name, TimeText.absoluteRule) }
             })
     }
 }

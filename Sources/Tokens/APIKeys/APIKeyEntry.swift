@@ -1,6 +1,5 @@
 internal import Intake
 package import JOSE
-internal import Notation
 package import TrustStore
 
 /// Reads one key of an import. A line of a JSON Lines file and an element of the request have the same fields.
@@ -127,41 +126,13 @@ package enum APIKeyEntry {
         guard let value, value != "infinity" else {
             return secondsMax > 0 ? now + secondsMax : StoredAPIKey.neverExpiresAt
         }
-        var text: String = value.stringValue ?? ""
-        if let seconds: Int64 = value.integerValue { text = String(seconds) }
-        let end: Int64 = try time(text)
+        guard let end: Int64 = try? TimeText.absoluteSeconds(value) else {
+            throw JSONFieldError(field: "expires_at", TimeText.absoluteRule + "; leave it empty for no expiry")
+        }
         guard secondsMax == 0 || end <= now + secondsMax else {
             throw JSONFieldError(
                 field: "expires_at", "is later than the role or the setting api_key_seconds_max allows")
         }
         return end
-    }
-
-    /// A duration is rejected, because a repeated import would read it differently.
-    private static func time(_ text: String) throws(JSONFieldError) -> Int64 {
-        let whole: String = hasOffsetWithoutMinutes(text) ? text + ":00" : text
-        guard beginsLikeAbsoluteTime(whole), let seconds = try? TimeText.seconds(whole, now: 0, .future).lowerBound,
-            (0...RFC3339.secondsMax).contains(seconds)
-        else {
-            throw JSONFieldError(
-                field: "expires_at",
-                "must be a date, Unix seconds (not milliseconds), or a time with its zone, such as 2027-01-31T12:00:00Z; leave it empty for no expiry"
-            )
-        }
-        return seconds
-    }
-
-    /// PostgreSQL omits the minutes of an offset, as in `2027-01-31 12:00:00+01`.
-    private static func hasOffsetWithoutMinutes(_ text: String) -> Bool {
-        guard text.utf8.count >= "2027-01-31 12:00+01".utf8.count, let sign: Character = text.dropLast(2).last else {
-            return false
-        }
-        return sign == "+" || sign == "-"
-    }
-
-    /// A date and a current time in Unix seconds both have at least ten characters, and begin with four digits.
-    private static func beginsLikeAbsoluteTime(_ text: String) -> Bool {
-        let digits: ClosedRange<UInt8> = UInt8(ascii: "0")...UInt8(ascii: "9")
-        return text.utf8.count >= 10 && text.utf8.prefix(4).allSatisfy(digits.contains)
     }
 }
