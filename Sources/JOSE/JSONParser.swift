@@ -17,6 +17,13 @@ extension JSON {
         try self.init(trusting: bytes.span)
     }
 
+    /// A response wraps values that a request could nest as deeply as the usual limit allows, so its limit is higher.
+    package init(response bytes: [UInt8]) throws(JSONError) {
+        var parser = JSONParser(boundsMarks: false)
+        parser.depthLimit = 2 * JSONParser.depthMax
+        self = try parser.parse(bytes.span)
+    }
+
     package init(parsing bytes: [UInt8]) throws(JSONError) {
         try self.init(parsing: bytes.span)
     }
@@ -48,6 +55,7 @@ struct JSONParser {
     private(set) var position = 0
     /// Whether text that takes long to compare is refused.
     let boundsMarks: Bool
+    fileprivate var depthLimit: Int = depthMax
     private var valuesLeft: Int
 
     init(boundsMarks: Bool = true, valuesMax: Int = .max) {
@@ -112,7 +120,7 @@ struct JSONParser {
     }
 
     private mutating func array(_ bytes: Span<UInt8>, depth: Int) throws(JSONError) -> [JSON] {
-        guard depth <= Self.depthMax else { throw error(.tooDeep) }
+        guard depth <= depthLimit else { throw error(.tooDeep) }
         advance()
         var elements: [JSON] = []
         skipSpace(bytes)
@@ -127,7 +135,7 @@ struct JSONParser {
     }
 
     private mutating func object(_ bytes: Span<UInt8>, depth: Int) throws(JSONError) -> JSONObject {
-        guard depth <= Self.depthMax else { throw error(.tooDeep) }
+        guard depth <= depthLimit else { throw error(.tooDeep) }
         advance()
         var members = UniqueMembers()
         skipSpace(bytes)

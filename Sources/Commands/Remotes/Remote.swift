@@ -181,7 +181,7 @@ package struct Remote {
     package func metadata(of response: ClientResponse) throws(CommandFailure) -> JSON {
         let envelope: JSON
         do throws(JSONError) {
-            envelope = try JSON(trusting: response.body)
+            envelope = try JSON(response: response.body)
         } catch {
             throw .unreachable("the response from \(name) (HTTP status \(response.status.code)) is not a Credence response; check the address and port")
         }

@@ -118,7 +118,7 @@ package enum APIKeyEntry {
         guard let object: JSONObject = value.objectValue else {
             throw JSONFieldError(field: "metadata", "must be a JSON object")
         }
-        return try APIKeyMinter.encoded(object)
+        return try APIKeyMetadata.encoded(object)
     }
 
     /// An entry without an expiry gets the longest lifetime that is allowed. If there is no limit, it never expires.

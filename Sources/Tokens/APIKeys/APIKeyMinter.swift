@@ -14,7 +14,7 @@ package enum APIKeyMinter {
         do throws(JSONFieldError) {
             try request.checkForAPIKey(secondsMax: secondsMax)
             stored = StoredAPIKey(
-                hash: secret.hash, prefix: secret.prefix, lastFour: secret.lastFour, metadata: try encoded(metadata))
+                hash: secret.hash, prefix: secret.prefix, lastFour: secret.lastFour, metadata: try APIKeyMetadata.encoded(metadata))
         } catch {
             throw .invalid(error)
         }
@@ -35,17 +35,6 @@ package enum APIKeyMinter {
         ]
         try TokenMinter.checkIsAlive(claims, keyID: "", in: view, at: now)
         return record
-    }
-
-    /// The stored form of a key's metadata. It is nil for an empty object.
-    package static func encoded(_ metadata: JSONObject?) throws(JSONFieldError) -> [UInt8]? {
-        guard let metadata, !metadata.isEmpty else { return nil }
-        let bytes: [UInt8] = JSON.object(metadata).encoded()
-        guard bytes.count <= StoredAPIKey.metadataBytesMax else {
-            throw JSONFieldError(field: "metadata", "must be at most \(StoredAPIKey.metadataBytesMax) bytes of JSON")
-        }
-        // The encoder's buffer is usually much larger than the text, and the state keeps it.
-        return bytes.map(\.self)
     }
 }
 

@@ -124,7 +124,7 @@ enum APIKeyEndpoints {
         grant.audiences = edit.audiences ?? record.audiences ?? []
         // Zero means that the setting for the longest lifetime does not apply. `grant` has no lifetime to check.
         try grant.checkForAPIKey(secondsMax: 0)
-        if let metadata: JSONObject = body.metadata { edit.metadata = try APIKeyMinter.encoded(metadata) ?? [] }
+        if let metadata: JSONObject = body.metadata { edit.metadata = try APIKeyMetadata.encoded(metadata) ?? [] }
         guard edit != APIKeyEdit(of: record) else { throw Problem.badRequest("the request has no field to change") }
         return edit
     }
