@@ -28,6 +28,31 @@ struct APIKeyCommandTests {
         ]
     }()
 
+    /// The formats of feature level 6. The conditions in them do not match any state.
+    static let conditions: [any Change] = {
+        var ending = APIKeyEdit(of: NamedTokenRecord(token: created(1)))
+        ending.endsOverlap = true
+        var addition = AddIssuerRule(Fixtures.rule, to: "github")
+        addition.expectedVersion = LogIndex(5)
+        var removal = RemoveIssuerRule("deploy", of: "github")
+        removal.expectedVersion = LogIndex(5)
+        return [RecordKeyExport(count: 2), EditAPIKeys([ending]), addition, removal]
+            + conditionalChanges(expecting: [1])
+    }()
+
+    private static func conditionalChanges(expecting values: [UInt8]) -> [any Change] {
+        var edit = APIKeyEdit(of: NamedTokenRecord(token: created(1)))
+        edit.name = "other"
+        let changes: [any ConditionalTokenChange] = [
+            EditAPIKeys([edit]), rotation(of: 1, to: 9, overlap: 0), RemoveNamedToken(id: hash(1).tokenID, reason: nil),
+        ]
+        return changes.map { change in
+            var conditional = change
+            conditional.expectedValues = values
+            return conditional
+        }
+    }
+
     private static func hash(_ number: Int) -> APIKeyHash {
         let bytes = (0..<32).map { UInt8(truncatingIfNeeded: number >> ($0 % 4 * 8)) }
         return APIKeyHash(bytes.span) ?? APIKeyHash()
@@ -67,6 +92,22 @@ struct APIKeyCommandTests {
     func featureLevel() {
         #expect(Self.changes.map(\.featureLevel) == [4, 4, 4] && Self.edits.allSatisfy { $0.featureLevel == 5 })
         #expect(Log.founded().state.namedTokensMax == 100_000 && Self.log().state.namedTokensMax == 1_000_000)
+    }
+
+    @Test("a conditional change needs feature level 6, and fails if the key has changed", arguments: 0..<3)
+    func condition(position: Int) throws {
+        #expect(Self.conditions.allSatisfy { $0.featureLevel == 6 })
+        var log = Self.log()
+        log.apply(RaiseFeatureLevel(6))
+        log.apply(Self.created(1))
+        let before = try #require(log.state.namedTokens[Self.hash(1).tokenID]).editableValues
+        log.apply(Self.rotation(of: 1, to: 2, overlap: 60))
+        #expect(log.apply(Self.conditionalChanges(expecting: before)[position]).refusal == .versionChanged)
+        var record = try #require(log.state.namedTokens[Self.hash(1).tokenID])
+        // A use is not a change.
+        record.lastUsedOn = UTCDay(containing: Fixtures.startSeconds)
+        record.token.apiKey?.previousSecrets[0].lastUsedOn = record.lastUsedOn
+        #expect(log.apply(Self.conditionalChanges(expecting: record.editableValues)[position]).refusal == nil)
     }
 
     @Test("the log rejects a key without an audience, or with access to the cluster")

@@ -11,6 +11,7 @@ const sentences = {
   forget_verifiers: 'removed ephemeral verifiers',
   settle_previous_members: 'updated the status of members from before a restore',
   record_backup: 'downloaded a backup',
+  record_key_export: 'exported the hashes of API keys',
   leader_began: 'A new leader was elected',
   voters_changed: 'The voters are now {voters}',
   raise_feature_level: 'The feature level was raised to {level}',

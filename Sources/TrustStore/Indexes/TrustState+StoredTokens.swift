@@ -8,6 +8,13 @@ extension TrustState {
         namedTokens.records(.creation, after: last, isDescending: newestFirst)
     }
 
+    /// Continues `tokensByCreation` after a token that may have been deleted since.
+    package func tokensByCreation(afterID id: String, createdAt: Int64) -> AnySequence<NamedTokenRecord> {
+        var last = NamedTokenRecord(createdAt: createdAt)
+        last.token.id = id
+        return tokensByCreation(after: last)
+    }
+
     /// Stored tokens that expire after `time`, sorted by expiry time and then by ID. Keys without an expiry are omitted.
     package func tokensByExpiry(after time: Int64) -> AnySequence<NamedTokenRecord> {
         let nextSecond: Int64 = time == .max ? .max : time + 1

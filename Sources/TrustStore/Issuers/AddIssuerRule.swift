@@ -1,13 +1,14 @@
-import Raft
+package import Raft
 
 /// Appends a rule to an issuer's rules.
-package struct AddIssuerRule: AppliedChange {
+package struct AddIssuerRule: AppliedChange, ConditionalChange {
     static let kind = ChangeKind("add_issuer_rule", event: "issuer-updated", since: 2)
     var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .recorded(.issuer)) }
 
     package var issuer = ""
     /// An unnamed rule is named after the index of its log entry.
     package var rule = IssuerRule()
+    package var expectedVersion: LogIndex?
 
     init() {}
 
@@ -19,12 +20,14 @@ package struct AddIssuerRule: AppliedChange {
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("issuer", &issuer, .issuerName, shown: true)
         visit("rule", &rule)
+        visit("expected_version", &expectedVersion, since: 6)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("issuers", issuer) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         var record = try step.issuer(issuer)
+        try checkVersion(record.version)
         try step.checkRoom(record.rules.count, below: StateLimits.issuerRulesMax, "rules of this issuer")
         var rule = rule
         if rule.name.isEmpty { rule.name = String(step.index.rawValue) }

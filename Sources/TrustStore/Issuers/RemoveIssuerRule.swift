@@ -1,10 +1,13 @@
+package import Raft
+
 /// Removes a rule. Tokens that were derived from the issuer's tokens before this change are then rejected.
-package struct RemoveIssuerRule: AppliedChange {
+package struct RemoveIssuerRule: AppliedChange, ConditionalChange {
     static let kind = ChangeKind("remove_issuer_rule", event: "issuer-updated", since: 2)
     var facts: ChangeFacts { ChangeFacts(access: .removed, trust: .recorded(.issuer)) }
 
     package var issuer = ""
     package var name = ""
+    package var expectedVersion: LogIndex?
 
     init() {}
 
@@ -16,14 +19,16 @@ package struct RemoveIssuerRule: AppliedChange {
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("issuer", &issuer, .issuerName, shown: true)
         visit("name", &name, .issuerName, shown: "rule")
+        visit("expected_version", &expectedVersion, since: 6)
     }
 
-    func repetition(in state: TrustState) -> Repetition { Repetition(changes: [self]) }
+    func repetition(in state: TrustState) -> Repetition { Repetition(changes: [RemoveIssuerRule(name, of: issuer)]) }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("issuers", issuer) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         var record = try step.issuer(issuer)
+        try checkVersion(record.version)
         guard record.rules.contains(where: { $0.name == name }) else {
             throw CommandRefusal(.issuerRuleUnknown, "the issuer \"\(issuer)\" has no rule \"\(name)\"")
         }

@@ -11,9 +11,12 @@ extension ConditionalChange {
     package static var conditionLevel: Int64 { 3 }
 
     func checkVersion(_ version: LogIndex) throws(CommandRefusal) {
-        guard expectedVersion == nil || expectedVersion == version else {
-            throw CommandRefusal(
-                .versionChanged, "the resource has changed since you read it; read it again, then retry")
-        }
+        guard expectedVersion == nil || expectedVersion == version else { throw .resourceChanged }
+    }
+}
+
+extension CommandRefusal {
+    package static var resourceChanged: CommandRefusal {
+        CommandRefusal(.versionChanged, "the resource has changed since you read it; read it again, then retry")
     }
 }

@@ -18,6 +18,8 @@ package struct APIKeyEdit: Sendable, Equatable, Record {
     package var isDisabled: Bool?
     /// An empty ID removes the key from its role.
     package var roleID: String?
+    /// Ends every secret that a rotation replaced.
+    package var endsOverlap: Bool = false
 
     init() {}
 
@@ -38,6 +40,7 @@ package struct APIKeyEdit: Sendable, Equatable, Record {
         visit("expires_at", &expiresAt, .time, shown: true)
         visit("disabled", &isDisabled, shown: true)
         visit("role_id", &roleID, shown: true)
+        visit("end_overlap", &endsOverlap, shown: true, absent: false, since: 6)
     }
 
     /// Whether the key could do something as `new` that it could not do as `old`.
@@ -52,7 +55,23 @@ package struct APIKeyEdit: Sendable, Equatable, Record {
         // Services can base decisions on the metadata, so any change to it counts.
         let changesMetadata: Bool = new.apiKey?.metadata != old.apiKey?.metadata
         let changesOwner: Bool = new.roleID != old.roleID || !new.subject.hasSameBytes(as: old.subject)
+        let gainsSecret: Bool = (new.apiKey?.previousSecrets.count ?? 0) > (old.apiKey?.previousSecrets.count ?? 0)
         return becomesEnabled || livesLonger || gainsScope || gainsAudience || changesMetadata || changesOwner
+            || gainsSecret
+    }
+
+    /// Whether the edit narrows the key in a way that the key's role could reverse. A role cannot enable a key that an
+    /// administrator disabled, bring back a secret, or change the subject.
+    package func isReversibleByRole(in state: TrustState) -> Bool {
+        guard let old: NamedTokenRecord = state.namedTokens[id], var key: StoredAPIKey = old.apiKey else {
+            return false
+        }
+        if let metadata { key.metadata = metadata.isEmpty ? nil : metadata }
+        var new: NamedTokenRecord = applied(to: old, key: key)
+        guard let roleID: String = new.roleID, state.roles[roleID]?.allows(.tokens) == true else { return false }
+        new.roleID = old.roleID
+        new.token.subject = old.subject
+        return Self.widens(new, to: old)
     }
 
     /// Throws if the log would reject the edit from an administrator.
@@ -95,6 +114,7 @@ package struct APIKeyEdit: Sendable, Equatable, Record {
         var key: StoredAPIKey = old
         if let metadata { key.metadata = metadata.isEmpty ? nil : metadata }
         if let lastFour { key.lastFour = lastFour }
+        if endsOverlap { key.previousSecrets = [] }
         if let isDisabled { key.holds = isDisabled ? [Self.prevailingHold(old.disabled, adding: hold)] : [] }
         return key
     }

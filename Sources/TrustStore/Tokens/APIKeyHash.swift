@@ -31,6 +31,11 @@ package struct APIKeyHash: Sendable, Hashable {
     /// The whole hash in base64url.
     package var text: String { base64URL(ofFirst: Self.byteCount) }
 
+    package var hexadecimal: String {
+        let bytes: InlineArray<32, UInt8> = digest
+        return Hex.encode(bytes.indices.map { bytes[$0] })
+    }
+
     /// The position of the hash in `TokenIndex.secret`. Different hashes can have the same rank.
     var rank: Int64 { Int64(truncatingIfNeeded: words.0) }
 

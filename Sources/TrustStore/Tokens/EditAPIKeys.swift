@@ -1,11 +1,13 @@
 /// Changes API keys without changing their secrets. The issue time stays, so no edit escapes a revocation.
-package struct EditAPIKeys: AppliedChange {
+package struct EditAPIKeys: AppliedChange, ConditionalTokenChange {
     static let kind = ChangeKind("edit_api_keys", event: "tokens-updated", since: 5)
     var facts: ChangeFacts { ChangeFacts(access: .edited(narrows: narrows), trust: .unchanged) }
     var recordsTrace: Bool { true }
 
     private(set) var edits: [APIKeyEdit] = []
     private var reason: String?
+    /// Applies to the key of the first edit.
+    package var expectedValues: [UInt8]?
 
     init() {}
 
@@ -24,6 +26,7 @@ package struct EditAPIKeys: AppliedChange {
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("edits", &edits, max: ImportAPIKeys.countMax)
         visit("reason", &reason, .text, shown: true)
+        visit("expected_values", &expectedValues, max: Self.expectedBytesMax, since: 6)
     }
 
     /// The audit log shows the new values of a single edit, but only the IDs of several edits.
@@ -54,6 +57,7 @@ package struct EditAPIKeys: AppliedChange {
     func tokenSubjects(in state: TrustState) -> [String] { edits.map(\.subject) + edits.compactMap(\.newSubject) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        try checkValues(of: edits.first.flatMap { step.state.namedTokens[$0.id] })
         for edit in edits {
             let record = try edit.editedRecord(in: step.state, hold: step.hold(reason: reason), caller: step.trace)
             step.put(record)

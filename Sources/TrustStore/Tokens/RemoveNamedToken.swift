@@ -1,5 +1,5 @@
 /// Deletes the record and revokes the token.
-package struct RemoveNamedToken: AppliedChange {
+package struct RemoveNamedToken: AppliedChange, ConditionalTokenChange {
     static let kind = ChangeKind("remove_named_token", event: "token-revoked")
     var facts: ChangeFacts { .removal }
 
@@ -7,6 +7,7 @@ package struct RemoveNamedToken: AppliedChange {
     package var reason: String?
     /// For the audit log, which outlives the record.
     private var tokenSubject: String?
+    package var expectedValues: [UInt8]?
 
     init() {}
 
@@ -19,6 +20,7 @@ package struct RemoveNamedToken: AppliedChange {
         visit("id", &id, .key, shown: "token_id")
         visit("reason", &reason, .text, shown: true)
         visit("subject", &tokenSubject, shown: true, since: 5)
+        visit("expected_values", &expectedValues, max: Self.expectedBytesMax, since: 6)
     }
 
     mutating func nameSubject(in state: TrustState) { tokenSubject = state.namedTokens[id]?.subject }
@@ -48,6 +50,7 @@ package struct RemoveNamedToken: AppliedChange {
         guard let token = step.state.namedTokens[id] else {
             throw CommandRefusal(.namedTokenUnknown, "no token with this id is recorded")
         }
+        try checkValues(of: token)
         let result = try RevokeToken(tokenID: id, expiresAt: token.expiresAt, reason: reason).apply(to: &step)
         step.removeToken(id)
         return result

@@ -4,7 +4,7 @@ import HashTreeCollections
 ///
 /// With an overlap, the replaced secret stays valid for that long, and the overlaps of earlier rotations continue.
 /// Without an overlap, all earlier secrets are rejected immediately.
-package struct RotateAPIKey: AppliedChange {
+package struct RotateAPIKey: AppliedChange, ConditionalTokenChange {
     static let kind = ChangeKind("rotate_api_key", event: "token-rotated", since: Feature.apiKeys.level)
     var facts: ChangeFacts { .removal }
     var recordsTrace: Bool { true }
@@ -17,6 +17,7 @@ package struct RotateAPIKey: AppliedChange {
     private var overlapSeconds: Int64 = 0
     /// For the audit log, which outlives the record.
     private var keySubject: String?
+    package var expectedValues: [UInt8]?
 
     init() {}
 
@@ -35,6 +36,7 @@ package struct RotateAPIKey: AppliedChange {
         visit("last_four", &lastFour, .key, shown: true)
         visit("overlap_seconds", &overlapSeconds, .span, shown: true)
         visit("subject", &keySubject, shown: true, since: 5)
+        visit("expected_values", &expectedValues, max: Self.expectedBytesMax, since: 6)
     }
 
     mutating func nameSubject(in state: TrustState) { keySubject = state.namedTokens[id]?.subject }
@@ -51,6 +53,7 @@ package struct RotateAPIKey: AppliedChange {
         guard var record: NamedTokenRecord = step.state.namedTokens[id], var key: StoredAPIKey = record.apiKey else {
             throw CommandRefusal(.apiKeyUnknown)
         }
+        try checkValues(of: record)
         guard !Self.hasEnded(record, in: step) else { throw CommandRefusal(.apiKeyEnded) }
         guard step.state.apiKey(withHash: hash) == nil else { throw .invalid("hash", "belongs to a stored key") }
         // The caller learns the new secret, so the key also descends from the caller.
