@@ -8,6 +8,7 @@ package import TrustStore
 package enum APIKeyEntry {
     package static let fieldNames: [String] = [
         "sha256", "sha512", "subject", "name", "scopes", "audience", "expires_at", "last_four", "metadata",
+        "sha512_prefix",
     ]
 
     /// A shorter name or subject is not checked for being the key itself.
@@ -72,24 +73,27 @@ package enum APIKeyEntry {
     }
 
     private static func secret(_ reader: inout JSONObjectReader) throws(JSONFieldError) -> StoredAPIKey {
-        let isSHA512: Bool = try reader.optionalString("sha512") != nil
-        if isSHA512, reader.has("sha256") { throw JSONFieldError(field: "sha512", "cannot be combined with sha256") }
+        let given: [String] = ["sha256", "sha512", "sha512_prefix"].filter { reader.has($0) }
+        guard given.count <= 1 else { throw JSONFieldError(field: given[1], "cannot be combined with \(given[0])") }
+        let field: String = given.first ?? "sha256"
         var secret = StoredAPIKey(
-            hash: try hash(&reader, isSHA512: isSHA512), prefix: nil, lastFour: try lastFour(&reader),
+            hash: try hash(&reader, in: field), prefix: nil, lastFour: try lastFour(&reader),
             metadata: try metadata(&reader))
-        secret.isSHA512 = isSHA512
+        secret.isSHA512 = field != "sha256"
         return secret
     }
 
-    private static func hash(_ reader: inout JSONObjectReader, isSHA512: Bool) throws(JSONFieldError) -> APIKeyHash {
-        let field: String = isSHA512 ? "sha512" : "sha256"
+    /// `sha512_prefix` is the first half of a SHA-512 hash, which is all that a cluster stores and can export.
+    private static func hash(_ reader: inout JSONObjectReader, in field: String) throws(JSONFieldError) -> APIKeyHash {
+        let isSHA512: Bool = field == "sha512"
         let text: String = try reader.string(field)
         guard let (hash, hasSHA512Length) = APIKeyHash.parsing(text) else {
             throw JSONFieldError(
                 field: field,
                 text.contains("$")
                     ? "is a salted hash, such as bcrypt or PBKDF2, which cannot be imported"
-                    : "must be the SHA-\(field.suffix(3)) hash of the key, in hexadecimal or base64")
+                    : "must be the SHA-\(field.dropFirst("sha".count).prefix(3)) hash of the key, in hexadecimal or base64"
+            )
         }
         guard hasSHA512Length == isSHA512 else {
             let otherField: String = isSHA512 ? "sha256" : "sha512"

@@ -1,7 +1,7 @@
 internal import Crypto
 internal import Intake
 internal import JOSE
-internal import TrustStore
+package import TrustStore
 
 /// The first step in verifying an API key. It replaces the signature check of a JWT, and `TokenRules` does the rest.
 enum APIKeyLookup {
@@ -76,6 +76,14 @@ enum APIKeyLookup {
 }
 
 extension APIKeyHash {
+    /// The hashes under which a key with this secret can be stored. The list is empty if the text cannot be a secret.
+    package static func candidates(ofSecret text: String) -> [APIKeyHash] {
+        let bytes = [UInt8](text.utf8)
+        if APIKeyText.hasShape(bytes[...]) { return [APIKeyHash(ofKey: bytes.span)] }
+        guard APIKeyLookup.mayBeImported(bytes.span) else { return [] }
+        return [APIKeyHash(ofKey: bytes.span), APIKeyHash(sha512Of: bytes.span)].compactMap(\.self)
+    }
+
     init(ofKey key: Span<UInt8>) {
         var stream = SHA256Stream()
         stream.update(key)
@@ -97,6 +105,9 @@ extension TokenView {
     }
 
     /// The key that has or had this secret.
+    package func apiKey(withSecret text: String) -> NamedTokenRecord? { apiKey(withSecret: text.utf8.span)?.record }
+
+    /// The same, with the hash that matched.
     func apiKey(withSecret text: Span<UInt8>) -> (record: NamedTokenRecord, hash: APIKeyHash)? {
         guard hasAPIKeys else { return nil }
         let hash = APIKeyHash(ofKey: text)

@@ -4,8 +4,10 @@ package import TrustStore
 
 /// Builds the record of a new API key.
 package enum APIKeyMinter {
+    /// - Parameter expiresAt: The expiry time, for a request without a lifetime.
     package static func record(
-        _ request: MintRequest, secret: APIKeySecret, metadata: JSONObject?, in view: TokenView, now: Int64
+        _ request: MintRequest, secret: APIKeySecret, metadata: JSONObject?, expiresAt: Int64? = nil,
+        in view: TokenView, now: Int64
     ) throws(MintError) -> RecordToken {
         guard view.state.cluster != nil else { throw .noCluster }
         try TokenClock.checkCanDate(now, in: view)
@@ -13,8 +15,10 @@ package enum APIKeyMinter {
         let stored: StoredAPIKey
         do throws(JSONFieldError) {
             try request.checkForAPIKey(secondsMax: secondsMax)
+            if let expiresAt { try check(expiresAt: expiresAt, secondsMax: secondsMax, now: now) }
             stored = StoredAPIKey(
-                hash: secret.hash, prefix: secret.prefix, lastFour: secret.lastFour, metadata: try APIKeyMetadata.encoded(metadata))
+                hash: secret.hash, prefix: secret.prefix, lastFour: secret.lastFour,
+                metadata: try APIKeyMetadata.encoded(metadata))
         } catch {
             throw .invalid(error)
         }
@@ -24,7 +28,7 @@ package enum APIKeyMinter {
         var record = RecordToken(
             id: secret.hash.tokenID, name: request.name ?? request.subject, subject: request.subject,
             scopes: request.scopes, keyID: "", issuedAt: now,
-            expiresAt: lifetime.map { now + $0 } ?? StoredAPIKey.neverExpiresAt)
+            expiresAt: expiresAt ?? lifetime.map { now + $0 } ?? StoredAPIKey.neverExpiresAt)
         record.audiences = request.audiences
         record.apiKey = stored
         try view.checkCanIssue(with: request.trace)
@@ -35,6 +39,14 @@ package enum APIKeyMinter {
         ]
         try TokenMinter.checkIsAlive(claims, keyID: "", in: view, at: now)
         return record
+    }
+
+    /// The log checks the limit of a role.
+    private static func check(expiresAt: Int64, secondsMax: Int64, now: Int64) throws(JSONFieldError) {
+        guard expiresAt > now else { throw JSONFieldError(field: "expires_at", "must be in the future") }
+        guard secondsMax == 0 || expiresAt <= now + secondsMax else {
+            throw JSONFieldError(field: "expires_at", "is later than the setting api_key_seconds_max allows")
+        }
     }
 }
 

@@ -6,6 +6,8 @@ package enum TokenStatus: String, Sendable, CaseIterable {
     /// The subject is suspended, or something else that can pass blocks the credential, such as a narrowed role.
     case suspended
 
+    package static var namesText: String { allCases.map(\.rawValue).joined(separator: ", ") }
+
     package init(_ standing: CredentialStanding) {
         switch standing {
         case .works: self = .active

@@ -45,17 +45,22 @@ extension ExplainerWalk {
 }
 
 extension TokenExplainer {
-    /// Explains what would happen to the current secret of the key with this ID. Nil if the ID belongs to neither a stored
-    /// key nor a revoked token.
+    /// Explains what would happen to the stored JWT with this ID, or to the current secret of the API key. Nil if the ID
+    /// belongs to neither a stored token nor a revoked one.
     package static func explain(id: String, in view: TokenView, now: Int64, expecting expectation: Expectation)
         -> Explanation?
     {
         var walk = ExplainerWalk(token: [], view: view, wallClock: now, now: now, expectation: expectation)
-        if let record: NamedTokenRecord = view.state.namedTokens[id], record.apiKey != nil {
+        if let record: NamedTokenRecord = view.state.namedTokens[id] {
+            guard let token: VerifiedToken = StoredTokenRules.token(of: record, in: view, at: now) else {
+                walk.fail(.key, .keyRetired, "the key that signed the token is retired or removed")
+                return walk.explanation
+            }
+            let kind: String = record.apiKey == nil ? "token" : "key"
             walk.pass(
-                .key, "the ID of the key \(ExplainerWalk.shown(record.name))",
+                .key, "the ID of the \(kind) \(ExplainerWalk.shown(record.name))",
                 hint: "no secret was checked, and the caller may be sending another one")
-            walk.applyRules(to: VerifiedToken(stored: record, issuer: view.issuer), fault: nil)
+            walk.applyRules(to: token, fault: nil)
             return walk.explanation
         }
         guard let record: RevocationRecord = view.state.revokedTokens[id] else { return nil }

@@ -31,6 +31,9 @@ extension Resolver {
     }
 
     /// The stored tokens that a text identifies. This uses indexes, and needs no scan.
+    ///
+    /// Among tokens with the same name, the current ones win. They never win over an API key of another subject, because
+    /// customers choose the same names, and the user may mean the key that has expired.
     package static func storedTokens(
         _ text: String, in view: TokenView, at now: Int64, where isVisible: (NamedTokenRecord) -> Bool
     ) -> [NamedTokenRecord] {
@@ -40,7 +43,11 @@ extension Resolver {
         return withoutActuallyEscaping(isVisible) { isVisible in
             let named = view.state.tokens(withNameOrID: text).lazy.filter(isVisible)
             let active: [NamedTokenRecord] = current(named, view, now)
-            return active.isEmpty ? Array(named.prefix(namesakesMax)) : active
+            guard let subject: String = active.first?.subject else { return Array(named.prefix(namesakesMax)) }
+            // Several current tokens are ambiguous already, and searching a million namesakes again would be slow.
+            guard active.count == 1 else { return active }
+            let ofOthers = named.filter { $0.apiKey != nil && $0.subject != subject }.prefix(namesakesMax)
+            return (active + ofOthers).sorted { ($0.createdAt, $0.id) < ($1.createdAt, $1.id) }
         }
     }
 

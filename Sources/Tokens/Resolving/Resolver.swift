@@ -72,7 +72,8 @@ package struct Resolver: Sendable {
         return omittingTokensOfEquivalentOwners(preferred(found, withDescendants: withDescendants), named: text)
     }
 
-    /// An ID wins over a name, and an active credential wins over one that is revoked or expired.
+    /// An ID wins over a name, and an active credential wins over one that is revoked or expired. It does not win
+    /// over an API key of another subject.
     private func preferred(_ matches: [Match], withDescendants: Bool) -> [Match] {
         let unique: [Match] = matches.filter(\.way.isUnique)
         let candidates: [Match] = unique.isEmpty ? matches : unique
@@ -80,7 +81,15 @@ package struct Resolver: Sendable {
             // An owner can have unnamed tokens, so it counts even if none of its stored credentials works.
             match.standing.isCurrent || match.kind == .owner || (withDescendants && canIssue(match))
         }
-        return active.isEmpty ? candidates : active
+        guard !active.isEmpty else { return candidates }
+        let activeSubjects = Set<String>(active.filter { $0.kind == .token }.compactMap(\.subject))
+        let keysOfOthers: [Match] = candidates.filter { match in
+            guard !activeSubjects.isEmpty, match.kind == .token, let token = view.state.namedTokens[match.id] else {
+                return false
+            }
+            return token.apiKey != nil && !activeSubjects.contains(token.subject)
+        }
+        return active + keysOfOthers
     }
 
     /// If the text names both an owner and tokens that are equivalent to it, only the owner remains.
