@@ -265,7 +265,7 @@ struct PermissionTests {
         let expected: [String: Set<String>] = [
             "tokens": revocations.union([
                 "POST /1.0/tokens", "GET /1.0/tokens", "GET /1.0/tokens/{id}", "POST /1.0/tokens/explain",
-                "POST /1.0/tokens/{id}/rotate", "PATCH /1.0/tokens/{id}",
+                "POST /1.0/tokens/{id}/rotate", "PATCH /1.0/tokens/{id}", "GET /1.0/audit",
             ]),
             "certificates": revocations.union([
                 "POST /1.0/certificates/issue", "POST /1.0/certificates", "GET /1.0/certificates",
@@ -275,7 +275,7 @@ struct PermissionTests {
             "revoke": revocations.union([
                 "POST /1.0/subjects/suspend", "POST /1.0/subjects/resume", "POST /1.0/revoke", "POST /1.0/revocations",
                 "DELETE /1.0/tokens/{id}", "POST /oauth2/revoke",
-                "POST /1.0/tokens/explain",
+                "POST /1.0/tokens/explain", "GET /1.0/audit",
             ]),
             "audit": ["GET /1.0/audit", "GET /1.0/audit/head", "GET /1.0/events"],
             "backup": ["GET /1.0/snapshot"],

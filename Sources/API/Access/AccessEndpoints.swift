@@ -39,7 +39,7 @@ enum AccessEndpoints {
         var result = Body<AccessRevocationResultFields>()
         result.effect = await RevocationEffect.report(
             id: run.revocationID ?? String(after.index.rawValue), index: after.index,
-            waitsEverywhere: request.wait == "everywhere", at: exchange.member)
+            wait: exchange.wait(inBody: request.wait, default: .committed), at: exchange.member)
         result.of = request.of
         result.complete = !remaining.contains(where: run.revocation.includes)
         result.revoked = AccessReport.list(revoked.map(\.afterRevocation), in: after.state)
@@ -119,11 +119,13 @@ enum AccessEndpoints {
                 name: "since", schema: .integer,
                 summary: "Unix seconds. Omits descendants that the owner issued before this time."),
         ],
-        statuses: [200, 400])
+        statuses: [200, 400],
+        exceptions: [.paging: "The result is one report, which counts the items that it omits."])
 
     private static let revoking = EndpointDocument(
         id: "revokeAccess", tag: .access, access: .admin, result: AccessRevocationResultFields.schema,
         summary:
             "Revoke an owner's certificates, OAuth clients, enrollment tokens and tokens, and optionally everything that they issued. Repeat the request while the response has complete set to false",
-        statuses: [200, 400])
+        statuses: [200, 400],
+        effect: .inHandler)
 }

@@ -48,5 +48,6 @@ enum BootstrapEndpoint {
         result: BootstrapResultFields.schema,
         summary:
             "Report this member's cluster, or create a join token (used internally by members with --cluster-secret-file)",
-        body: BootstrapRequestFields.requestProperties, unknownMembers: .ignored, statuses: [200, 403, 429])
+        body: BootstrapRequestFields.requestProperties, unknownMembers: .ignored, statuses: [200, 403, 429],
+        exceptions: [.effect: "It takes no access away."])
 }

@@ -22,5 +22,6 @@ enum SuccessorEndpoint {
         id: "findSuccessor", tag: .cluster, access: .proof(.memberKey), availability: .whileJoining,
         result: SuccessorResultFields.schema,
         summary: "Report whether this cluster has replaced the caller's cluster (used internally by members)",
-        body: SuccessorRequestFields.requestProperties, unknownMembers: .ignored, statuses: [200, 403, 429])
+        body: SuccessorRequestFields.requestProperties, unknownMembers: .ignored, statuses: [200, 403, 429],
+        exceptions: [.effect: "It changes no credential."])
 }

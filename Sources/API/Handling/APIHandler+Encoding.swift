@@ -39,7 +39,7 @@ extension APIHandler {
             if field.name == .setCookie { fields.append(HTTPField(name: field.name, value: field.value)) } else { fields[field.name] = field.value }
         }
         if SharedDocument.isMeant(by: call.request.head) { for field in SharedDocument.fields { fields[field.name] = field.value } }
-        if let warning: String = call.unknown.warning { fields.append(HTTPField(name: .warning, value: warning)) }
+        for warning in call.warnings { fields.append(HTTPField(name: .warning, value: warning)) }
         var response = OutgoingResponse(
             status: answer.status, fields: fields, preencodedFields: commonFields(view, label: call.label), body: body)
         response.content = content
@@ -78,7 +78,7 @@ extension APIHandler {
         if !problem.allow.isEmpty { fields[.allow] = problem.allow.joined(separator: ", ") }
         return OutgoingResponse(
             status: status, fields: fields, preencodedFields: commonFields(view, label: label),
-            body: form == .oauth ? OAuthError(problem).json.encoded() : Envelope.error(problem.message, code: status.code).encoded())
+            body: form == .oauth ? OAuthError(problem).json.encoded() : Envelope.error(problem.message, code: status.code, metadata: problem.metadata).encoded())
     }
 
     func commonFields(_ view: MemberView, label: RequestLabel) -> [UInt8] {

@@ -94,7 +94,7 @@ final class Call: Sendable {
         self.query = query
         self.conditions = conditions
         self.label = label
-        unknown = UnknownParameters(query.names, of: route.endpoint.document)
+        unknown = UnknownParameters(query, of: route.endpoint)
     }
 }
 
@@ -126,7 +126,7 @@ extension APIHandler {
         let exchange = exchange(call, member.view)
         do throws(Problem) {
             try authorise(exchange, call.route.endpoint)
-            try call.unknown.requireNoMisspelledFilter()
+            try call.requireNothingIgnored()
             return encode(try work(exchange), for: call, caller: exchange.caller, view: exchange.view)
         } catch {
             if mayBeBehind(error, exchange) { return nil }
@@ -163,7 +163,7 @@ extension APIHandler {
                 if lacksState(call, exchange.view) { throw .stillJoining }
                 try authorise(exchange, call.route.endpoint)
             }
-            try call.unknown.requireNoMisspelledFilter()
+            try call.requireNothingIgnored()
             let answer: Answer
             do throws(Problem) {
                 answer = try await run(call, exchange)
@@ -219,7 +219,7 @@ extension APIHandler {
         switch call.route.endpoint.work {
         case .forwardAuth: throw .notFound()
         case .plain(let work): try work(exchange)
-        case .waiting(let work): try await work(exchange)
+        case .waiting(let work): await call.addingEffect(to: try await work(exchange), exchange)
         case .streaming(let work):
             try await work(exchange, Endpoint.Later(
                 refusal: { self.refusal(of: call, needing: $0) }, eventAccess: { self.eventAccess(of: call) },

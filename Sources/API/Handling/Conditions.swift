@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import EventLoop
 import HTTP
@@ -41,12 +42,9 @@ struct Conditions: Sendable, Equatable {
 
     /// Seconds, or with a unit: `5`, `5s`, `250ms`. At most a minute: a waiting request holds memory.
     static func parseTimeout(_ text: String) throws(Problem) -> Duration {
-        let digits = text.prefix { ("0"..."9").contains($0) }
-        let unit = text.dropFirst(digits.count)
-        guard digits.utf8.count <= 9, let amount = Int64(digits), ["", "s", "ms"].contains(unit) else {
+        guard let timeout = Duration(timeout: text) else {
             throw .badRequest("header Credence-Timeout must be seconds (5 or 5s) or milliseconds (250ms)")
         }
-        let timeout: Duration = unit == "ms" ? .milliseconds(amount) : .seconds(amount)
         guard timeout <= timeoutMax else { throw .badRequest("header Credence-Timeout must be at most 60 seconds") }
         return timeout
     }

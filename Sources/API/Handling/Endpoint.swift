@@ -54,6 +54,7 @@ extension Endpoint {
         _ answer: @escaping @Sendable (Exchange) async throws -> Answer
     ) -> Endpoint {
         let work: @Sendable (Exchange) async throws(Problem) -> Answer = { (exchange) async throws(Problem) in
+            if method == .patch { try exchange.decodeBody(document.requireMeaningfulNulls) }
             do { return try await answer(exchange) } catch { throw Problem(converting: error) }
         }
         return Endpoint(method: method, path: PathPattern(path), document: document, work: .waiting(work))

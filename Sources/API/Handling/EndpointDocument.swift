@@ -31,6 +31,12 @@ struct EndpointDocument: Sendable {
     var alternativeType: String?
     /// Of an answer that goes on for as long as somebody listens.
     var streamType: String?
+    var effect: EffectReport = .added(defaultWait: .committed)
+    /// The fields of a PATCH for which null has a meaning: it clears the field, or the field is an option of the request.
+    /// Null in any other field is rejected.
+    var acceptsNull: Set<String> = []
+    /// The conventions that the route does not follow, each with the reason.
+    var exceptions: [Convention: String] = [:]
 
     enum UnknownMembers: Sendable { case refused, ignored }
 

@@ -19,6 +19,7 @@ struct EndpointTable: Sendable {
             TokenEndpoints.all,
             APIKeyEndpoints.all,
             APIKeyImportEndpoint.all,
+            APIKeyExportEndpoint.all,
             SuspensionEndpoints.all,
             RevokeEndpoint.all,
             RevocationEndpoints.all,

@@ -13,8 +13,8 @@ enum Envelope {
     }
 
     /// Without `"type":"error"` the client takes an error for success.
-    static func error(_ message: String, code: Int) -> JSON {
-        make(type: "error", status: "", code: 0, errorCode: code, error: message, metadata: .null)
+    static func error(_ message: String, code: Int, metadata: JSON = .null) -> JSON {
+        make(type: "error", status: "", code: 0, errorCode: code, error: message, metadata: metadata)
     }
 
     /// Earlier versions of the document used this component for every response, so it remains for clients that refer to it.

@@ -33,7 +33,7 @@ package enum OpenAPIDocument {
         + "and values to any x-extensible-enum. Every response has the headers "
         + "Credence-Member, Credence-Index, Credence-Age and X-Request-Id. A request may set Credence-Min-Index, "
         + "Credence-Timeout (5, 5s or 250ms), Idempotency-Key (for writes) and ?consistency=linearizable (for GET). "
-        + "x-credence-scope is the scope that an operation requires, x-credence-role is the permission with which a role can use it, and x-credence-needs lists the other credentials that it accepts (see docs/reference/permissions.md). Under /1.0, a request without credentials gets 403, as in Incus. Any operation may return 405, 408, 414 or 431 "
+        + "x-credence-scope is the scope that an operation requires, x-credence-role is the permission with which a role can use it, and x-credence-needs lists the other credentials that it accepts (see docs/reference/permissions.md). x-credence-exceptions gives the reason if an operation does not follow a convention of docs/reference/api.md. Under /1.0, a request without credentials gets 403, as in Incus. Any operation may return 405, 408, 414 or 431 "
         + "for a request that is invalid at the HTTP level."
 
     private static var tags: [JSON] {
@@ -75,9 +75,13 @@ package enum OpenAPIDocument {
         ]
         if endpoint.access.documented != endpoint.access.documentedScope { operation["x-credence-needs"] = .string(endpoint.access.documented) }
         operation["x-credence-role"] = endpoint.document.role.map { .string($0.documented) }
+        let exceptions: [(String, JSON)] = Convention.allCases.compactMap { convention in
+            endpoint.document.exceptions[convention].map { (convention.rawValue, JSON.string($0)) }
+        }
+        if !exceptions.isEmpty { operation["x-credence-exceptions"] = .object(JSONObject(exceptions)) }
         let parameters = self.parameters(endpoint)
         if !parameters.isEmpty { operation["parameters"] = .array(parameters) }
-        if let body = endpoint.document.body { operation["requestBody"] = requestBody(body, endpoint.document) }
+        if let body = endpoint.document.body { operation["requestBody"] = requestBody(body, endpoint) }
         var responses = JSONObject()
         let declared = OperationResponses(endpoint: endpoint)
         let headers: JSONObject = OperationHeaders(endpoint: endpoint).responseHeaders
@@ -104,7 +108,7 @@ package enum OpenAPIDocument {
         }
         let headers = OperationHeaders(endpoint: endpoint)
         let isRead: Bool = endpoint.method == .get && headers.takesConditions
-        let inQuery = (endpoint.document.query + (isRead ? [consistency] : [])).map { parameter -> JSON in
+        let inQuery = (endpoint.queryParameters + (isRead ? [consistency] : [])).map { parameter -> JSON in
             .object([
                 "name": .string(parameter.name), "in": "query", "description": .string(parameter.summary),
                 "schema": .object(parameter.schema.json),
@@ -116,9 +120,14 @@ package enum OpenAPIDocument {
     private static let consistency = EndpointDocument.Parameter(
         name: "consistency", schema: .values(["local", "linearizable"]), summary: "With linearizable, the response reflects every acknowledged change.")
 
-    private static func requestBody(_ fields: [Schema.Property], _ document: EndpointDocument) -> JSON {
+    private static func requestBody(_ fields: [Schema.Property], _ endpoint: Endpoint) -> JSON {
+        let document: EndpointDocument = endpoint.document
         var properties = JSONObject()
-        for field in fields { properties[field.name] = .object(schema(field, document.bodyType)) }
+        for field in fields {
+            // Outside a PATCH, null stands for a field that is left out.
+            let acceptsNull: Bool = endpoint.method != .patch || document.acceptsNull.contains(field.name)
+            properties[field.name] = .object(schema(field, isNullable: acceptsNull && !field.isRequired && document.bodyType == .json))
+        }
         var schema: JSONObject = ["type": "object"]
         if !fields.isEmpty {
             schema["properties"] = .object(properties)
@@ -135,10 +144,9 @@ package enum OpenAPIDocument {
     }
 
     /// Requests are published with their JSON types only. A 400 names the limit that a value exceeds.
-    private static func schema(_ field: Schema.Property, _ type: EndpointDocument.BodyType) -> JSONObject {
+    private static func schema(_ field: Schema.Property, isNullable: Bool) -> JSONObject {
         func name(of schema: Schema) -> JSON { schema.json["type"] ?? "object" }
-        // In JSON null stands for a field that is left out.
-        var schema: JSONObject = ["type": field.isRequired || type != .json ? name(of: field.schema) : [name(of: field.schema), "null"]]
+        var schema: JSONObject = ["type": isNullable ? [name(of: field.schema), "null"] : name(of: field.schema)]
         if case .array(let element) = field.schema { schema["items"] = ["type": name(of: element)] }
         schema["description"] = field.summary.map(JSON.string)
         return schema

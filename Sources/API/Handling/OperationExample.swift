@@ -13,7 +13,7 @@ struct OperationExample {
                 "api_key": true, "prefix": "acme", "name": "production", "subject": subject, "scopes": scopes,
                 "audience": "api.example",
             ],
-            result: issued),
+            result: everywhere(issued)),
         "getToken": OperationExample(result: record),
         "listTokens": OperationExample(result: record, isList: true),
         "verifyToken": OperationExample(
@@ -36,7 +36,7 @@ struct OperationExample {
                 "outcome": "revoked", "matches": [owner], "warnings": [], "index": 11, "still_works": [],
                 "still_works_count": 0,
             ])),
-        "deleteToken": OperationExample(result: [:]),
+        "deleteToken": OperationExample(result: everywhere([:])),
     ]
 
     private static let id: JSON = "cYYcThfEeSgZ-gvbZUvAsQ"

@@ -47,16 +47,10 @@ struct OperationHeaders {
         if case .forwardAuth = endpoint.work { true } else { false }
     }
 
-    /// Whether the operation may change the state. `.waiting` is the kind of endpoint whose handler is asynchronous.
-    private var isChange: Bool {
-        guard case .waiting = endpoint.work, endpoint.method != .get else { return false }
-        return endpoint.isUnderAPI
-    }
-
     private var ofRequest: [Header] {
         var headers: [Header] = []
-        if isChange { headers.append(.idempotencyKey) }
-        if endpoint.document.statuses.contains(412) { headers.append(.ifMatch) }
+        if endpoint.isChange { headers.append(.idempotencyKey) }
+        if endpoint.honorsIfMatch { headers.append(.ifMatch) }
         if endpoint.document.streamType != nil { headers.append(.lastEventID) }
         if path == ForwardAuth.envoyPath { headers += [.scope, .audience, .claims, .from] }
         if path == CertificateAuth.envoyPath { headers += [.clientCert, .project] }
@@ -67,14 +61,14 @@ struct OperationHeaders {
     private var ofSuccess: [Header] {
         let verifiesCredential: Bool =
             isForwardAuth || ["verifyToken", "introspectToken", "reviewToken"].contains(endpoint.document.id)
-        // A resource has an ETag if another operation on its path accepts If-Match, and so declares the status 412.
+        // A resource has an ETag if another operation on its path accepts If-Match.
         let isVersioned: Bool =
             endpoint.method == .get
-            && EndpointTable.all.endpoints.contains { $0.path.template == path && $0.document.statuses.contains(412) }
+            && EndpointTable.all.endpoints.contains { $0.path.template == path && $0.honorsIfMatch }
         var headers: [Header] = []
         if verifiesCredential { headers.append(.validFor) }
         if isVersioned { headers.append(.entityTag) }
-        if isChange { headers += [.index, .notice] }
+        if endpoint.isChange { headers += [.index, .notice] }
         return headers
     }
 

@@ -37,6 +37,12 @@ struct Page: Sendable {
         return list[(position + 1)...].prefix(limit)
     }
 
+    /// For a short list, which is returned whole unless the request has a limit.
+    static func ofShort<Element>(_ list: [Element], _ query: QueryParameters, id: (Element) -> String) throws(Problem) -> [Element] {
+        guard query.isGiven("limit") || query.isGiven("after") else { return list }
+        return Array(try Page(query).of(list, id: id))
+    }
+
     /// The last item of the previous page, for a list that continues from there in an index. Nil on the first page.
     func previous<Element>(_ find: (String) -> Element?) throws(Problem) -> Element? {
         guard let after else { return nil }
@@ -49,6 +55,10 @@ struct Page: Sendable {
 
 extension EndpointDocument.Parameter {
     static let order = Self(name: "order", summary: "Which items come first: oldest (default) or newest.")
+    static let pageOfShortList = [
+        Self(name: "limit", schema: .integer, summary: "Maximum number of items to return, 1 to \(Page.limitMax). Default: all."),
+        Self(name: "after", summary: "ID, name or fingerprint of the last item of the previous page."),
+    ]
     static let page = [
         Self(name: "limit", schema: .integer, summary: "Maximum number of items to return, 1 to \(Page.limitMax). Default: \(Page.limitDefault)."),
         Self(name: "after", summary: "ID of the last item of the previous page."),

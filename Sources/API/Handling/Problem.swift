@@ -1,5 +1,6 @@
 import Bodies
 package import HTTPTypes
+import JOSE
 
 /// Why a request was not done: what the caller sees, decided once per kind of failure.
 package struct Problem: Error, Equatable, Sendable {
@@ -16,6 +17,8 @@ package struct Problem: Error, Equatable, Sendable {
     package var allow: [String] = []
     /// Headers that only this failure has.
     var fields: HTTPFields = [:]
+    /// The envelope's `metadata`, for a failure from which a program can recover.
+    var metadata: JSON = .null
     /// What the log learns and the caller does not. Never holds a token.
     package var detail: String?
     var credential: RejectedCredential?

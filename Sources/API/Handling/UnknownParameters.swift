@@ -1,7 +1,10 @@
+import Bodies
 import Notation
 
-/// The query parameters that a list does not support. Ignoring a filter would return the items of every owner, so one
-/// that is evidently meant as a filter is an error. Released clients may send others, which only get a warning.
+/// The query parameters of a request under `/1.0` that its operation does not support.
+///
+/// One is an error if ignoring it would give a wrong result, such as a list with the items of every owner. Released
+/// clients may send others, which only get a warning.
 struct UnknownParameters: Sendable {
     /// Clients of Incus send most of these with every request.
     private static let common: Set<String> = [
@@ -14,16 +17,54 @@ struct UnknownParameters: Sendable {
         "holder", "search", "query", "q", "last4",
     ]
 
-    /// The unknown parameters of the request.
-    private var names: [String] = []
-    /// The filters that the list supports.
-    private var filters: [String] = []
+    /// The first parameter that must not be ignored.
+    private var rejected: String?
+    private var needsWarning: Bool = false
+    /// What the operation supports instead.
+    private var advice: String = ""
 
-    init(_ givenNames: [String], of document: borrowing EndpointDocument) {
-        guard !givenNames.isEmpty, document.id.hasPrefix("list") else { return }
-        let declared: [String] = document.query.map(\.name)
-        names = givenNames.filter { !declared.contains($0) && !Self.common.contains($0) && !Self.paging.contains($0) }
-        filters = declared.filter(Self.isFilter)
+    init(_ query: QueryParameters, of endpoint: borrowing Endpoint) {
+        let given: [String] = query.names
+        guard !given.isEmpty, endpoint.isUnderAPI else { return }
+        let declared: [String] = endpoint.queryParameters.map(\.name)
+        let unknown: [String] = given.filter { !declared.contains($0) && !Self.isHarmless($0, in: query, of: endpoint) }
+        guard !unknown.isEmpty else { return }
+        // Clients may take any warning on a verdict for that of a stale member.
+        needsWarning = endpoint.isList || endpoint.isChange
+        if endpoint.isList {
+            let filters: [String] = declared.filter(Self.isFilter)
+            let fields: [String] = endpoint.document.result.rowFields
+            rejected = unknown.first { Self.selectsRows($0, filters: filters, fields: fields) }
+            advice =
+                filters.isEmpty
+                ? "this list has no filters" : "the filters of this list are \(filters.joined(separator: ", "))"
+        } else {
+            // A missing reason is no cause to leave a credential valid.
+            let fields: [String] = (endpoint.document.body ?? []).map(\.name).filter { $0 != "reason" }
+            let decisive = Set<String>((fields + (endpoint.isChange ? ["dry_run"] : [])).map(Self.folded))
+            rejected = unknown.first { decisive.contains(Self.folded($0)) }
+            advice = "/openapi.json lists the parameters of this operation, and the fields of its body"
+        }
+    }
+
+    /// The value of a `Warning` header. It omits the names, because a misplaced secret could be one.
+    var warning: String? {
+        needsWarning ? "299 - \"unknown query parameters were ignored; \(advice)\"" : nil
+    }
+
+    func requireNoneDecisive() throws(Problem) {
+        guard let rejected else { return }
+        throw .badRequest("unknown query parameter \"\(PrintableText.of(rejected))\"; \(advice)")
+    }
+
+    private static func isHarmless(_ name: String, in query: QueryParameters, of endpoint: borrowing Endpoint) -> Bool {
+        switch name {
+        // Incus clients always send the parameter, and usually leave it empty.
+        case "filter":
+            !endpoint.isList || query.isGiven(name, as: "") || endpoint.document.exceptions[.filterExpression] != nil
+        case "order": query.isGiven(name, as: "oldest")
+        default: common.contains(name)
+        }
     }
 
     private static func isFilter(_ name: String) -> Bool {
@@ -31,24 +72,36 @@ struct UnknownParameters: Sendable {
         return name == "filter" || !common.contains(name)
     }
 
-    /// The value of a `Warning` header. It omits the names, because a misplaced secret could be one.
-    var warning: String? { names.isEmpty ? nil : "299 - \"unknown query parameters were ignored; \(supported)\"" }
-
-    /// Throws if an unknown parameter resembles a filter of this list, or is a common word for a filter.
-    func requireNoMisspelledFilter() throws(Problem) {
-        for name in names where !filters.isEmpty {
-            let word: String = Self.folded(name)
-            let isSimilar: Bool = filters.map(Self.folded).contains {
-                EditDistance.between(word, $0) <= min($0.count / 3, 2)
-            }
-            guard isSimilar || Self.synonyms.contains(word) else { continue }
-            throw .badRequest("unknown query parameter \"\(PrintableText.of(name))\"; \(supported)")
-        }
-    }
-
-    private var supported: String {
-        filters.isEmpty ? "this list has no filters" : "the filters of this list are \(filters.joined(separator: ", "))"
+    /// Whether the caller evidently expects the parameter to choose or to order the rows.
+    private static func selectsRows(_ name: String, filters: [String], fields: [String]) -> Bool {
+        if ["after", "before", "order", "filter"].contains(name) { return true }
+        let word: String = folded(name)
+        if fields.contains(where: { folded($0) == word }) { return true }
+        guard !filters.isEmpty, !paging.contains(name) else { return false }
+        return synonyms.contains(word)
+            || filters.map(folded).contains { EditDistance.between(word, $0) <= min($0.count / 3, 2) }
     }
 
     private static func folded(_ name: String) -> String { name.lowercased().filter { $0.isLetter || $0.isNumber } }
+}
+
+extension Schema {
+    /// The names of the fields of a list's rows. The rows are the result itself, or arrays within it.
+    var rowFields: [String] {
+        switch self {
+        case .array(let row): row.fieldNames
+        case .named(_, _, let inner), .nullable(let inner): inner.rowFields
+        case .object(let properties): properties.flatMap(\.schema.rowFields)
+        default: []
+        }
+    }
+
+    private var fieldNames: [String] {
+        switch self {
+        case .object(let properties): properties.map(\.name)
+        case .named(_, _, let inner), .nullable(let inner): inner.fieldNames
+        case .either(let alternatives): alternatives.flatMap(\.fieldNames)
+        default: []
+        }
+    }
 }

@@ -7,23 +7,55 @@ import TrustStore
 struct VersionCondition {
     /// The version that the log must still find when it applies the change. Nil makes the change unconditional.
     private let expected: LogIndex?
+    private let featureLevel: Int64
 
-    /// Fails unless `If-Match` is absent or names this version. Older members cannot repeat the comparison in the log, so in a
-    /// mixed cluster only this check is made.
+    /// Fails unless `If-Match` is absent or names this version.
     init(_ exchange: Exchange, version: LogIndex) throws(Problem) {
-        let demanded: LogIndex? = try exchange.expectedVersion(of: version)
-        guard demanded == nil || demanded == version else {
-            throw Problem(.preconditionFailed, "the resource has changed since you read it; read it again, then retry")
-        }
-        let logCanCompare = exchange.state.featureLevel >= ChangeIssuer.conditionLevel
-        expected = logCanCompare ? demanded : nil
+        expected = try exchange.expectedVersion(of: version)
+        guard expected == nil || expected == version else { throw .resourceChanged }
+        featureLevel = exchange.state.featureLevel
     }
 
     static func tag(_ version: LogIndex) -> String { "\"\(version.rawValue)\"" }
 
+    /// Older members cannot repeat the comparison in the log, so in a mixed cluster the change stays unconditional.
     func applied(to change: any Change) -> any Change {
         guard var conditional = change as? any ConditionalChange else { return change }
         conditional.expectedVersion = expected
-        return conditional
+        return conditional.isKnown(at: featureLevel) ? conditional : change
+    }
+
+    /// The version for a change of an OAuth client that `Member` builds.
+    var expectedOfClient: LogIndex? { featureLevel >= ChangeOAuthClient.conditionLevel ? expected : nil }
+}
+
+extension Exchange {
+    /// For a resource whose `ETag` is a hash. Throws if `If-Match` names other tags only.
+    ///
+    /// - Returns: Whether the request is conditional.
+    @discardableResult func requireMatch(of tag: @autoclosure () -> String) throws(Problem) -> Bool {
+        guard let condition: String = request.head.value(of: .ifMatch), condition != "*" else { return false }
+        let current: String = tag()
+        // Incus clients omit the quotes.
+        guard EntityTag.matches(condition, current) || "\"\(condition)\"" == current else { throw .resourceChanged }
+        return true
+    }
+
+    /// Checks `If-Match`, and makes the log repeat the comparison if every member can.
+    func conditional(_ change: any ConditionalTokenChange, on token: NamedTokenRecord) throws(Problem) -> any Change {
+        guard try requireMatch(of: token.entityTag) else { return change }
+        var conditional: any ConditionalTokenChange = change
+        conditional.expectedValues = token.editableValues
+        return conditional.isKnown(at: state.featureLevel) ? conditional : change
+    }
+}
+
+extension NamedTokenRecord {
+    var entityTag: String { EntityTag.of(editableValues) }
+}
+
+extension Problem {
+    fileprivate static var resourceChanged: Problem {
+        Problem(.preconditionFailed, CommandRefusal.resourceChanged.message)
     }
 }

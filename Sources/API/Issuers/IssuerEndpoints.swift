@@ -16,10 +16,12 @@ enum IssuerEndpoints {
             path,
             EndpointDocument(
                 id: "listIssuers", tag: .issuers, access: .read, availability: .onVerifierSocket,
-                result: .array(IssuerFields.schema), summary: "List trusted external issuers")
+                result: .array(IssuerFields.schema), summary: "List trusted external issuers",
+                query: EndpointDocument.Parameter.pageOfShortList)
         ) {
             (exchange) throws(Problem) in
-            .sync(.array(exchange.state.issuers.values.sorted { $0.name < $1.name }.map(json)))
+            let issuers: [IssuerRecord] = exchange.state.issuers.values.sorted { $0.name < $1.name }
+            return .sync(.array(try Page.ofShort(issuers, exchange.query, id: \.name).map(json)))
         },
         .get(
             path + "/{name}",
@@ -74,7 +76,8 @@ enum IssuerEndpoints {
             // `asNew` gives the rule the newest version that every member supports.
             let new = try IssuerRule(body).asNew(in: exchange.state)
             let issuer = try named(exchange)
-            let rule = try await exchange.propose(AddIssuerRule(new, to: issuer.name)).result.id
+            let condition = try VersionCondition(exchange, version: issuer.version)
+            let rule = try await exchange.propose(condition.applied(to: AddIssuerRule(new, to: issuer.name))).result.id
             return Answer.created(
                 Body<CreatedIssuerRuleFields> {
                     $0.name = rule
@@ -91,17 +94,20 @@ enum IssuerEndpoints {
         .delete(path + "/{name}/rules/{rule}", ruleRemoval) { (exchange) async throws(Problem) in
             let issuer = try named(exchange)
             let rule = exchange.parameter("rule").lowercased()
+            let condition = try VersionCondition(exchange, version: issuer.version)
             if !exchange.query.isGiven("force", as: "true") { try checkNobodyGains(removing: rule, of: issuer) }
-            _ = try await exchange.propose(RemoveIssuerRule(rule, of: issuer.name))
+            _ = try await exchange.propose(condition.applied(to: RemoveIssuerRule(rule, of: issuer.name)))
             return .sync(.object([:]))
         },
         .get(
             "/1.0/providers",
             EndpointDocument(
                 id: "listSignInProviders", tag: .issuers, access: .open, result: .array(SignInProviderFields.schema),
-                summary: "List identity providers for sign-in (issuers that have a client ID)")
+                summary: "List identity providers for sign-in (issuers that have a client ID)",
+                query: EndpointDocument.Parameter.pageOfShortList)
         ) { (exchange) throws(Problem) in
-            .sync(.array(SignInProviderList(exchange: exchange).signInProviders.map(\.json)))
+            let providers: [JSON] = SignInProviderList(exchange: exchange).signInProviders.map(\.json)
+            return .sync(.array(try Page.ofShort(providers, exchange.query) { $0["name"]?.stringValue ?? "" }))
         },
     ]
 
@@ -109,7 +115,8 @@ enum IssuerEndpoints {
         id: "createIssuer", tag: .issuers, access: .admin, canBeRehearsed: true, result: IssuerFields.schema,
         summary:
             "Trust an external issuer. Its tokens have no scopes until a rule grants some. The member that handles the request fetches the issuer's keys first",
-        statuses: [201, 400, 409])
+        statuses: [201, 400, 409],
+        exceptions: [.effect: "It takes no access away."])
 
     private static let change = EndpointDocument(
         id: "updateIssuer", tag: .issuers, access: .admin, canBeRehearsed: true, result: IssuerFields.schema,
@@ -119,7 +126,7 @@ enum IssuerEndpoints {
         id: "createIssuerRule", tag: .issuers, access: .admin, result: CreatedIssuerRuleFields.schema,
         summary:
             "Add a rule that grants scopes to an issuer's tokens. A token gets the scopes of every rule that it matches",
-        statuses: [201, 404, 409])
+        statuses: [201, 404, 409, 412], exceptions: [.effect: "It takes no access away."])
 
     private static let ruleRemoval = EndpointDocument(
         id: "deleteIssuerRule", tag: .issuers, access: .admin, result: .empty,
@@ -129,7 +136,7 @@ enum IssuerEndpoints {
                 name: "force", schema: .values(["true", "false"]),
                 summary: "true removes the rule even if a token could gain access.")
         ],
-        statuses: [200, 409])
+        statuses: [200, 409, 412])
 
     private static func checkNobodyGains(removing rule: String, of issuer: IssuerRecord) throws(Problem) {
         let widening = IssuerRuleRemoval.wideningRules(removing: rule, from: issuer.rules)

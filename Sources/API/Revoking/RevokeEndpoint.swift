@@ -16,7 +16,8 @@ enum RevokeEndpoint {
         id: "revokeCredential", tag: .revocations, access: .admin, role: .revoke, result: RevokeResultFields.schema,
         summary:
             "Revoke the credential or owner that a text identifies, and report what stops working and what still works",
-        statuses: [200, 400, 404, 409])
+        statuses: [200, 400, 404, 409],
+        effect: .inHandler)
 
     /// The roles that limit what the caller may see and revoke. Nil for an administrator.
     static func roles(of exchange: Exchange) -> [RoleRecord]? {
@@ -65,7 +66,7 @@ enum RevokeEndpoint {
         response.stopsCount = PlanReport.count(stops)
         if !request.dryRun {
             response.index = Int64(clamping: exchange.member.view.index.rawValue)
-            response.effect = await exchange.effect(wait: request.wait)
+            response.effect = await exchange.effect(wait: request.wait, default: .everywhere)
             response.outcome = isEnforced ? .revoked : .incomplete
             response.undoIDs = runs.flatMap(\.undoIDs).unlessEmpty
         }

@@ -21,7 +21,8 @@ enum SecretRotationEndpoint {
         id: "rotateSecrets", tag: .cluster, access: .admin, result: SecretRotationResultFields.schema,
         summary:
             "Replace every secret that a backup or a member's disk reveals. All tokens that the cluster has signed are rejected afterwards",
-        statuses: [200, 400, 409])
+        statuses: [200, 400, 409],
+        effect: .inHandler)
 
     private static let diskWarning: String =
         "A member's disk can also decrypt the new keys while that member is in the cluster. If one was copied, run `credence cluster remove NAME` and then rotate the secrets."
@@ -44,11 +45,12 @@ enum SecretRotationEndpoint {
         let stops = replaced.map { PlanEntry(kind: $0.kind.rawValue, id: $0.id, summary: summary(of: $0)) }
         response.stops = PlanReport.list(stops)
         response.stopsCount = PlanReport.count(stops)
+        var members: [Body<MemberEffectFields>]?
         if !request.dryRun {
             try await SecretRotation(on: member, by: exchange.actor).perform()
             response.token = try await adminToken(exchange)
-            let effect = await RevocationEffect.report(
-                id: "", index: member.view.index, waitsEverywhere: true, at: member)
+            let effect: Body<ChangeEffectFields> = await exchange.effect(default: .everywhere)
+            members = effect.members
             response.effectiveEverywhere = effect.effectiveEverywhere
             let after: TrustState = member.view.state
             response.caCertificate = after.cluster.map { PEM.encode(label: "CERTIFICATE", $0.caCertificate) }
@@ -58,6 +60,7 @@ enum SecretRotationEndpoint {
             TrustChangeReview(in: member.view.tokens, at: member.time.roughSeconds, since: request.since).everything
         }
         response.remainder = PlanReport.remainder((irreplaceable(exchange) + recent).distinct)
+        response.members = members
         return response
     }
 

@@ -115,11 +115,9 @@ struct TypedRevocation: Sendable {
     private static func lastIndex(of results: [Committed]) -> LogIndex { results.map(\.index).max() ?? .zero }
 
     private func responseWithEffect(id: String, index: LogIndex) async -> Response {
-        // Version 0.1.0 ignored other values of the parameter, and an error would leave the token valid.
-        let waitsEverywhere = request.waitsEverywhere || exchange.query.isGiven("wait", as: "everywhere")
         var response = Response()
         response.effect = await RevocationEffect.report(
-            id: id, index: index, waitsEverywhere: waitsEverywhere, at: exchange.member)
+            id: id, index: index, wait: exchange.wait(inBody: request.wait, default: .committed), at: exchange.member)
         return response
     }
 

@@ -19,8 +19,6 @@ enum Withdrawal {
             let warnings: [String]? = try? await exchange.offLoop { obstacles(to: record.target, in: view, at: now) }
             result.warnings = warnings ?? ["The member was too busy to check for other revocations."]
         }
-        let wait: String? = exchange.query.isGiven("wait", as: "everywhere") ? "everywhere" : nil
-        result.effect = await exchange.effect(wait: wait)
         let answer = Answer.sync(result.json)
         guard case .certificate(let fingerprint)? = record?.target else { return answer }
         let current: String = view.state.certificateEntry(everNamed: fingerprint)?.fingerprint ?? fingerprint

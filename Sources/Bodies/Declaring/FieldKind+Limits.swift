@@ -15,7 +15,12 @@ extension FieldKind<String> {
     /// A name or another short text that is not empty.
     static var text: Self { .string(min: 1, max: StateLimits.textBytesMax) }
     static var certificate: Self { .string(max: RequestLimits.certificateBytesMax) }
-    static var wait: Self { .values(["committed", "everywhere"], "must be committed or everywhere") }
+
+    static var wait: Self {
+        string.checked {
+            PropagationWait($0) == nil ? "must be committed or everywhere, or a duration such as 2s" : nil
+        }
+    }
 
     static var signingAlgorithm: Self {
         string.checked {

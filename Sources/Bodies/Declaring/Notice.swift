@@ -18,6 +18,8 @@ package enum Notice {
         "Anyone who has this key, or an admin token that it signed, is a cluster administrator."
     package static let administratorMember: String =
         "The machine that redeems this token receives the cluster's keys, and can act as a cluster administrator."
+    package static let roleCanReverseEdit: String =
+        "The role of the key can reverse this change. To prevent that, take the key from the role with `credence token edit ID --role ''`, or revoke it."
     package static let removedIssuedCertificate: String =
         "The cluster CA issued the removed certificate, so its CRL now lists it."
     package static let removedCertificateMayBeUnlisted: String =

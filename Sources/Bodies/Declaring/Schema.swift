@@ -47,8 +47,9 @@ package indirect enum Schema: Equatable, Sendable {
     /// An object with arbitrary content, such as the claims of a token.
     package static let anyObject: Schema = .map(.any)
 
-    /// The result `{}`.
-    package static let empty: Schema = .component("Empty", "An object without fields.", [])
+    /// The result of a change that returns no record.
+    package static let empty: Schema = .component(
+        "Empty", "The result of a change that returns no record.", ChangeEffectFields.responseProperties)
 
     /// A named object.
     package static func component(_ name: String, _ summary: String, _ properties: [Property]) -> Schema {

@@ -40,7 +40,8 @@ package struct APIKeyChangeFields: Fields {
     package let name = OptionalField("name", .text)
     package let scopes = OptionalField("scopes", .scopeNames)
     package let audience = OptionalField("audience", .audiences.orOne)
-    package let metadata = OptionalField("metadata", .anyObject, "Replaces the metadata. An empty object removes it.")
+    package let metadata = OptionalField(
+        "metadata", .anyObject, "Replaces the metadata. Null or an empty object removes it.")
     package let expiresAt = OptionalField(
         "expires_at", .time, "The new expiry time. Null means that the key does not expire.")
     package let expiresIn = OptionalField(
@@ -48,6 +49,8 @@ package struct APIKeyChangeFields: Fields {
     package let disabled = OptionalField("disabled", .boolean)
     package let role = OptionalField(
         "role", .string, "The role that gets the key, or an empty string for none. Requires the admin scope.")
+    package let endOverlap = Field(
+        "end_overlap", .boolean, "End every secret that a rotation replaced, and keep the current one.", absent: false)
     package let reason = OptionalField("reason", .text, "The reason, for the audit log and for explanations.")
     package let wait = Field("wait", .wait, "When to respond. Default: everywhere.", absent: "everywhere")
 
@@ -67,6 +70,7 @@ package struct APIKeyRotationFields: Fields {
     package let overlapSeconds = Field(
         "overlap_seconds", .duration, "Seconds for which the previous secret remains valid. Default: 0.", absent: 0)
     package let prefix = OptionalField("prefix", .string, "Prefix of the new secret. Default: the current prefix.")
+    package let wait = Field("wait", .wait, "When to respond. Default: everywhere.", absent: "everywhere")
 
     package init() {}
 }
@@ -94,6 +98,8 @@ package struct ImportedAPIKeyFields: Fields {
     package let sha512 = OptionalField("sha512", .string, "The SHA-512 hash of the whole key, instead of sha256.")
     package let sha256 = OptionalField(
         "sha256", .string, "The SHA-256 hash of the whole key, in hexadecimal or base64.")
+    package let sha512Prefix = OptionalField(
+        "sha512_prefix", .string, "The first 32 bytes of the SHA-512 hash, instead of sha256. An export uses it.")
     package let subject = Field("subject", .string)
     package let name = OptionalField("name", .string, "Default: the subject.")
     package let scopes = OptionalField("scopes", .strings)

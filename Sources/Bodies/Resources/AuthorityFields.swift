@@ -17,6 +17,7 @@ package struct AuthorityFields: Fields {
     package let crlFetch = NullableField("crl_fetch", .object(CRLFetchStatusFields.self))
     package let revoked = Field(
         "revoked", .boolean, "Whether the CA's own certificate has been revoked.", absent: false)
+    package let propagation = Included<ChangeEffectFields>()
 
     package init() {}
 }
@@ -100,6 +101,7 @@ package struct CRLFields: Fields {
         mayBeOmitted: true)
     package let issuer = OptionalField("issuer", .string, "In the list of all CRLs: the name of the CA.")
     package let new = OptionalField("new", .boolean, "After a fetch: whether the CRL changed.")
+    package let propagation = Included<ChangeEffectFields>()
 
     package init() {}
 }

@@ -114,6 +114,7 @@ package struct ClusterAuthorityFields: Fields {
 
     package let current = Included<CACertificateFields>()
     package let former = NullableField("former", .object(PreviousClusterAuthorityFields.self))
+    package let propagation = Included<ChangeEffectFields>()
 
     package init() {}
 }

@@ -26,6 +26,7 @@ package struct IssuerFields: Fields {
     package let faultSince = NullableField("fault_since", .time)
     package let createdAt = Field("created_at", .time)
     package let createdBy = Field("created_by", .string)
+    package let propagation = Included<ChangeEffectFields>()
 
     package init() {}
 }

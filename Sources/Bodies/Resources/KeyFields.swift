@@ -24,6 +24,7 @@ package struct KeyFields: Fields {
         "origin", .string, "Present only for an imported secret, as are name and created_by.")
     package let name = NullableField("name", .string, mayBeOmitted: true)
     package let createdBy = OptionalField("created_by", .string)
+    package let propagation = Included<ChangeEffectFields>()
 
     package init() {}
 }

@@ -28,6 +28,7 @@ package struct MemberRemovalFields: Fields {
 
     package let warning = OptionalField(
         "warning", .string, "Present if the member may have had the last copy of audit log entries.")
+    package let propagation = Included<ChangeEffectFields>()
 
     package init() {}
 }

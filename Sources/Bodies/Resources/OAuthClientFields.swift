@@ -16,6 +16,7 @@ package struct OAuthClientFields: Fields {
     package let use = Included<ClientUseFields>()
     package let audiences = OptionalField("audiences", .strings, "If empty, the setting client_audiences decides.")
     package let exchangeFrom = OptionalField("exchange_from", .strings)
+    package let propagation = Included<ChangeEffectFields>()
 
     package init() {}
 }

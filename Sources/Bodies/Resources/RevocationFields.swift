@@ -124,8 +124,10 @@ package struct MemberEffectFields: Fields {
 /// Whether every member enforces a change. Members before 0.5.0 report this only for revocations.
 package struct ChangeEffectFields: Fields {
     package let effectiveEverywhere = OptionalField(
-        "effective_everywhere", .boolean, "Whether it is certain that no member still accepts what the change ended.")
-    package let members = OptionalField("members", .objects(MemberEffectFields.self), "Present with wait=everywhere.")
+        "effective_everywhere", .boolean,
+        "In the response to a change, whether it is certain that every member enforces it.")
+    package let members = OptionalField(
+        "members", .objects(MemberEffectFields.self), "Present if the response to a change waited for the members.")
 
     package init() {}
 }

@@ -126,6 +126,7 @@ package struct SecretRotationResultFields: Fields {
     package let token = OptionalField("token", .string, "A new admin token. It is returned only once.")
     package let caCertificate = OptionalField("ca_certificate", .string, "The new cluster CA in PEM.")
     package let effectiveEverywhere = OptionalField("effective_everywhere", .boolean)
+    package let members = OptionalField("members", .objects(MemberEffectFields.self))
     package let warnings = Field("warnings", .strings)
     package let stops = OptionalField(
         "stops", .objects(PlanEntryFields.self), "The secrets that are replaced. \(PlanEntryFields.limitText)")

@@ -62,6 +62,7 @@ package struct StoredRoleFields: Fields {
     package let role = Included<RoleFields>()
     package let warnings = Field("warnings", .strings, "Known administrators whom the role's holders can revoke.")
     package let effect = Included<RoleEffectFields>()
+    package let propagation = Included<ChangeEffectFields>()
 
     package init() {}
 }
@@ -72,6 +73,7 @@ package struct RemovedRoleFields: Fields {
     package let certificates = Field(
         "certificates", .objects(RoleCertificateFields.self), "The role's certificates, which stay trusted.")
     package let effect = Included<RoleEffectFields>()
+    package let propagation = Included<ChangeEffectFields>()
 
     package init() {}
 }

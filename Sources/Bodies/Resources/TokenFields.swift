@@ -61,6 +61,8 @@ package struct NewTokenFields: Fields {
     package let prefix = OptionalField("prefix", .string, "Prefix of the API key. Default: crd.")
     package let metadata = OptionalField(
         "metadata", .anyObject, "Up to 1 KiB of JSON that is returned as the API key's claim metadata.")
+    package let expiresAt = OptionalField("expires_at", .time, "The expiry time of the API key, instead of expires_in.")
+    package let wait = OptionalField("wait", .wait, "When to respond. Default for an API key: everywhere.")
 
     package init() {}
 }
@@ -90,7 +92,7 @@ package struct TokenExplanationRequestFields: Fields {
     package let check = Included<TokenCheckFields>()
     package let acceptID = Field(
         "accept_id", .boolean,
-        "Allow the ID of an API key in token. The result then does not show that the caller has the secret.",
+        "Allow the ID, name or hash of a stored token in token. The result then does not show that the caller has the secret.",
         absent: false)
 
     package init() {}

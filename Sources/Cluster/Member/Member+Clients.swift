@@ -2,6 +2,7 @@ import Crypto
 import EventLoop
 import HashTreeCollections
 import Notation
+package import Raft
 package import Tokens
 package import TrustStore
 
@@ -38,17 +39,25 @@ extension Member {
         new.secretHash = ClientSecretHash.of(grant.secret)
         let committed = try await propose(new, by: actor, requestID: requestID)
         // On a retry, the first request has already been applied, and its secret cannot be recovered.
-        guard committed.result.id == grant.id else { throw .refused(ClientSecret.isGone) }
+        guard committed.result.id == grant.id else {
+            throw .refused(
+                CommandRefusal(
+                    .requestReused,
+                    "a secret was already generated for this Idempotency-Key, and cannot be shown again; rotate the secret of the client \(committed.result.id)"
+                ))
+        }
         return grant
     }
 
     /// - Parameter overlapSeconds: How long the previous secret remains valid.
     package func rotateSecret(
-        ofClient id: String, overlapSeconds: Int64, by actor: TrustStore.Actor, requestID: RequestID? = nil
+        ofClient id: String, overlapSeconds: Int64, expectedVersion: LogIndex? = nil, by actor: TrustStore.Actor,
+        requestID: RequestID? = nil
     ) async throws(ProposeError) -> ClientGrant {
         let grant = ClientGrant(id: id, secret: ClientSecret.make())
         let hash = ClientSecretHash.of(grant.secret)
-        let change = ChangeOAuthClient(id: id, secret: .init(hash: hash, formerSeconds: overlapSeconds))
+        var change = ChangeOAuthClient(id: id, secret: .init(hash: hash, formerSeconds: overlapSeconds))
+        change.expectedVersion = expectedVersion
         _ = try await propose(change, by: actor, requestID: requestID)
         guard view.state.oauthClients[id]?.secretHash == hash else { throw .refused(ClientSecret.isGone) }
         return grant

@@ -12,6 +12,8 @@ enum AuditEndpoints {
     static let all: [Endpoint] = [
         .getWaiting("/1.0/audit", listing) { (exchange) async throws in
             var query = try AuditQuery(exchange.query, now: exchange.member.time.roughSeconds)
+            query.history = RoleHistory(exchange)
+            try query.history?.check(query)
             if let actor = query.actor { query.deletedActors = try await exchange.offLoop { actor.deletedActors(in: exchange.state) } }
             let gaps: AuditGaps = try await exchange.member.auditHead().gaps
             var page: Body<AuditPageFields>
@@ -42,9 +44,9 @@ enum AuditEndpoints {
     ]
 
     private static let listing = EndpointDocument(
-        id: "listAuditEntries", tag: .audit, access: .admin, role: .audit, availability: .onVerifierSocket, result: AuditPageFields.schema,
+        id: "listAuditEntries", tag: .audit, access: .admin, role: RoleHistory.requirement, availability: .onVerifierSocket, result: AuditPageFields.schema,
         summary: "List audit log entries, oldest first (newest first with before). The response has entries and next_after, the cursor for the next page (null on the last page). "
-            + "through is the last entry scanned, and base is the position that precedes the first entry scanned",
+            + "through is the last entry scanned, and base is the position that precedes the first entry scanned. A role without the audit permission sees only the entries about its own subjects",
         query: EndpointDocument.Parameter.audit)
 
     private static func describe(_ gaps: AuditGaps) -> [Body<AuditGapFields>]? {
@@ -128,7 +130,7 @@ struct AuditPage {
     ) async throws(Problem) -> [(index: LogIndex, body: Body<AuditEntryFields>)] {
         do {
             return try await exchange.workspace.loop.runBlocking {
-                records.map(AuditItem.init).filter { query.takes($0, state) }.map { ($0.record.entry.index, $0.body(state, isRaw: query.isRaw)) }
+                records.compactMap { record in query.body(of: AuditItem(record), state).map { (record.entry.index, $0) } }
             }
         } catch {
             throw .unavailable(.busy, "this member is handling too many list requests; try again")

@@ -36,6 +36,8 @@ struct AuditQuery: Sendable {
     /// The IDs of the deleted clients and certificates that had the name in `actor`. The endpoint sets them after
     /// parsing.
     var deletedActors: Set<String> = []
+    /// Limits the entries to those that the caller's roles may see. The endpoint sets it after parsing.
+    var history: RoleHistory?
     let kind: String?
     /// Unix seconds.
     let since: Int64?
@@ -85,7 +87,16 @@ struct AuditQuery: Sendable {
         return number
     }
 
-    var isFilter: Bool { subject != nil || about != nil || actor != nil || kind != nil || since != nil || until != nil }
+    var isFilter: Bool {
+        history != nil || subject != nil || about != nil || actor != nil || kind != nil || since != nil || until != nil
+    }
+
+    /// The entry as the caller may see it, or nil if a filter omits it.
+    func body(of item: AuditItem, _ state: TrustState) -> Body<AuditEntryFields>? {
+        guard takes(item, state) else { return nil }
+        guard let history else { return item.body(state, isRaw: isRaw) }
+        return history.visiblePart(of: item, state)
+    }
 
     /// Whether the entry passes all filters.
     ///

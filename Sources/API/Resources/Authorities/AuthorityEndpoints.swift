@@ -14,10 +14,11 @@ enum AuthorityEndpoints {
     static let all: [Endpoint] = [
         .get("/1.0/authorities", EndpointDocument(
             id: "listAuthorities", tag: .authorities, access: .read, result: .array(.either([AuthorityFields.schema, .string])),
-            summary: "List trusted client CAs", query: [.recursion])) {
+            summary: "List trusted client CAs", query: [.recursion] + EndpointDocument.Parameter.pageOfShortList)) {
             (exchange) throws(Problem) in
             let isRecursive = try exchange.isRecursive
-            return .sync(.array(AuthorityLookup(exchange: exchange).authorities.map { isRecursive ? $0.json : .string($0.url) }))
+            let authorities = try Page.ofShort(AuthorityLookup(exchange: exchange).authorities, exchange.query, id: \.record.fingerprint)
+            return .sync(.array(authorities.map { isRecursive ? $0.json : .string($0.url) }))
         },
         .get("/1.0/authorities/{fingerprint}", EndpointDocument(
             id: "getAuthority", tag: .authorities, access: .read, result: AuthorityFields.schema,
@@ -57,7 +58,8 @@ enum AuthorityEndpoints {
         },
         .get("/1.0/crls", EndpointDocument(
             id: "listCRLs", tag: .authorities, access: .read, availability: .onVerifierSocket, result: .array(CRLFields.schema),
-            summary: "List active certificate revocation lists (CRLs)")) { (exchange) throws(Problem) in
+            summary: "List active certificate revocation lists (CRLs)",
+        exceptions: [.paging: "The cluster's own CRL has no ID, and each CA has only one."])) { (exchange) throws(Problem) in
             .sync(lists(exchange))
         },
     ]
@@ -83,7 +85,8 @@ enum AuthorityEndpoints {
     private static let creation = EndpointDocument(
         id: "createAuthority", tag: .authorities, access: .admin, canBeRehearsed: true, result: .nullable(AuthorityWarningFields.schema),
         summary: "Trust a client CA. Any client that presents a certificate issued by it is trusted",
-        statuses: [201])
+        statuses: [201],
+        exceptions: [.effect: "It takes no access away."])
 
     private static let change = EndpointDocument(
         id: "updateAuthority", tag: .authorities, access: .admin, canBeRehearsed: true, result: AuthorityFields.schema,
@@ -97,11 +100,13 @@ enum AuthorityEndpoints {
     private static let listFetch = EndpointDocument(
         id: "fetchCRL", tag: .authorities, access: .admin, result: .nullable(CRLFields.schema),
         summary: "Fetch the CA's CRL from its crl_url now and activate it. The member that handles the request does the fetch. A failed fetch returns 502 with the reason",
-        body: [], statuses: [200, 409, 502])
+        body: [], statuses: [200, 409, 502],
+        exceptions: [.ifMatch: "The number and the dates of a CRL decide whether it replaces the current one."])
 
     private static let listImport = EndpointDocument(
         id: "importCRL", tag: .authorities, access: .admin, result: .nullable(CRLFields.schema),
-        summary: "Import the CA's CRL, in DER or PEM. It is committed before the response, and every member enforces it within max_staleness", body: [], bodyType: .crl)
+        summary: "Import the CA's CRL, in DER or PEM. It is committed before the response, and every member enforces it within max_staleness", body: [], bodyType: .crl,
+        exceptions: [.ifMatch: "The number and the dates of a CRL decide whether it replaces the current one."])
 }
 
 /// Imports the CRL in the body of a request.

@@ -68,7 +68,8 @@ enum CertificateEndpoints {
     private static let creation = EndpointDocument(
         id: "createCertificate", tag: .certificates, access: .scopeOrProof(.admin, .addToken), role: .certificates, canBeRehearsed: true, result: .nullable(OperationFields.schema),
         summary: "Trust a certificate, create an enrollment token (a certificate add token in Incus), or redeem one for the client certificate of the TLS connection",
-        unknownMembers: .ignored, statuses: [201, 202])
+        unknownMembers: .ignored, statuses: [201, 202],
+        exceptions: [.effect: "It takes no access away."])
 
     private static let replacement = EndpointDocument(
         id: "replaceCertificate", tag: .certificates, access: .scopeOrRestricted(.admin), result: .empty,
@@ -77,5 +78,6 @@ enum CertificateEndpoints {
 
     private static let change = EndpointDocument(
         id: "updateCertificate", tag: .certificates, access: .scopeOrRestricted(.admin), canBeRehearsed: true, result: .empty,
-        summary: "Update the given fields of a trust store entry", unknownMembers: .ignored, statuses: [200, 412])
+        summary: "Update the given fields of a trust store entry", unknownMembers: .ignored, statuses: [200, 412],
+        acceptsNull: ["projects", "certificate_request"])
 }

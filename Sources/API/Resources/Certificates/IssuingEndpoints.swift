@@ -31,7 +31,8 @@ enum IssuingEndpoints {
     private static let issuing = EndpointDocument(
         id: "issueCertificate", tag: .certificates, access: .admin, role: .certificates, result: IssuedCertificateFields.schema,
         summary: "Issue a client certificate from the cluster CA for a certificate signing request, and trust it",
-        statuses: [201])
+        statuses: [201],
+        exceptions: [.effect: "It takes no access away."])
 }
 
 extension Body<IssueRequestFields> {

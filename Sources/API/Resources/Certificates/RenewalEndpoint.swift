@@ -33,7 +33,8 @@ struct RenewalEndpoint {
         result: IssuedCertificateFields.schema,
         summary:
             "Renew the client certificate of this TLS connection. The body may also be the request itself (\(requestType)). With Accept: \(chainType), the response is the certificate in PEM",
-        body: CertificateRenewalRequestFields.requestProperties, statuses: [200, 409, 429], alternativeType: chainType)
+        body: CertificateRenewalRequestFields.requestProperties, statuses: [200, 409, 429], alternativeType: chainType,
+        exceptions: [.effect: "The caller replaces its own certificate, and the response can be PEM."])
 
     private static let scheduleDocument = EndpointDocument(
         id: "getCertificateRenewal", tag: .certificates, access: .proof(.renewableCertificate),

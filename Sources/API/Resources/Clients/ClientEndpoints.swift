@@ -80,6 +80,7 @@ enum ClientEndpoints {
         .post(path + "/{id}/secret", rotation, reading: ClientSecretRotationFields.self) {
             (exchange, body) async throws in
             let client = try named(exchange)
+            let condition = try VersionCondition(exchange, version: client.version)
             let requestID: RequestID? = try exchange.requestID
             let now: Int64 = exchange.member.time.roughSeconds
             try APIKeyEndpoints.requireRoom(
@@ -87,12 +88,12 @@ enum ClientEndpoints {
             )
             var result: Body<OAuthClientSecretFields> = describe(
                 try await exchange.member.rotateSecret(
-                    ofClient: client.id, overlapSeconds: body.overlapSeconds, by: exchange.actor,
+                    ofClient: client.id, overlapSeconds: body.overlapSeconds,
+                    expectedVersion: condition.expectedOfClient, by: exchange.actor,
                     requestID: requestID))
             result.rotation.previousSecrets = exchange.member.view.state.oauthClients[client.id].map {
                 previousSecrets(of: $0, at: now)
             }
-            result.rotation.effect = await exchange.effect()
             return Answer.sync(result.json).noting(Notice.administratorClient, if: client.scopes.grantsAdministration)
         },
         .delete(
@@ -114,7 +115,8 @@ enum ClientEndpoints {
         id: "createClient", tag: .clients, access: .admin, canBeRehearsed: true, result: OAuthClientSecretFields.schema,
         summary:
             "Create an OAuth client that authenticates with an ID and a secret. The secret is returned only in this response and is not stored",
-        statuses: [201, 409])
+        statuses: [201, 409],
+        exceptions: [.effect: "It takes no access away."])
 
     private static let change = EndpointDocument(
         id: "updateClient", tag: .clients, access: .admin, canBeRehearsed: true, result: OAuthClientFields.schema,
@@ -124,7 +126,7 @@ enum ClientEndpoints {
 
     private static let rotation = EndpointDocument(
         id: "rotateClientSecret", tag: .clients, access: .admin, result: OAuthClientSecretFields.schema,
-        summary: "Rotate an OAuth client's secret")
+        summary: "Rotate an OAuth client's secret", statuses: [200, 412], effect: .added(defaultWait: .everywhere))
 
     private static func named(_ exchange: Exchange) throws(Problem) -> OAuthClientRecord {
         guard let client = exchange.state.oauthClients[exchange.parameter("id")] else {

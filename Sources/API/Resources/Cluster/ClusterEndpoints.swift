@@ -51,22 +51,26 @@ enum ClusterEndpoints {
     private static let joinTokenDocument = EndpointDocument(
         id: "createJoinToken", tag: .members, access: .admin, result: OperationFields.schema,
         summary: "Create a join token for a new member. The result is an operation of class token",
-        unknownMembers: .ignored, statuses: [202])
+        unknownMembers: .ignored, statuses: [202],
+        exceptions: [.effect: "It takes no access away."])
 
     private static let leaderDocument = EndpointDocument(
         id: "transferLeadership", tag: .cluster, access: .admin, result: LeaderFields.schema,
         summary: "Transfer leadership, and respond once the new leader is known",
-        statuses: [200, 404, 409, 503])
+        statuses: [200, 404, 409, 503],
+        exceptions: [.effect: "It changes no credential."])
 
     private static let healDocument = EndpointDocument(
         id: "healMember", tag: .cluster, access: .admin, availability: [.whileJoining, .onVerifierSocket], result: .empty,
         summary: "Replace this member's Raft log and state with a snapshot from the leader",
-        body: [], statuses: [200, 409, 503])
+        body: [], statuses: [200, 409, 503],
+        exceptions: [.effect: "It changes no credential."])
 
     private static let joinDocument = EndpointDocument(
         id: "joinCluster", tag: .cluster, access: .proof(.joinToken), result: JoinResultFields.schema,
         summary: "Redeem a join token (used internally by joining members). The token's secret in the body authenticates the request",
-        body: [], statuses: [200, 403, 429])
+        body: [], statuses: [200, 403, 429],
+        exceptions: [.effect: "It takes no access away."])
 }
 
 extension EndpointDocument.Parameter {

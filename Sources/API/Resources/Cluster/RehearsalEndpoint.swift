@@ -20,8 +20,8 @@ enum RehearsalEndpoint {
     private static let document = EndpointDocument(
         id: "rehearseChanges", tag: .cluster, access: .admin, result: RehearsalFields.schema,
         summary:
-            "Check a sequence of configuration changes without making them. The member fetches the keys of issuers, as it does for the real requests"
-    )
+            "Check a sequence of configuration changes without making them. The member fetches the keys of issuers, as it does for the real requests",
+        exceptions: [.effect: "It changes no credential."])
 
     private static func steps(of request: Body<RehearsalRequestFields>) throws -> [Body<RehearsalStepFields>] {
         try request.steps.enumerated().map { (position, json) throws in

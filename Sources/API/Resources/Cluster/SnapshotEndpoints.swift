@@ -34,7 +34,8 @@ enum SnapshotEndpoints {
 
     private static let sealed = EndpointDocument(
         id: "downloadBackupWithPassphrase", tag: .cluster, access: .admin, result: .noJSON,
-        summary: "Download a backup whose encryption key is protected by a passphrase that you supply", plainType: contentType)
+        summary: "Download a backup whose encryption key is protected by a passphrase that you supply", plainType: contentType,
+        exceptions: [.effect: "It changes no credential."])
 }
 
 /// Streams a backup to the caller.

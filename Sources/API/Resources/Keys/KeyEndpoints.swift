@@ -1,6 +1,8 @@
 import Bodies
 import Cluster
 import Crypto
+import HTTP
+import HTTPTypes
 import HashTreeCollections
 import JOSE
 import Notation
@@ -12,21 +14,22 @@ enum KeyEndpoints {
     static let all: [Endpoint] = [
         .get("/1.0/keys", EndpointDocument(
             id: "listKeys", tag: .keys, access: .read, result: .array(KeyFields.schema),
-            summary: "List signing keys, oldest first, followed by imported keys")) {
+            summary: "List signing keys, oldest first, followed by imported keys", query: EndpointDocument.Parameter.pageOfShortList)) {
             (exchange) throws(Problem) in
             let keys = exchange.state.signingKeys.values.sorted { ($0.createdAt, $0.kid) < ($1.createdAt, $1.kid) }
             let imported = exchange.state.importedKeys.values.sorted { ($0.createdAt, $0.id) < ($1.createdAt, $1.id) }
             let usual = TokenMinter.defaultKeyID(in: exchange.view.tokens, at: exchange.member.time.roughSeconds)
-            return .sync(.array(keys.map { json($0, isDefault: $0.kid == usual) } + imported.map(json)))
+            let all: [JSON] = keys.map { json($0, isDefault: $0.kid == usual) } + imported.map(json)
+            return .sync(.array(try Page.ofShort(all, exchange.query) { $0["id"]?.stringValue ?? "" }))
         },
         .get("/1.0/keys/{id}", EndpointDocument(
             id: "getKey", tag: .keys, access: .read, result: KeyFields.schema,
             summary: "Get a key. For a key pair, the response includes the public key as jwk and pem")) {
             (exchange) throws(Problem) in
             let id = exchange.parameter("id")
-            if let key = exchange.state.importedKeys[id] { return .sync(json(key)) }
+            if let key = exchange.state.importedKeys[id] { return Answer.sync(json(key)).with(.eTag, EntityTag.of(json(key))) }
             guard let key = exchange.state.signingKeys[id] else { throw .notFound("no such key") }
-            return .sync(withPublicHalf(key))
+            return Answer.sync(withPublicHalf(key)).with(.eTag, EntityTag.of(json(key)))
         },
         .post("/1.0/keys", creation, reading: NewKeyFields.self) {
             (exchange, request) async throws in
@@ -35,6 +38,7 @@ enum KeyEndpoints {
         },
         .post("/1.0/keys/{id}/retire", retirement, reading: KeyRetirementFields.self) {
             (exchange, request) async throws(Problem) in
+            try await requireUnchanged(exchange)
             let kid = exchange.parameter("id")
             if exchange.state.importedKeys[kid] != nil {
                 throw .conflict("an imported key only verifies tokens, so it cannot be retired; delete it to reject its tokens")
@@ -46,6 +50,7 @@ enum KeyEndpoints {
             return .sync(record.map(json) ?? .object([:]))
         },
         .delete("/1.0/keys/{id}", removal) { (exchange) async throws(Problem) in
+            try await requireUnchanged(exchange)
             let isForced = try exchange.query.value("force") == "true"
             if let key = exchange.state.importedKeys[exchange.parameter("id")] {
                 guard isForced else { throw .conflict(consequences(of: key)) }
@@ -60,11 +65,20 @@ enum KeyEndpoints {
         },
     ]
 
+    /// Checks `If-Match` against the newest state. The log does not compare again, because a key is never edited.
+    private static func requireUnchanged(_ exchange: Exchange) async throws(Problem) {
+        guard exchange.request.head.value(of: .ifMatch) != nil else { return }
+        let state: TrustState = try await exchange.latestView().state
+        let id: String = exchange.parameter("id")
+        guard let key: JSON = state.importedKeys[id].map(json) ?? state.signingKeys[id].map(json) else { return }
+        try exchange.requireMatch(of: EntityTag.of(key))
+    }
+
     private static let removal = EndpointDocument(
         id: "deleteKey", tag: .keys, access: .admin, result: .empty,
         summary: "Delete a retired key. With force=true, delete any key, including an imported one, and immediately reject all tokens that it signed",
         query: [EndpointDocument.Parameter(name: "force", schema: .values(["true", "false"]), summary: "Set to true to delete a key that still signs or verifies tokens.")],
-        statuses: [200, 409])
+        statuses: [200, 409, 412])
 
     private static func consequences(of key: SigningKeyRecord, in state: TrustState) -> String {
         let others = state.signingKeys.values.contains { $0.kid != key.kid && $0.state == .active && $0.algorithm == key.algorithm }
@@ -89,11 +103,12 @@ enum KeyEndpoints {
     private static let creation = EndpointDocument(
         id: "createKey", tag: .keys, access: .admin, result: KeyFields.schema,
         summary: "Create a signing key. It is published first, and starts signing once every member has it",
-        statuses: [201])
+        statuses: [201],
+        exceptions: [.effect: "It takes no access away."])
 
     private static let retirement = EndpointDocument(
         id: "retireKey", tag: .keys, access: .admin, result: KeyFields.schema,
-        summary: "Retire a signing key. It stops signing, and its tokens are accepted until retire_in has passed")
+        summary: "Retire a signing key. It stops signing, and its tokens are accepted until retire_in has passed", statuses: [200, 412])
 
     private static func withPublicHalf(_ key: SigningKeyRecord) -> JSON {
         var body = describe(key)

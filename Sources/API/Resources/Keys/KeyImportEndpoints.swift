@@ -25,7 +25,8 @@ enum KeyImportEndpoints {
     private static let document = EndpointDocument(
         id: "importKey", tag: .keys, access: .admin, result: KeyFields.schema,
         summary: "Import a key, so that every member accepts tokens signed with it. Importing the same secret again has no effect",
-        statuses: [200, 201])
+        statuses: [200, 201],
+        exceptions: [.effect: "It takes no access away."])
 }
 
 /// Imports secrets and signing keys.

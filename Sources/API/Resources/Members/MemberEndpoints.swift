@@ -13,7 +13,7 @@ enum MemberEndpoints {
 
     static let all: [Endpoint] = [
         .getWaiting(path, listing) { (exchange) async throws(Problem) in
-            let members = MemberResource(exchange: exchange).membersByName
+            let members = try Page.ofShort(MemberResource(exchange: exchange).membersByName, exchange.query, id: \.name)
             guard try exchange.isRecursive else {
                 return .sync(.strings(members.map { "\(path)/\($0.name)" }))
             }
@@ -57,7 +57,8 @@ enum MemberEndpoints {
 
     private static let listing = EndpointDocument(
         id: "listMembers", tag: .members, access: .scopeOrRestricted(.read), availability: .onVerifierSocket, result: .array(.either([MemberFields.schema, .string])),
-        summary: "List members, as URLs or objects", query: [.recursion])
+        summary: "List members, as URLs or objects", query: [.recursion] + EndpointDocument.Parameter.pageOfShortList,
+        exceptions: [.filterExpression: "Incus clients send their own expressions, and filter the result again."])
 
     private static let replacement = EndpointDocument(
         id: "replaceMember", tag: .members, access: .admin, result: .empty,
@@ -66,17 +67,19 @@ enum MemberEndpoints {
 
     private static let change = EndpointDocument(
         id: "updateMember", tag: .members, access: .admin, result: .empty,
-        summary: "Update the given fields of a member", unknownMembers: .ignored, statuses: [200, 404, 412])
+        summary: "Update the given fields of a member", unknownMembers: .ignored, statuses: [200, 404, 412],
+        acceptsNull: ["config", "groups"])
 
     private static let renaming = EndpointDocument(
         id: "renameMember", tag: .members, access: .admin, result: .nullable(.empty),
         summary: "Rename a member", unknownMembers: .ignored,
-        statuses: [201, 404, 409, 412])
+        statuses: [201, 404, 409, 412],
+        exceptions: [.effect: "It changes no credential."])
 
     private static let removal = EndpointDocument(
         id: "deleteMember", tag: .members, access: .admin, result: MemberRemovalFields.schema,
         summary: "Remove a member, even if it is offline or the leader. Responds once the member's key no longer grants any access. Fails if too few reachable voters would remain",
-        statuses: [200, 404, 409, 503])
+        statuses: [200, 404, 409, 412, 503])
 }
 
 /// Finds and changes the members that a request lists or names.

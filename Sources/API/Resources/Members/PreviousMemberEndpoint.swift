@@ -16,7 +16,8 @@ enum PreviousMemberEndpoint {
     private static let document = EndpointDocument(
         id: "declareMembersGone", tag: .members, access: .admin, result: PreviousMembersFields.schema,
         summary: "Declare that members from before a restore or a recovery no longer accept tokens",
-        statuses: [200, 404])
+        statuses: [200, 404],
+        exceptions: [.effect: "It changes no credential."])
 
     private static func declare(_ request: Body<PreviousMembersRequestFields>, _ exchange: Exchange)
         async throws(Problem) -> Body<PreviousMembersFields>

@@ -14,7 +14,8 @@ enum OperationEndpoints {
             "/1.0/operations",
             EndpointDocument(
                 id: "listOperations", tag: .operations, access: .admin, role: .certificates, result: OperationsByStatusFields.schema,
-                summary: "List join tokens and enrollment tokens, grouped by status", query: [.recursion])
+                summary: "List join tokens and enrollment tokens, grouped by status", query: [.recursion],
+        exceptions: [.filterExpression: "Incus clients send their own expressions, and filter the result again.", .paging: "The result is an object, as in Incus."])
         ) { (exchange) throws(Problem) in
             let operations = OperationLookup(exchange: exchange).tokenOperations
             // An object even when empty: the client of LXD takes an array for an error.
@@ -30,7 +31,8 @@ enum OperationEndpoints {
         },
         .delete("/1.0/operations/{id}", EndpointDocument(
             id: "deleteOperation", tag: .operations, access: .admin, role: .certificates, result: .empty,
-            summary: "Revoke a join token or enrollment token that has not been redeemed")) {
+            summary: "Revoke a join token or enrollment token that has not been redeemed",
+        exceptions: [.ifMatch: "A join token or an enrollment token never changes."])) {
             (exchange) async throws(Problem) in
             let operation = try operation(exchange)
             let removal: any Change =

@@ -48,13 +48,14 @@ enum RevocationEndpoints {
     private static let withdrawal = EndpointDocument(
         id: "deleteRevocation", tag: .revocations, access: .admin, result: WithdrawalResultFields.schema,
         summary: "Withdraw the revocation of a subject or a certificate. Token revocations cannot be withdrawn",
-        query: [.init(name: "wait", summary: "Set to everywhere to wait for every member.")], statuses: [200, 409])
+        statuses: [200, 409],
+        exceptions: [.ifMatch: "A revocation never changes."])
 
     private static let creation = EndpointDocument(
         id: "createRevocation", tag: .revocations, access: .admin, role: .revoke, result: RevocationResultFields.schema,
         summary: "Revoke a token, token ID, subject, key or certificate, or all tokens issued up to a given time. Responds once a majority of the voters has stored the revocation on disk",
-        query: [EndpointDocument.Parameter(name: "wait", summary: "Set to everywhere for the same effect as wait in the body, which it overrides.")],
-        body: RevocationRequestFields.requestProperties, statuses: [201, 404])
+        body: RevocationRequestFields.requestProperties, statuses: [201, 404],
+        effect: .inHandler)
 }
 
 /// A revocation as a list shows it.
@@ -128,7 +129,7 @@ struct RevocationRequest: Sendable {
 
     let subject: Subject
     let reason: String?
-    let waitsEverywhere: Bool
+    let wait: String?
     /// When what is revoked by id is over anyway: the revocation is forgotten then, and stays for good where nobody says it.
     let expiresAt: Int64?
     let keepsAPIKeys: Bool
@@ -138,7 +139,7 @@ struct RevocationRequest: Sendable {
     init(_ body: Body<RevocationRequestFields>) throws(Problem) {
         let (token, tokenID, tokenIDs, name, issuer) = (body.token, body.tokenID, body.tokenIDs, body.subject, body.issuer)
         let (keyID, certificate, before) = (body.keyID, body.certificate, body.before)
-        (expiresAt, reason, waitsEverywhere) = (body.expiresAt, body.reason, body.wait == "everywhere")
+        (expiresAt, reason, wait) = (body.expiresAt, body.reason, body.wait)
         for (field, ids) in [("token_id", tokenID.map { [$0] }), ("token_ids", tokenIDs)] where ids?.contains(where: Self.isToken) == true {
             throw .field(field, "contains a complete token instead of a token ID, so nothing was revoked; send it in the token field")
         }

@@ -139,6 +139,7 @@ enum RoleEndpoints {
         }
         let view: TokenView = try await currentView(exchange)
         guard var role: RoleRecord = view.state.role(named: exchange.parameter("name")) else { throw unknownRole }
+        _ = try VersionCondition(exchange, version: role.version)
         let change: PutRole = Self.change(role.name, allow: request.change.allow, request.change.limits)
         try change.check()
         role.limits = try change.limits(replacing: role.limits)
@@ -204,7 +205,8 @@ enum RoleEndpoints {
     private static let creation = EndpointDocument(
         id: "createRole", tag: .roles, access: .admin, canBeRehearsed: true, result: StoredRoleFields.schema,
         summary: "Create a role. The request is rejected while a client or an issuer rule has the scope role:NAME",
-        statuses: [201, 409])
+        statuses: [201, 409],
+        exceptions: [.effect: "It takes no access away."])
 
     private static let update = EndpointDocument(
         id: "updateRole", tag: .roles, access: .admin, canBeRehearsed: true, result: StoredRoleFields.schema,
@@ -213,7 +215,8 @@ enum RoleEndpoints {
 
     private static let previewing = EndpointDocument(
         id: "previewRoleChange", tag: .roles, access: .admin, result: RolePreviewFields.schema,
-        summary: "Count the stored credentials that updating or deleting a role would invalidate. Nothing is changed")
+        summary: "Count the stored credentials that updating or deleting a role would invalidate. Nothing is changed",
+        statuses: [200, 412], exceptions: [.effect: "It changes nothing."])
 
     private static let deletion = EndpointDocument(
         id: "deleteRole", tag: .roles, access: .admin, canBeRehearsed: true, result: RemovedRoleFields.schema,

@@ -14,12 +14,16 @@ enum ProjectEndpoints {
             EndpointDocument(
                 id: "listProjects", tag: .certificates, access: .scopeOrRestricted(.read),
                 result: .array(.either([ProjectFields.schema, .string])),
-                summary: "List the project names in use. A restricted client sees only its own", query: [.recursion])
+                summary: "List the project names in use. A restricted client sees only its own",
+                query: [.recursion] + EndpointDocument.Parameter.pageOfShortList,
+                exceptions: [
+                    .filterExpression: "Incus clients send their own expressions, and filter the result again."
+                ])
         ) { (exchange) async throws(Problem) in
             guard try exchange.query.value("filter") == nil else { throw .badRequest("projects cannot be filtered") }
             let isRecursive: Bool = try exchange.isRecursive
             return try await exchange.list {
-                let names: [String] = visibleNames(exchange).sorted()
+                let names: [String] = try Page.ofShort(visibleNames(exchange).sorted(), exchange.query, id: \.self)
                 if isRecursive { return .array(names.map(describe)) }
                 if wouldPrompt(names, exchange) { return .strings([]) }
                 return .strings(names.map { "\(path)/\(PercentEncoding.encode($0))" })

@@ -16,12 +16,13 @@ enum APIKeyEndpoints {
     private static let rotation = EndpointDocument(
         id: "rotateAPIKey", tag: .tokens, access: .admin, role: .tokens, result: IssuedTokenFields.schema,
         summary: "Give an API key a new secret. Its ID and everything else stay the same",
-        statuses: [200, 400, 404, 409])
+        statuses: [200, 400, 404, 409, 412], effect: .inHandler)
 
     private static let editing = EndpointDocument(
         id: "updateAPIKey", tag: .tokens, access: .admin, role: .tokens, result: EditedAPIKeyFields.schema,
         summary: "Change an API key without changing its secret. Omitted fields keep their values",
-        statuses: [200, 400, 404, 409])
+        statuses: [200, 400, 404, 409, 412], effect: .inHandler,
+        acceptsNull: ["metadata", "expires_at", "expires_in", "end_overlap", "reason", "wait"])
 
     /// The part of `POST /1.0/tokens` that creates a key.
     ///
@@ -29,13 +30,35 @@ enum APIKeyEndpoints {
     static func create(
         _ body: Body<NewTokenFields>, _ exchange: Exchange
     ) async throws -> Body<IssuedTokenFields> {
+        guard body.expiresIn == nil || body.expiresAt == nil else {
+            throw body.problem(\.expiresIn, "cannot be combined with expires_at")
+        }
         let secret = try APIKeySecret(prefix: body.prefix)
         let requestID: RequestID? = try exchange.requestID
-        let record: RecordToken = try await exchange.member.createAPIKey(
-            MintRequest(body), secret: secret, metadata: body.metadata, by: exchange.actor, requestID: requestID)
-        // Unlike a JWT, a key is unknown to a member that lacks the entry.
-        _ = await exchange.effect()
-        return issued(secret, id: record.id, expiresAt: record.expiresAt)
+        let creation: APIKeyCreation = try await exchange.member.createAPIKey(
+            MintRequest(body), secret: secret, metadata: body.metadata, expiresAt: body.expiresAt, by: exchange.actor,
+            requestID: requestID)
+        switch creation {
+        case .repeated(let id):
+            throw alreadyCreated(id)
+        case .created(let record):
+            var result: Body<IssuedTokenFields> = issued(secret, id: record.id, expiresAt: record.expiresAt)
+            // Unlike a JWT, a key is unknown to a member that lacks the entry.
+            result.rotation.effect = await exchange.effect(wait: body.wait, default: .everywhere)
+            return result
+        }
+    }
+
+    /// Names the key of the first request, so that the caller can get a secret for it by rotating it.
+    private static func alreadyCreated(_ id: String) -> Problem {
+        var problem = Problem(
+            CommandRefusal(
+                .requestReused,
+                "a secret was already generated for this Idempotency-Key, and cannot be shown again; rotate the key \(id) to get a new one"
+            ))
+        problem.metadata = ["id": .string(id)]
+        problem.fields[.location] = "/1.0/tokens/\(id)"
+        return problem
     }
 
     static func describe(_ key: StoredAPIKey, of record: NamedTokenRecord, at now: Int64) -> Body<StoredAPIKeyFields> {
@@ -88,18 +111,19 @@ enum APIKeyEndpoints {
         let record: NamedTokenRecord = try key(exchange, in: view)
         let now: Int64 = exchange.member.time.roughSeconds
         let edit = try requestedEdit(body, of: record, in: view.state, at: now, by: exchange.caller)
-        let change = EditAPIKeys([edit], reason: body.reason)
+        let change: any Change = try exchange.conditional(EditAPIKeys([edit], reason: body.reason), on: record)
         _ = try await RoleAccess(exchange: exchange).acting(.tokens, making: [change]).propose(change)
         let after: TokenView = exchange.member.view.tokens
         var result = Body<EditedAPIKeyFields>()
-        var token: Body<TokenFields> = TokenEndpoints.describe(
-            after.state.namedTokens[record.id] ?? record, in: after, at: now)
+        let edited: NamedTokenRecord = after.state.namedTokens[record.id] ?? record
+        var token: Body<TokenFields> = TokenEndpoints.describe(edited, in: after, at: now)
         // The fields are also CSV columns, so a new one must follow the released fields of the effect.
         let blockedBy: String? = token.blockedBy.take()
         result.token = token
-        result.effect = await exchange.effect(wait: body.wait)
+        result.effect = await exchange.effect(wait: body.wait, default: .everywhere)
         result.token.blockedBy = blockedBy
-        return .sync(result.json)
+        let needsNotice: Bool = exchange.caller.holds(.admin) && edit.isReversibleByRole(in: view.state)
+        return Answer.sync(result.json).with(.eTag, edited.entityTag).noting(Notice.roleCanReverseEdit, if: needsNotice)
     }
 
     /// Checks the fields of the request, and converts them to an edit that changes at least one.
@@ -112,6 +136,7 @@ enum APIKeyEndpoints {
         edit.scopes = body.scopes
         edit.audiences = body.audience
         edit.isDisabled = body.disabled
+        edit.endsOverlap = body.endOverlap
         edit.expiresAt = try requestedExpiry(body, at: now)
         if let name: String = body.role {
             try caller.require(.admin)
@@ -124,7 +149,8 @@ enum APIKeyEndpoints {
         grant.audiences = edit.audiences ?? record.audiences ?? []
         // Zero means that the setting for the longest lifetime does not apply. `grant` has no lifetime to check.
         try grant.checkForAPIKey(secondsMax: 0)
-        if let metadata: JSONObject = body.metadata { edit.metadata = try APIKeyMetadata.encoded(metadata) ?? [] }
+        // Null and an empty object both remove the metadata.
+        if body[\.metadata] != nil { edit.metadata = try APIKeyMetadata.encoded(body.metadata) ?? [] }
         guard edit != APIKeyEdit(of: record) else { throw Problem.badRequest("the request has no field to change") }
         return edit
     }
@@ -165,7 +191,8 @@ enum APIKeyEndpoints {
         try requireRotatable(view.standing(of: record, at: now))
         try requireRoom(forOverlap: body.overlapSeconds, besides: record.previousSecrets(at: now).count, in: view.state)
         let secret = try APIKeySecret(prefix: body.prefix ?? record.apiKey?.prefix)
-        let change: RotateAPIKey = secret.rotation(of: record.id, overlapSeconds: body.overlapSeconds)
+        let change: any Change = try received.conditional(
+            secret.rotation(of: record.id, overlapSeconds: body.overlapSeconds), on: record)
         let exchange: Exchange = try await RoleAccess(exchange: received).acting(.tokens, making: [change])
         let requestID: RequestID? = try exchange.requestID
         try await exchange.member.store(
@@ -173,7 +200,7 @@ enum APIKeyEndpoints {
         let rotated: NamedTokenRecord = exchange.member.view.state.namedTokens[record.id] ?? record
         var result: Body<IssuedTokenFields> = issued(secret, id: record.id, expiresAt: rotated.expiresAt)
         result.rotation.previousSecrets = previousSecrets(of: rotated, at: now)
-        result.rotation.effect = await exchange.effect()
+        result.rotation.effect = await exchange.effect(wait: body.wait, default: .everywhere)
         return .sync(result.json)
     }
 

@@ -14,7 +14,8 @@ enum APIKeyImportEndpoint {
     private static let document = EndpointDocument(
         id: "importAPIKeys", tag: .tokens, access: .admin, result: APIKeyImportResultFields.schema,
         summary: "Import the hashes of up to \(APIKeyImportFields.keysMax) API keys. Repeating the request is safe",
-        body: APIKeyImportFields.requestProperties, statuses: [200, 400, 409])
+        body: APIKeyImportFields.requestProperties, statuses: [200, 400, 409],
+        effect: .inHandler)
 
     private static func respond(_ exchange: Exchange) async throws(Problem) -> Answer {
         let view: TokenView = try await exchange.latestView()
@@ -37,9 +38,10 @@ enum APIKeyImportEndpoint {
             throw problem
         }
         var result: Body<APIKeyImportResultFields> = plan.result
-        // Every import waits as `plan.wait` requests, but only an update reports the result.
-        let effect: Body<ChangeEffectFields> = await exchange.effect(wait: plan.wait)
-        if plan.updates { result.effect = effect }
-        return .sync(result.json)
+        // Every import waits as `plan.wait` requests, but only an update reports the result
+        // unless the query asks for it. Released clients fail on a report that is false.
+        let effect: Body<ChangeEffectFields> = await exchange.effect(wait: plan.wait, default: .everywhere)
+        if plan.updates || exchange.query.wait != nil { result.effect = effect }
+        return Answer.sync(result.json).noting(Notice.roleCanReverseEdit, if: plan.isReversibleByRole)
     }
 }

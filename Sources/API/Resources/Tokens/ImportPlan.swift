@@ -14,6 +14,8 @@ struct ImportPlan: Sendable {
     /// Whether stored keys are corrected to match the request.
     let updates: Bool
     let wait: String
+    /// Whether a correction narrows a key in a way that the key's role can reverse.
+    private(set) var isReversibleByRole: Bool = false
     /// The keys to store. It stays empty in a dry run.
     private(set) var new: [ImportAPIKeys.Key] = []
     /// `edits`, divided into changes for the log. It is empty unless `updates` is set.
@@ -96,7 +98,10 @@ struct ImportPlan: Sendable {
         // A nil field keeps its value, so a request without a role leaves the key in its current role.
         if role?.id != record.roleID { edit.roleID = role?.id }
         guard edit != APIKeyEdit(of: record) else { return }
-        if updates { try edit.check(in: state) }
+        if updates {
+            try edit.check(in: state)
+            if edit.isReversibleByRole(in: state) { isReversibleByRole = true }
+        }
         edits.append(edit)
     }
 }

@@ -10,6 +10,9 @@ struct RoleTokenAccess {
     /// A role needs one of these permissions to have a token explained.
     static let explaining = RoleRequirement.anyOf(.tokens, .revoke)
 
+    private static let ofOthers = Problem(
+        roleRefusal: "this token does not belong to your role; explaining it requires the read scope")
+
     let exchange: Exchange
 
     /// The roles whose token names a new token for this subject would share. A nil element stands for the tokens that were
@@ -25,46 +28,80 @@ struct RoleTokenAccess {
         exchange.caller.holds(.admin) ? [] : exchange.caller.roles(allowing: .tokens, in: exchange.view.tokens)
     }
 
+    /// The stored tokens that an ID, a hash or a name identifies. A name means a token of the caller's own role, even if
+    /// the caller can read those of others.
+    func storedTokens(identifiedBy text: String, where isVisible: (NamedTokenRecord) -> Bool) -> [NamedTokenRecord] {
+        let view: TokenView = exchange.view.tokens
+        let now: Int64 = exchange.member.time.roughSeconds
+        let ownRoleIDs = Set<String?>(issuingRoles.map(\.id))
+        if !ownRoleIDs.isEmpty {
+            let own: [NamedTokenRecord] = Resolver.storedTokens(text, in: view, at: now) {
+                ownRoleIDs.contains($0.roleID) && isVisible($0)
+            }
+            if !own.isEmpty { return own }
+        }
+        return Resolver.storedTokens(text, in: view, at: now, where: isVisible)
+    }
+
     func explanation(for request: Body<TokenExplanationRequestFields>) throws(Problem) -> Explanation {
         let text: String = request.check.token
         let expectation: Expectation = request.check.expectation
-        if request.acceptID, mayExplain(id: text),
+        if request.acceptID, let id: String = try tokenID(in: text),
             let found = TokenExplainer.explain(
-                id: text, in: exchange.view.tokens, now: exchange.member.time.roughSeconds, expecting: expectation)
+                id: id, in: exchange.view.tokens, now: exchange.member.time.roughSeconds, expecting: expectation)
         {
             let freshness: Freshness = exchange.member.freshness(of: exchange.view)
             return found.judged(
                 byMemberFresh: freshness.isFresh, vouching: freshness.vouches,
                 ageMilliseconds: freshness.ageMilliseconds, isRejectionFinal: found.reason == .tokenRevoked)
         }
-        try requireMayExplain(Array(text.utf8))
+        try requireMayExplain(text)
         return exchange.member.explain(Array(text.utf8), in: exchange.view, expecting: expectation)
     }
 
-    /// An ID proves nothing, so access to the Unix socket is not enough.
-    private func mayExplain(id: String) -> Bool {
+    /// The ID of the stored or revoked token that the text identifies, if the caller may see it. An identifier proves
+    /// nothing, so access to the Unix socket is not enough.
+    private func tokenID(in text: String) throws(Problem) -> String? {
         // No roles limit a caller with the read scope.
-        guard let roles = RoleAccess(exchange: exchange).limitingRoles(Self.explaining) else { return true }
-        guard let record = exchange.state.namedTokens[id] else {
-            return roles.contains { exchange.state.roleID(ofRevokedToken: id) == $0.id }
+        let roles: [RoleRecord]? = RoleAccess(exchange: exchange).limitingRoles(Self.explaining)
+        // A secret is explained as a secret, even if a token has it as its name.
+        guard roles?.isEmpty != true, !exchange.view.tokens.isAPIKey(text) else { return nil }
+        let tokens: [NamedTokenRecord] = storedTokens(identifiedBy: text) { token in
+            roles?.contains { $0.answersFor(token) } ?? true
         }
-        return roles.contains { record.roleID == $0.id || $0.mayRevoke(subject: record.subject) }
+        guard tokens.count <= 1 else {
+            throw .conflict("several tokens have this name; pass the ID that `credence token list --name` shows")
+        }
+        if let token: NamedTokenRecord = tokens.first { return token.id }
+        guard let roles else { return text }
+        return roles.contains { exchange.state.roleID(ofRevokedToken: text) == $0.id } ? text : nil
     }
 
-    /// An explanation names keys, clients and revocations, so a role gets one only for a token of its own.
-    private func requireMayExplain(_ bytes: [UInt8]) throws(Problem) {
+    /// An explanation names keys, clients and revocations, so a role gets one only for a token of its own, and for a text
+    /// that belongs to no one.
+    private func requireMayExplain(_ text: String) throws(Problem) {
         guard !exchange.request.connection.isUnix,
             let roles: [RoleRecord] = RoleAccess(exchange: exchange).limitingRoles(Self.explaining)
         else { return }
+        let bytes = [UInt8](text.utf8)
         let verdict: Verdict = exchange.member.verify(
             bytes.span, in: exchange.view, expecting: Expectation(), cache: exchange.workspace.value.signatures,
             isUse: false)
         switch verdict {
         case .accepted(let token), .rejected(_, let token?):
             guard !roles.contains(where: { belongs(token, to: $0) }) else { return }
-            throw Problem(roleRefusal: "this token does not belong to your role; explaining it requires the read scope")
+            throw Self.ofOthers
         case .rejected(let reason, nil):
             if reason.isOfMember { throw Problem(ofMember: reason) }
+            if let key: NamedTokenRecord = exchange.view.tokens.apiKey(withSecret: text) {
+                // A rotation has replaced the secret.
+                guard roles.contains(where: { $0.answersFor(key) }) else { throw Self.ofOthers }
+                return
+            }
+            // The explanation of an unknown or mistyped key names nothing. That of a damaged JWT can name signing keys.
+            let mayBeJWT: Bool =
+                bytes.count { $0 == UInt8(ascii: ".") } >= 2 || text.contains("eyJ") && text.contains(".")
+            guard mayBeJWT else { return try requireNoKeyOfOthers(in: text, roles) }
             throw Problem(
                 roleRefusal:
                     "this token is incomplete, or its signature cannot be verified, so it cannot be assigned to your role; explaining it requires the read scope"
@@ -72,10 +109,24 @@ struct RoleTokenAccess {
         }
     }
 
+    /// The explanation of a key in quotes, or with other text around it, gives the verdict on the key itself.
+    private func requireNoKeyOfOthers(in text: String, _ roles: [RoleRecord]) throws(Problem) {
+        let keys: [NamedTokenRecord] = Resolver.candidates(in: text).compactMap(
+            exchange.view.tokens.apiKey(withSecret:))
+        guard keys.allSatisfy({ key in roles.contains { $0.answersFor(key) } }) else { throw Self.ofOthers }
+    }
+
     private func belongs(_ token: VerifiedToken, to role: RoleRecord) -> Bool {
         let view: TokenView = exchange.view.tokens
         if view.originRoleID(of: token) == role.id { return true }
         if view.roles(heldBy: token).contains(where: { $0.id == role.id }) { return true }
         return role.mayRevoke(subject: token.subject)
+    }
+}
+
+extension RoleRecord {
+    /// Whether the role has issued the token, or may revoke it.
+    fileprivate func answersFor(_ token: NamedTokenRecord) -> Bool {
+        token.roleID == id || mayRevoke(subject: token.subject)
     }
 }

@@ -36,7 +36,7 @@ enum SuspensionEndpoints {
     private static func document(_ id: String, _ summary: String) -> EndpointDocument {
         EndpointDocument(
             id: id, tag: .tokens, access: .admin, role: .revoke, result: SuspensionResultFields.schema,
-            summary: summary, statuses: [200, 400, 404, 409])
+            summary: summary, statuses: [200, 400, 404, 409], effect: .inHandler)
     }
 
     private static func set(isSuspended: Bool, _ body: Body<SuspensionRequestFields>, _ exchange: Exchange)
@@ -80,7 +80,7 @@ enum SuspensionEndpoints {
             result.warnings.append(
                 "The subject was also revoked, so its older tokens stay rejected. See `credence revoke list`.")
         }
-        result.effect = await exchange.effect(wait: body.wait)
+        result.effect = await exchange.effect(wait: body.wait, default: .everywhere)
         return .sync(result.json)
     }
 

@@ -1,5 +1,6 @@
 import Bodies
 import Cluster
+import HTTPTypes
 import HashTreeCollections
 import JOSE
 import Notation
@@ -15,52 +16,20 @@ enum TokenEndpoints {
             return Answer.created(token.json, location: "/1.0/tokens/\(token.id)")
                 .noting(Notice.administratorToken, if: request.scopes.grantsAdministration)
         },
-        .getWaiting("/1.0/tokens", listing) { (exchange) async throws(Problem) in
-            let page = try Page(exchange.query)
-            let view = exchange.view.tokens, now = exchange.member.time.roughSeconds
-            let visible = visibleRoles(exchange)
-            let previous = try page.previous { view.state.namedTokens[$0] }
-            let wanted = try exchange.query.value("name_or_id")
-            let newestFirst = try Page.isNewestFirst(exchange.query)
-            if newestFirst, wanted != nil { throw .badRequest("query parameter name_or_id cannot be combined with order=newest") }
-            let resolves = exchange.query.isGiven("resolve", as: "true")
-            let filter = try CredentialFilter(exchange.query, supporting: CredentialFilter.Parameter.ofTokens, state: view.state, now: now)
-            let access = RoleTokenAccess(exchange: exchange)
-            let namespaces = try exchange.query.value("issuing_for").map(access.namespaces)
-            let ownRoleIDs = Set<String?>(access.issuingRoles.map(\.id))
-            return try await exchange.list {
-                let isListed: (NamedTokenRecord) -> Bool = { visible.includes($0.roleID) && namespaces?.contains($0.roleID) ?? true }
-                let tokens: AnySequence<NamedTokenRecord> = wanted.map { view.state.tokens(withNameOrID: $0, after: previous) }
-                    ?? filter.subject.map { view.state.tokens(ofSubject: $0, after: previous, newestFirst: newestFirst) }
-                    ?? filter.lastFour.map { view.state.apiKeys(endingIn: $0, after: previous, newestFirst: newestFirst) }
-                    ?? visible.ids.map { view.state.tokens(issuedThrough: Array($0), after: previous, newestFirst: newestFirst) }
-                    ?? view.state.tokensByCreation(after: previous, newestFirst: newestFirst)
-                let resolved = (resolves ? wanted : nil).map { text in
-                    // A name means the token of the caller's own role, even if the caller can read those of others.
-                    let own = Resolver.storedTokens(text, in: view, at: now) { isListed($0) && ownRoleIDs.contains($0.roleID) }
-                    return AnySequence((own.isEmpty ? Resolver.storedTokens(text, in: view, at: now, where: isListed) : own).filter { token in
-                        previous.map { ($0.createdAt, $0.id) < (token.createdAt, token.id) } ?? true
-                    })
-                }
-                // In a chain of `filter`, `prefix` and `map`, the compiler chooses the eager `filter`, which reads every token.
-                var items: [JSON] = []
-                for token in resolved ?? tokens where isListed(token) && filter.admits(token) {
-                    items.append(describe(token, in: view, at: now).json)
-                    if items.count == page.limit { break }
-                }
-                return .array(items)
-            }
-        },
+        .getWaiting("/1.0/tokens", listing) { (exchange) async throws in try await TokenListing(exchange).respond() },
         .get("/1.0/tokens/{id}", EndpointDocument(id: "getToken", tag: .tokens, access: .read, role: .tokens, result: TokenFields.schema, summary: "Get a stored token's record")) {
             (exchange) throws(Problem) in
-            .sync(describe(try named(exchange, among: visibleRoles(exchange)), in: exchange.view.tokens, at: exchange.member.time.roughSeconds).json)
+            let token = try named(exchange, among: visibleRoles(exchange))
+            return Answer.sync(describe(token, in: exchange.view.tokens, at: exchange.member.time.roughSeconds).json).with(.eTag, token.entityTag)
         },
         .delete("/1.0/tokens/{id}", EndpointDocument(
             id: "deleteToken", tag: .tokens, access: .admin, role: .revoke, result: .empty,
-            summary: "Revoke a named token and delete its record")) {
+            summary: "Revoke a named token and delete its record", statuses: [200, 412], effect: .added(defaultWait: .everywhere))) {
             (exchange) async throws(Problem) in
-            let removal = RemoveNamedToken(id: try named(exchange).id, reason: nil)
-            _ = try await RoleAccess(exchange: exchange).acting(.revoke, making: [removal]).propose(removal)
+            let token = try named(exchange)
+            let removal = RemoveNamedToken(id: token.id, reason: nil)
+            let acting = try await RoleAccess(exchange: exchange).acting(.revoke, making: [removal])
+            _ = try await acting.propose(try exchange.conditional(removal, on: token))
             return .sync(.object([:]))
         },
         .postPlain("/1.0/tokens/verify", verification, reading: TokenCheckFields.self, verify),
@@ -73,7 +42,7 @@ enum TokenEndpoints {
         },
     ]
 
-    private static func visibleRoles(_ exchange: Exchange) -> VisibleRoles { RoleAccess(exchange: exchange).visibleRoles(.tokens, unless: .read) }
+    static func visibleRoles(_ exchange: Exchange) -> VisibleRoles { RoleAccess(exchange: exchange).visibleRoles(.tokens, unless: .read) }
 
     private static func named(_ exchange: Exchange, among visible: VisibleRoles? = nil) throws(Problem) -> NamedTokenRecord {
         guard let token = exchange.state.namedTokens[exchange.parameter("id")], visible?.includes(token.roleID) ?? true else {
@@ -108,7 +77,7 @@ enum TokenEndpoints {
     }
 
     private static let resolveParameter = EndpointDocument.Parameter(
-        name: "resolve", summary: "Set to true with name_or_id to prefer an ID to a name, tokens of the caller's roles to others, and valid tokens to revoked or expired ones.")
+        name: "resolve", summary: "Set to true with name_or_id to prefer an ID to a name, tokens of the caller's roles to others, and valid tokens to revoked or expired ones. An API key of another subject is never left out.")
 
     private static let issuingParameter = EndpointDocument.Parameter(
         name: "issuing_for",
@@ -124,7 +93,7 @@ enum TokenEndpoints {
     private static let creation = EndpointDocument(
         id: "createToken", tag: .tokens, access: .admin, role: .tokens, result: IssuedTokenFields.schema,
         summary: "Issue a JWT or an API key. A record is stored for a key, and for a JWT that has a name or the admin scope",
-        statuses: [201])
+        statuses: [201], effect: .inHandler)
 
     private static let verification = EndpointDocument(
         id: "verifyToken", tag: .tokens, access: .open, availability: [.inPlaintext, .whileJoining], result: TokenVerificationFields.schema,
@@ -160,8 +129,11 @@ private struct TokenIssuance {
         if !isAPIKey, body.prefix != nil || body.metadata != nil {
             throw Problem.field(body.prefix == nil ? "metadata" : "prefix", "applies only to an API key; set api_key")
         }
+        if !isAPIKey, body.expiresAt != nil { throw body.problem(\.expiresAt, "applies only to an API key; use expires_in for a JWT") }
+        var checked: MintRequest = request
+        if let expiresAt: Int64 = body.expiresAt { checked.lifetimeSeconds = expiresAt - exchange.member.time.roughSeconds }
         let exchange = try await RoleAccess(exchange: exchange).acting(.tokens) { (role, state) throws(CommandRefusal) in
-            try request.check(against: role)
+            try checked.check(against: role)
             if request.name != nil || isAPIKey { try RoleQuota.checkRoomForToken(of: role.id, in: state, at: self.exchange.member.time.roughSeconds) }
         }
         if isAPIKey { return try await APIKeyEndpoints.create(body, exchange) }
@@ -175,6 +147,9 @@ private struct TokenIssuance {
                 "a token was already issued for this Idempotency-Key and cannot be shown again; find it at "
                     + "/1.0/tokens, delete it, and retry with a new Idempotency-Key")
         }
-        return Body { ($0.token, $0.id, $0.keyID, $0.expiresAt) = (token.token, token.id, token.keyID, token.expiresAt) }
+        var result = Body<IssuedTokenFields> { ($0.token, $0.id, $0.keyID, $0.expiresAt) = (token.token, token.id, token.keyID, token.expiresAt) }
+        // A member needs no entry to accept a JWT, so there is no report unless the caller wants one.
+        if body.wait != nil || exchange.query.wait != nil { result.rotation.effect = await exchange.effect(wait: body.wait, default: .committed) }
+        return result
     }
 }

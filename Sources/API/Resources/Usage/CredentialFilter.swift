@@ -7,12 +7,14 @@ import TrustStore
 /// The query parameters that narrow the lists of tokens, certificates and OAuth clients.
 struct CredentialFilter: Sendable {
     enum Parameter: String, CaseIterable {
-        case subject, name, scope
+        case subject, name, scope, status, role
         case expiresBefore = "expires_before"
         case lastFour = "last_four"
         case unusedSince = "unused_since"
 
-        static let ofTokens: [Parameter] = [.subject, .scope, .expiresBefore, .unusedSince, .lastFour]
+        static let ofTokens: [Parameter] = [
+            .subject, .scope, .expiresBefore, .unusedSince, .lastFour, .status, .role, .name,
+        ]
         static let ofCertificates: [Parameter] = [.expiresBefore, .unusedSince]
         static let ofClients: [Parameter] = [.name, .scope, .unusedSince]
 
@@ -22,7 +24,9 @@ struct CredentialFilter: Sendable {
             switch self {
             case .subject: "Return only tokens with exactly this subject."
             case .lastFour: "Return only API keys that have a secret with these last four characters."
-            case .name: "Return only clients with exactly this name."
+            case .name: "Return only items with exactly this name."
+            case .status: "Return only tokens with this status: \(TokenStatus.namesText)."
+            case .role: "Return only tokens that belong to the role with this name."
             case .scope: "Return only items that grant this scope. For example, admin also grants read."
             case .expiresBefore:
                 "Return only items that expire before this time: an RFC 3339 time, a UTC date, Unix seconds, or a duration from now such as 30d."
@@ -35,7 +39,10 @@ struct CredentialFilter: Sendable {
     private let values: [Parameter: String]
     private let expiresBefore: Int64?
     private let unusedSince: UTCDay?
+    private let status: TokenStatus?
     private let tracking: UseTracking?
+    /// The ID of the role that `role` names, or no ID if there is no such role. Nil without the parameter.
+    let roleIDs: [String]?
 
     /// A filter that cannot be applied is rejected, because the caller may go on to revoke everything in the list.
     init(_ query: QueryParameters, supporting supported: [Parameter], state: TrustState, now: Int64) throws(Problem) {
@@ -52,16 +59,20 @@ struct CredentialFilter: Sendable {
         self.values = values
         expiresBefore = try values[.expiresBefore].map { (text) throws(Problem) in try Self.time(text, now: now) }
         unusedSince = try values[.unusedSince].map { (text) throws(Problem) in try Self.day(text, in: state) }
+        status = try values[.status].map { (text) throws(Problem) in try Self.status(text) }
         tracking = UseTracking(state)
+        roleIDs = values[.role].map { name in [state.role(named: name)?.id].compactMap(\.self) }
     }
 
     var subject: String? { values[.subject] }
     var lastFour: String? { values[.lastFour] }
+    var name: String? { values[.name] }
 
-    func admits(_ token: NamedTokenRecord) -> Bool {
-        matches(.subject, token.subject) && grantsScope(token.scopes) && expiresInTime(token.expiresAt)
+    func admits(_ token: NamedTokenRecord, in view: TokenView, at now: Int64) -> Bool {
+        matches(.subject, token.subject) && matches(.name, token.name) && hasRole(token) && grantsScope(token.scopes)
+            && expiresInTime(token.expiresAt)
             && isUnused(tracking?.lastUse(of: token))
-            && hasLastFour(token)
+            && hasLastFour(token) && (status == nil || TokenStatus(of: token, in: view, at: now) == status)
     }
 
     func admits(_ client: OAuthClientRecord) -> Bool {
@@ -97,9 +108,21 @@ struct CredentialFilter: Sendable {
         return use?.isUnused(since: unusedSince) == true
     }
 
+    private func hasRole(_ token: NamedTokenRecord) -> Bool {
+        guard let roleIDs else { return true }
+        return roleIDs.contains { $0 == token.roleID }
+    }
+
     private func hasLastFour(_ token: NamedTokenRecord) -> Bool {
         guard let lastFour else { return true }
         return token.apiKey?.hasSecret(endingIn: lastFour) == true
+    }
+
+    private static func status(_ text: String) throws(Problem) -> TokenStatus {
+        guard let status = TokenStatus(rawValue: text) else {
+            throw .badRequest("query parameter status must be one of \(TokenStatus.namesText)")
+        }
+        return status
     }
 
     private static func time(_ text: String, now: Int64) throws(Problem) -> Int64 {
