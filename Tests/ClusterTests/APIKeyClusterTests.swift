@@ -23,6 +23,45 @@ extension ClusterTests {
             return statuses
         }
 
+        @Test("every token command accepts the same identifiers, and an export can be imported")
+        func identifiers() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let first = await cluster[0]
+                let creation = ["token", "create", "--name", "production"] + Self.grant
+                let key = try output(await first.operate(creation + ["--subject", "customer/1"]))
+                let id = try #require(
+                    try JSON(parsing: output(await first.operate("token", "show", "production", "--format", "json")))[
+                        "id"]?.stringValue)
+                let hash = String(try await Command.run("sha256sum", [], input: key).output.prefix(64))
+                for identifier in ["production", id, "\"\(id)\"", hash, key, "Bearer \(key)"] {
+                    #expect(try output(await first.operate("token", "show", identifier)).contains(id))
+                    _ = try output(await first.operate("token", "edit", identifier, "--enable"))
+                    // An explanation takes a secret literally, because it looks for mistakes in what a client sends.
+                    if !identifier.hasPrefix("Bearer") {
+                        _ = try output(await first.operate("token", "explain", identifier))
+                    }
+                }
+                _ = try output(await first.operate("token", "edit", key, "--expires-at", "2020-01-01"))
+                _ = try output(await first.operate(creation + ["--subject", "customer/2"]))
+                for verb in [["show"], ["edit", "--disable"], ["rotate"], ["revoke"], ["explain"]] {
+                    let command = try await first.operate(["token"] + verb + ["production"])
+                    #expect(
+                        command.exitCode == 1 && command.errorOutput.contains("have this name"), "\(command.transcript)"
+                    )
+                }
+                let expired = try JSON(
+                    parsing: output(await first.operate("token", "list", "--status", "expired", "--format", "json")))
+                #expect(expired.arrayValue?.map { $0["id"] } == [.string(id)])
+
+                let export = try await first.operate("token", "export")
+                #expect(export.errorOutput.contains("Exported keys: 1. Left out: 1 expired"), "\(export.transcript)")
+                let file = "\(cluster.directory)/keys.jsonl"
+                try Files.write(export.output, to: file)
+                let counts = try JSON(parsing: output(await first.operate("token", "import", file, "--format", "json")))
+                #expect(counts["already_stored"] == 1 && counts["different"] == nil)
+            }
+        }
+
         @Test("keys work on every member and verifier through creation, rotation, import, an outage and a restore")
         func life() async throws {
             try await withCluster { cluster in

@@ -27,6 +27,9 @@ struct ListFilter {
     var expiresBefore: String?
     var unusedFor: String?
     var lastFour: String?
+    var name: String?
+    var status: String?
+    var role: String?
 
     func list<Item>(_ target: String, by id: KeyPath<Item, Field<String>>, at connection: ConnectionOptions)
         async throws(CommandFailure) -> [Body<Item>]
@@ -40,8 +43,10 @@ struct ListFilter {
         keeping keep: (Body<Item>) -> Row
     ) async throws(CommandFailure) -> [Row] {
         if lastFour != nil { try await connection.remote().requireVersion(minor: 5, alternative: "omit --last-four") }
+        if (name ?? status ?? role) != nil { try await requireFieldFilters(at: connection) }
         var parameters: [(name: String, value: String?)] = [
-            ("subject", subject), ("scope", scope), ("last_four", lastFour),
+            ("subject", subject), ("scope", scope), ("last_four", lastFour), ("name", name), ("status", status),
+            ("role", role),
         ]
         var warning: String?
         if let expiresBefore {
@@ -71,6 +76,11 @@ struct ListFilter {
         }
         if let warning { Terminal.error(warning) }
         return list
+    }
+
+    /// Earlier members ignore these filters, and return every credential.
+    private func requireFieldFilters(at connection: ConnectionOptions) async throws(CommandFailure) {
+        try await connection.remote().requireVersion(minor: 6, alternative: "omit --name, --status and --role")
     }
 
     private static func appending(_ query: [String], to target: String) -> String {

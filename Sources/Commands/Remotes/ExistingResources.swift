@@ -48,12 +48,13 @@ struct ExistingResources {
 
     /// Members before 0.3.0 ignore the filter and return all tokens, so the caller must check the result.
     ///
-    /// - Parameter subject: limits the result to the role through which the caller would issue a token for it.
+    /// - Parameter subject: limits the result to this subject, and to the role through which the caller would issue a token for it.
     func tokens(withNameOrID text: String, issuingFor subject: String? = nil) async throws(CommandFailure) -> [Body<
         TokenFields
     >] {
         guard (1...StateLimits.textBytesMax).contains(text.utf8.count) else { return [] }
-        let issuing: String = subject.map { "&issuing_for=\(PercentEncoding.encode($0))" } ?? ""
+        let issuing: String =
+            subject.map { "&issuing_for=\(PercentEncoding.encode($0))&subject=\(PercentEncoding.encode($0))" } ?? ""
         return try await remote.list(
             "/1.0/tokens?resolve=true&name_or_id=\(PercentEncoding.encode(text))\(issuing)", by: \.id)
     }

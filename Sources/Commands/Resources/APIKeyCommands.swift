@@ -17,7 +17,7 @@ extension TokenCommand {
                   credence token rotate orders-42 --overlap 7d
                 """)
 
-        @Argument(help: "Name or ID of the API key.", completion: Completion.names("tokens")) var id: String
+        @Argument(help: ArgumentHelp(StoredTokenArgument.help), completion: Completion.names("tokens")) var id: String
         @Option(
             help:
                 "How long the current secret stays valid, in seconds or with a unit (30m, 12h, 7d). Default: all earlier secrets stop working immediately."
@@ -49,7 +49,7 @@ extension TokenCommand {
                   credence token edit orders-42 --scope orders,reports
                 """)
 
-        @Argument(help: "Name or ID of the API key.", completion: Completion.names("tokens")) var id: String
+        @Argument(help: ArgumentHelp(StoredTokenArgument.help), completion: Completion.names("tokens")) var id: String
         @Option(help: "New name.") var name: String?
         @Option(
             name: [.customLong("scope"), .customLong("scopes")],
@@ -61,6 +61,7 @@ extension TokenCommand {
             help: "New expiry: a timestamp, a date, a duration from now, or never.") var expiresAt: String?
         @Flag(help: "Reject the key until it is enabled again.") var disable: Bool = false
         @Flag(help: "Accept a disabled key again.") var enable: Bool = false
+        @Flag(help: "End every secret that a rotation replaced, and keep the current one.") var endOverlap: Bool = false
         @Option(help: "Give the key to this role, or to none with ''. Requires the admin scope.") var role: String?
         @Option(help: "Reason to store with the change.") var reason: String?
         @OptionGroup var connection: ConnectionOptions
@@ -73,6 +74,7 @@ extension TokenCommand {
                 $0.disabled = (disable || enable) ? disable : nil
             }
             if !scopes.isEmpty { body.scopes = ClientCommand.names(scopes) }
+            if endOverlap { body.endOverlap = true }
             if !audience.isEmpty { body.audience = audience }
             if let metadata {
                 guard let object = try? JSON(parsing: metadata).objectValue else {
@@ -84,7 +86,7 @@ extension TokenCommand {
             guard !body.object.isEmpty else { throw .usage("nothing to change; see `credence token edit --help`") }
             body.reason = reason
             let remote: Remote = try connection.remote()
-            try await remote.requireVersion(minor: 5, alternative: "upgrade this one")
+            try await remote.requireVersion(minor: endOverlap ? 6 : 5, alternative: "upgrade this one")
             let result: Body<EditedAPIKeyFields> = try await remote.patch(TokenCommand.target(id, remote), body.object)
                 .decoded(as: EditedAPIKeyFields.self)
             if let text: String = connection.format.text(of: result.json) { Terminal.out(text) }
@@ -110,10 +112,8 @@ extension TokenCommand {
 
     static func expiry(_ time: Int64) -> String { time == StoredAPIKey.neverExpiresAt ? "never" : RFC3339.text(time) }
 
-    private static func target(_ nameOrID: String, _ remote: Remote) async throws(CommandFailure) -> String {
-        guard let key: Body<TokenFields> = try await TokenRevocation.known(nameOrID, remote) else {
-            throw .refused("no stored token has this name or ID; see `credence token list`")
-        }
+    private static func target(_ argument: String, _ remote: Remote) async throws(CommandFailure) -> String {
+        let key: Body<TokenFields> = try await StoredTokenArgument.require(argument, remote)
         return "/1.0/tokens/\(PercentEncoding.encode(key.id))"
     }
 }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Bodies
 import HTTP
+import HTTPTypes
 import JOSE
 
 struct AuthorityCommand: Noun {
@@ -88,7 +89,7 @@ extension AuthorityCommand {
             let remote = try connection.remote()
             let target = try await AuthorityArgument.target(fingerprint, remote)
             if conditions.projects != nil { conditions.warnIfUnrestricted(isRestricted: try await remote.get(target, as: AuthorityFields.self).restricted) }
-            _ = try await remote.patch(target, body.object)
+            try await remote.confirm(.patch, target, body.object)
         }
     }
 
@@ -123,7 +124,7 @@ extension AuthorityCommand {
 
         func perform() async throws(CommandFailure) {
             let remote = try connection.remote()
-            _ = try await remote.delete(try await AuthorityArgument.target(fingerprint, remote) + (force ? "?force=true" : ""))
+            try await remote.confirm(.delete, try await AuthorityArgument.target(fingerprint, remote) + (force ? "?force=true" : ""))
         }
     }
 
@@ -140,8 +141,8 @@ extension AuthorityCommand {
             let bytes = try FileArgument.read(file, bytesMax: Self.bytesMax)
             let remote = try connection.remote()
             let answer = try await remote.put(
-                try await AuthorityArgument.target(fingerprint, remote) + "/crl", bytes, contentType: "application/pkix-crl")
-            connection.format.show(answer)
+                Remote.waitingEverywhere(try await AuthorityArgument.target(fingerprint, remote) + "/crl"), bytes, contentType: "application/pkix-crl")
+            connection.format.show(answer.reportingEffect())
         }
     }
 
@@ -154,7 +155,8 @@ extension AuthorityCommand {
 
         func perform() async throws(CommandFailure) {
             let remote = try connection.remote()
-            connection.format.show(try await remote.postLong(try await AuthorityArgument.target(fingerprint, remote) + "/crl/fetch"))
+            let target = Remote.waitingEverywhere(try await AuthorityArgument.target(fingerprint, remote) + "/crl/fetch")
+            connection.format.show(try await remote.postLong(target).reportingEffect())
         }
     }
 }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Bodies
 import HTTP
+import HTTPTypes
 import JOSE
 import TrustStore
 
@@ -161,7 +162,7 @@ extension ClientCommand {
                 throw .usage("nothing to change; pass --name, --scope, --audience or --exchange-from")
             }
             let remote: Remote = try connection.remote()
-            _ = try await remote.patch(ClientArgument.target(id, remote), body.object)
+            try await remote.confirm(.patch, ClientArgument.target(id, remote), body.object)
             await UnknownRoleWarning.print(for: ClientCommand.names(scopes), remote)
             await ClientCommand.warnOfAnyAudience(if: body.limits.audiences == [], connection)
         }
@@ -198,7 +199,7 @@ extension ClientCommand {
 
         func perform() async throws(CommandFailure) {
             let remote: Remote = try connection.remote()
-            _ = try await remote.delete(ClientArgument.target(id, remote))
+            try await remote.confirm(.delete, ClientArgument.target(id, remote))
         }
     }
 }

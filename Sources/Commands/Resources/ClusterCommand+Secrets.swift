@@ -119,7 +119,7 @@ extension ClusterCommand {
                     "/1.0/cluster/authority",
                     Body<AuthorityRotationRequestFields> { $0.overlapSeconds = seconds }.object)
             }
-            if let text = connection.format.text(of: response) { return Terminal.out(text) }
+            if let text = connection.format.text(of: response.withoutEffect) { return Terminal.out(text) }
             let authority = try response.decoded(as: ClusterAuthorityFields.self)
             if let until = authority.former.map({ RFC3339.text($0.overlapEndsAt) }) {
                 Terminal.error(

@@ -81,7 +81,7 @@ extension ConfigCommand {
                     body[setting.rawValue] = .integer(try Self.number(String(parts[1]), for: setting.rawValue))
                 }
             }
-            let changed = try await connection.remote().patch(ConfigCommand.path, body)
+            let changed = try await connection.remote().patch(ConfigCommand.path, body).withoutEffect
             if let text = connection.format.text(of: changed) { Terminal.out(text) }
         }
 

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Bodies
 import HTTP
+import HTTPTypes
 import JOSE
 
 extension IssuerCommand {
@@ -95,7 +96,8 @@ extension IssuerCommand {
             @OptionGroup var connection: ConnectionOptions
 
             func perform() async throws(CommandFailure) {
-                _ = try await connection.remote().delete(
+                try await connection.remote().confirm(
+                    .delete,
                     IssuerCommand.target(issuer) + "/rules/\(PercentEncoding.encode(rule))"
                         + (force ? "?force=true" : ""))
             }

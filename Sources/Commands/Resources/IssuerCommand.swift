@@ -1,6 +1,7 @@
 import ArgumentParser
 import Bodies
 import HTTP
+import HTTPTypes
 import JOSE
 import Notation
 
@@ -106,7 +107,7 @@ extension IssuerCommand {
                     "nothing to change; pass --audience, --audience-claim, --subject-claim, --client-id, --login-scope, --discovery-url, --issuer-ca, --keys-url, --keys or --refresh"
                 )
             }
-            _ = try await connection.remote().patch(IssuerCommand.target(name), body.object)
+            try await connection.remote().confirm(.patch, IssuerCommand.target(name), body.object)
         }
     }
 
@@ -117,7 +118,7 @@ extension IssuerCommand {
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
-            _ = try await connection.remote().delete(IssuerCommand.target(name))
+            try await connection.remote().confirm(.delete, IssuerCommand.target(name))
         }
     }
 }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Bodies
 import HTTP
+import HTTPTypes
 import JOSE
 import TrustStore
 
@@ -35,7 +36,7 @@ extension KeyCommand {
 
         func perform() async throws(CommandFailure) {
             let name = ClusterSetting.tokenAlgorithm.rawValue
-            let settings = try await connection.remote().patch(ConfigCommand.path, [name: .string(algorithm)])
+            let settings = try await connection.remote().patch(ConfigCommand.path, [name: .string(algorithm)]).withoutEffect
             if let text = connection.format.text(of: settings) { return Terminal.out(text) }
             Terminal.error("the default signing algorithm is now \(Table.cell(settings[name]))")
         }
@@ -97,7 +98,7 @@ extension KeyCommand {
             var body = Body<KeyRetirementFields>()
             if let retireIn { body.retireIn = try Lifetime.seconds(retireIn, option: "--in") }
             connection.format.show(
-                try await connection.remote().post("/1.0/keys/\(PercentEncoding.encode(id))/retire", body.object))
+                try await connection.remote().confirm(.post, "/1.0/keys/\(PercentEncoding.encode(id))/retire", body.object))
         }
     }
 
@@ -110,7 +111,7 @@ extension KeyCommand {
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
-            _ = try await connection.remote().delete("/1.0/keys/\(PercentEncoding.encode(id))\(force ? "?force=true" : "")")
+            try await connection.remote().confirm(.delete, "/1.0/keys/\(PercentEncoding.encode(id))\(force ? "?force=true" : "")")
         }
     }
 }

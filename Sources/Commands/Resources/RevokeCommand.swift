@@ -137,7 +137,7 @@ struct RevokeCommand: Noun {
 
 /// What `revoke token` and `token revoke` have in common: everything.
 struct TokenRevocation: ParsableArguments {
-    @Argument(help: "The token, its name or its ID (jti). Use - to read it from standard input.", completion: Completion.names("tokens")) var token: String
+    @Argument(help: ArgumentHelp(StoredTokenArgument.help), completion: Completion.names("tokens")) var token: String
     @Flag(help: "Revoke a token ID that the cluster has not stored. Only named tokens and admin tokens are stored.") var unseen = false
     @Flag(help: "With --unseen, accept an ID in any format, such as the jti of a token that was signed elsewhere with an imported key.")
     var anyFormat = false
@@ -148,13 +148,11 @@ struct TokenRevocation: ParsableArguments {
         if TokenArgument.looksLikeToken(text) { return try await options.revoke(Body { $0.token = text }, of: TokenArgument.claims(text)) }
         let remote = try options.connection.remote()
         guard let matches = try await remote.matches(of: text, kind: "token") else {
-            return try await revoke(text, stored: Self.known(text, remote).map { ($0.id, $0.json) })
+            return try await revoke(text, stored: StoredTokenArgument.find(text, remote).map { ($0.id, $0.json) })
         }
         if matches.first?.matchedBy == "secret" || !APIKeyText.all(in: text).isEmpty { return try await options.revoke(Body { $0.token = text }) }
         let stored = matches.filter { $0.matchedBy != "format" }
-        guard stored.count <= 1 else {
-            throw .refused("\(stored.count) tokens have this name; pass one of these IDs: \(stored.map(\.id).joined(separator: ", "))")
-        }
+        guard stored.count <= 1 else { throw StoredTokenArgument.ambiguity(stored.map { ($0.id, $0.subject) }) }
         // The name could hide the ID of an unnamed token, so both are revoked.
         for match in matches where match.matchedBy == "format" {
             _ = try await remote.post("/1.0/revocations", Body<RevocationRequestFields> { $0.tokenID = match.id }.object)
@@ -170,27 +168,12 @@ struct TokenRevocation: ParsableArguments {
         let id = try TokenIDList.id(in: text, anyFormat: anyFormat)
         try await options.revoke(Body { $0.tokenID = id })
     }
-
-    /// By its id, or by its name.
-    static func known(_ text: String, _ remote: Remote) async throws(CommandFailure) -> Body<TokenFields>? {
-        // The text becomes part of a URL, which proxies log.
-        guard APIKeyText.all(in: text).isEmpty else { throw .usage("this is an API key, and not its name or ID; `credence token explain` shows both") }
-        let tokens = try await ExistingResources(remote: remote).tokens(withNameOrID: text)
-        if let token = tokens.first(where: { $0.id == text }) { return token }
-        let named = tokens.filter { $0.name == text }
-        guard named.count <= 1 else {
-            throw .refused("\(named.count) tokens have this name; pass one of these IDs: \(named.prefix(20).map(\.id).joined(separator: ", "))")
-        }
-        let id = TokenIDText.unwrapped(text)
-        guard named.isEmpty, id != text else { return named.first }
-        return try await ExistingResources(remote: remote).tokens(withNameOrID: id).first { $0.id == id }
-    }
 }
 
 /// What every revocation takes.
 struct RevocationOptions: ParsableArguments {
     @Option(help: "Reason to store with the revocation.") var reason: String?
-    @Option(help: "When to return: committed (a majority of voters has the revocation on disk) or everywhere (every member enforces it). Default: committed.") var wait: String?
+    @Option(help: "When to return: committed (a majority of voters has the revocation on disk), everywhere (every member enforces it), or a shorter wait for every member, such as 2s. Default: committed.") var wait: String?
     @OptionGroup var connection: ConnectionOptions
 
     /// - Parameter token: what is known of it: its subject, name and end.
@@ -224,11 +207,11 @@ struct RevocationOptions: ParsableArguments {
 
     /// For a command whose last request alone carries it: the member would object when the rest is done.
     func checkWait() throws(CommandFailure) {
-        guard [nil, "committed", "everywhere"].contains(wait) else { throw .refused("--wait must be committed or everywhere; nothing was revoked") }
+        guard PropagationWait(wait ?? "committed") != nil else { throw .refused("--wait must be committed or everywhere, or a duration such as 2s; nothing was revoked") }
     }
 
     func checkEffect(_ effect: Body<RevocationEffectFields>) throws(CommandFailure) {
-        guard wait == "everywhere", !effect.effectiveEverywhere else { return }
+        guard let wait, wait != "committed", !effect.effectiveEverywhere else { return }
         throw .refused(
             "revoked at index \(effect.index), but not every member has confirmed the revocation yet; check `credence cluster status` and `credence doctor`, and run this command again")
     }

@@ -172,7 +172,7 @@ extension RoleCommand {
             try await LossPreview.of(change, at: connection.remote())?.confirm(yes: yes || dryRun)
             if dryRun { return try await RoleCommand.preview(Body { $0.change = body }, of: name, connection) }
             try RoleCommand.report(
-                await connection.remote().patch(RoleCommand.target(name), body.object), connection.format)
+                await connection.remote().confirm(.patch, RoleCommand.target(name), body.object), connection.format)
         }
     }
 
@@ -190,7 +190,7 @@ extension RoleCommand {
             let change = ChangeRequest(method: .delete, path: RoleCommand.target(name))
             try await LossPreview.of(change, at: connection.remote())?.confirm(yes: yes || dryRun)
             if dryRun { return try await RoleCommand.preview(Body { $0.remove = true }, of: name, connection) }
-            let result: JSON = try await connection.remote().delete(RoleCommand.target(name))
+            let result: JSON = try await connection.remote().confirm(.delete, RoleCommand.target(name))
             if let text: String = connection.format.text(of: result) { return Terminal.out(text) }
             let removed: Body<RemovedRoleFields> = try result.decoded(as: RemovedRoleFields.self)
             if let text: String = RoleCommand.effectText(removed.effect, isDryRun: false) { Terminal.error(text) }

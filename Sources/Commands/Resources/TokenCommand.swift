@@ -3,12 +3,13 @@ import Bodies
 import HTTP
 import Intake
 import JOSE
+import Tokens
 import TrustStore
 
 struct TokenCommand: Noun {
     static let configuration = CommandConfiguration(
         commandName: "token", abstract: "Create, verify and revoke tokens and API keys.",
-        subcommands: [Create.self, Verify.self, Explain.self, List.self, Show.self, Revoke.self, Edit.self, Rotate.self, APIKeyImportCommand.self, TokenRenewCommand.self])
+        subcommands: [Create.self, Verify.self, Explain.self, List.self, Show.self, Revoke.self, Edit.self, Rotate.self, APIKeyImportCommand.self, APIKeyExportCommand.self, TokenRenewCommand.self])
 }
 
 extension TokenCommand {
@@ -32,6 +33,7 @@ extension TokenCommand {
         var scopes: [String] = []
         @Option(help: "Audience (aud) of the token: the service that should accept it. Can be repeated.") var audience: [String] = []
         @Option(name: [.long, .customLong("ttl")], help: "Token lifetime, in seconds or with a unit (30m, 12h, 7d).") var expiresIn: String?
+        @Option(help: "When the API key expires, instead of --expires-in: a timestamp or a date.") var expiresAt: String?
         @Option(help: "When the token becomes valid (nbf): a timestamp, a date, or a duration from now.") var notBefore: String?
         @Option(help: "Signing algorithm: ES256, ES384, ES512, EdDSA, RS256 to RS512, PS256 to PS512, or HS256 to HS512.") var algorithm: String?
         @Option(help: "Value of the typ header: JWT (default), or at+jwt for applications that require it.") var type: String?
@@ -45,7 +47,7 @@ extension TokenCommand {
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
-            let now = try await Moment.now(for: notBefore, at: connection)
+            let now = try await Moment.now(for: notBefore ?? expiresAt, at: connection)
             let (remote, body) = (try connection.remote(), try body(now: now))
             let exists = try await existing.skips("a valid token named \(name ?? "")", connection.format) { () async throws(CommandFailure) in
                 guard let name else { throw .usage("--if-not-exists needs --name, which identifies the token") }
@@ -54,6 +56,7 @@ extension TokenCommand {
             if exists { return }
             if apiKey { try await remote.requireVersion(minor: 4, alternative: "create a JWT") }
             let token = try await remote.post("/1.0/tokens", body.object).decoded(as: IssuedTokenFields.self)
+            token.rotation.effect.warnUnlessEverywhere("new key")
             let granted = body.scopes
             if Terminal.isErrorTerminal, AudienceNotice.applies(scopes: granted, audience: audience),
                 (try? await remote.get(ConfigCommand.path))?["api_audience"] != "required"
@@ -62,7 +65,7 @@ extension TokenCommand {
             }
             if !apiKey, let warning = ScopeMistake.warning(of: scopes) { Terminal.error(warning) }
             await UnknownRoleWarning.print(for: granted, remote)
-            if let text = connection.format.text(of: token.json) { return Terminal.out(text) }
+            if let text = connection.format.text(of: token.json.withoutEffect) { return Terminal.out(text) }
             let signer: String = apiKey ? "" : ", key \(Table.printable(token.keyID))"
             let end: String = apiKey && token.expiresAt == StoredAPIKey.neverExpiresAt ? "never" : Table.cell(token[\.expiresAt])
             Terminal.error("id \(Table.printable(token.id))\(signer), expires \(end)")
@@ -76,6 +79,7 @@ extension TokenCommand {
             var body = Body<NewTokenFields> { ($0.subject, $0.scopes) = (subject, ClientCommand.names(scopes)) }
             if !audience.isEmpty { body.audience = audience }
             if let expiresIn { body.expiresIn = try Lifetime.seconds(expiresIn, option: "--expires-in") }
+            if let expiresAt { body.expiresAt = try Moment.end(of: expiresAt, option: "--expires-at", .future, now: now) }
             if let notBefore { body.notBefore = try Moment.start(of: notBefore, option: "--not-before", .future, now: now) }
             body.algorithm = algorithm
             body.type = type
@@ -134,7 +138,7 @@ extension TokenCommand {
                   credence token explain - --audience orders
                 """)
 
-        @Argument(help: "The token, the ID of an API key, or - to read it from standard input.") var token: String
+        @Argument(help: ArgumentHelp(StoredTokenArgument.help)) var token: String
         @Option(help: "Scope that the token must have. Can be repeated.") var scope: [String] = []
         @Option(help: "Audience (aud) that the token must have.") var audience: String?
         @OptionGroup var connection: ConnectionOptions
@@ -146,7 +150,7 @@ extension TokenCommand {
             body.audience = audience
             let remote: Remote = try connection.remote()
             var request = Body<TokenExplanationRequestFields> { $0.check = body }
-            if TokenIDText.isStandard(body.token), try await remote.olderVersion(than: 5) == nil { request.acceptID = true }
+            if !PastedToken.isWhole(in: body.token), try await remote.olderVersion(than: 5) == nil { request.acceptID = true }
             let explanation = try await remote.post("/1.0/tokens/explain", request.object).decoded(as: ExplanationFields.self)
             ExplanationText.show(explanation, connection.format)
             try Verdict.requireDecided(explanation.reason)
@@ -159,6 +163,9 @@ extension TokenCommand {
     struct List: Verb {
         static let configuration = CommandConfiguration(abstract: "List stored tokens. Only API keys, named tokens and tokens with the admin scope are stored.")
         @Option(help: "List only tokens with this subject (sub).") var subject: String?
+        @Option(help: "List only tokens with this name.") var name: String?
+        @Option(help: "List only tokens with this status: \(TokenStatus.namesText).") var status: String?
+        @Option(help: "List only tokens that belong to this role.", completion: Completion.names("roles")) var role: String?
         @Option(help: "List only API keys that end in these four characters.") var lastFour: String?
         @Option(help: ListFilter.scopeHelp) var scope: String?
         @Option(help: ListFilter.expiresBeforeHelp) var expiresBefore: String?
@@ -166,7 +173,7 @@ extension TokenCommand {
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
-            let filter = ListFilter(subject: subject, scope: scope, expiresBefore: expiresBefore, unusedFor: unusedFor, lastFour: lastFour)
+            let filter = ListFilter(subject: subject, scope: scope, expiresBefore: expiresBefore, unusedFor: unusedFor, lastFour: lastFour, name: name, status: status, role: role)
             let format: OutputFormat = connection.format
             let isTable: Bool = format == .table
             var list = ListText<TokenFields>(
@@ -184,14 +191,11 @@ extension TokenCommand {
 
     struct Show: Verb {
         static let configuration = CommandConfiguration(abstract: "Show a stored token.")
-        @Argument(help: "ID (jti) or name of the token.", completion: Completion.names("tokens")) var id: String
+        @Argument(help: ArgumentHelp(StoredTokenArgument.help), completion: Completion.names("tokens")) var id: String
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
-            guard let token = try await TokenRevocation.known(id, connection.remote()) else {
-                throw .refused("no stored token has this name or ID; see `credence token list`")
-            }
-            connection.format.show(token.json)
+            connection.format.show(try await StoredTokenArgument.require(id, connection.remote()).json)
         }
     }
 

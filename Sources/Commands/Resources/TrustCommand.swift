@@ -3,6 +3,7 @@ import Bodies
 import Crypto
 import EventLoop
 import HTTP
+import HTTPTypes
 import Intake
 import JOSE
 import Notation
@@ -180,7 +181,7 @@ extension TrustCommand {
                 conditions.warnIfUnrestricted(
                     isRestricted: try await remote.get(target, as: CertificateFields.self).restricted)
             }
-            _ = try await remote.patch(target, body.object)
+            try await remote.confirm(.patch, target, body.object)
             // Members before 0.3.0 ignore the field.
             if renewable == true, certificate == nil,
                 try await remote.get(target, as: CertificateFields.self).renewable == nil
@@ -201,7 +202,7 @@ extension TrustCommand {
 
         func perform() async throws(CommandFailure) {
             let remote = try connection.remote()
-            _ = try await remote.delete(try await TrustCommand.target(fingerprint, remote))
+            try await remote.confirm(.delete, try await TrustCommand.target(fingerprint, remote))
         }
     }
 }

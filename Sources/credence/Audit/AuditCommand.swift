@@ -30,20 +30,22 @@ extension AuditCommand {
             guard Self.limitRange.contains(limit) else { throw .usage("--limit must be a number from 1 to \(Self.limitRange.upperBound)") }
             let query = try filter.query(now: WallClock.nowSeconds())
             var pages = AuditPages(remote: try connection.remote(), query: query + "&limit=1000")
-            let head: AuditPages.Head = try await pages.head()
+            let head: AuditPages.Head? = try await pages.headIfPermitted()
             // Without a filter the newest are known by their index.
-            if query.isEmpty { pages.after = max(0, head.index - Int64(limit)) }
+            if query.isEmpty, let head { pages.after = max(0, head.index - Int64(limit)) }
             var newest: [Body<AuditEntryFields>] = []
-            var isCut: Bool = pages.after >= head.missing.firstStored
+            var missing: MissingAuditEntries? = head?.missing
+            var isCut: Bool = pages.after >= (missing?.firstStored ?? 1)
             while let page = try await pages.next() {
+                missing = missing ?? MissingAuditEntries(page)
                 newest += page.entries
                 isCut = isCut || newest.count > limit
                 newest.removeFirst(max(0, newest.count - limit))
             }
             connection.format.show(newest, columns: AuditTable.columns)
-            if try await periodMayInclude(head.missing, at: pages.remote) {
+            if let missing, try await periodMayInclude(missing, at: pages.remote) {
                 let isFull: Bool = newest.count == limit
-                head.missing.warn(after: isFull ? newest[0].index : 0)
+                missing.warn(after: isFull ? newest[0].index : 0)
             }
             if isCut { Terminal.error("Only the newest \(newest.count) entries are shown. Raise --limit to see more.") }
             if newest.isEmpty, filter.actor != nil { Terminal.error("No entry has this actor. If it was renamed or deleted, try its ID or fingerprint.") }

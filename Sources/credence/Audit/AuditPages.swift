@@ -32,6 +32,16 @@ struct AuditPages {
         return Head(index: head.index, chain: chain, missing: MissingAuditEntries(head))
     }
 
+    /// Returns nil for a caller whose role sees only the entries about its own subjects.
+    func headIfPermitted() async throws(CommandFailure) -> Head? {
+        do throws(CommandFailure) {
+            return try await head()
+        } catch {
+            guard error.code == .missingScope else { throw error }
+            return nil
+        }
+    }
+
     /// Nil when there are no more.
     mutating func next() async throws(CommandFailure) -> Body<AuditPageFields>? {
         isAtEnd ? nil : try await waitForMore()

@@ -22,6 +22,9 @@ struct MissingAuditEntries {
         }
     }
 
+    /// Takes the gaps that a page reports.
+    init(_ page: Body<AuditPageFields>) { gaps = (page.missing ?? []).map { Gap(first: $0.first, last: $0.last) } }
+
     /// Finds the gaps before and between the verified stretches. A stretch has the entries `after + 1` to `end`.
     init(_ check: AuditCheck) {
         var end: Int64 = 0
