@@ -76,6 +76,17 @@ def holder(desk, cluster):
     page.sees("Need a token?")
 
 
+@flow("an administrator who narrows a role's key is told that the role can reverse it")
+def reversible_edit(desk, cluster):
+    key = post_as(cluster, team(cluster, "dock"), "/1.0/tokens", {"api_key": True, "subject": "dock/1", "scopes": ["dock:read"], "audience": "dock.example"})
+    page = desk.admin(f"tokens/{key['id']}")
+    page.open_dialog("Edit")
+    page.submit("Save", {"Expires in": "1h"})
+    page.sees("The role of this key can reverse the change")
+    picture(page, "reversible-edit")
+    page.press("Done")
+
+
 @flow("a role with the read scope gets actions only for its own team")
 def reading_holder(desk, cluster):
     own, other = team(cluster, "mail", scopes=["read"]), team(cluster, "maps")

@@ -1,8 +1,8 @@
 // The dialogs that create, edit and rotate an API key, and that suspend its subject.
 
 import { grantFields } from './actions-tokens.js';
-import { patch, path, post } from './api.js';
-import { openDialog } from './dialog.js';
+import { patch, path, post, request } from './api.js';
+import { closeDialog, openDialog, presentResult } from './dialog.js';
 import { h } from './dom.js';
 import { reasonField } from './fields.js';
 import { durationText, optional, seconds, words } from './input.js';
@@ -27,9 +27,19 @@ function parseMetadata(text) {
 
 const unconfirmed = 'The change is stored, but not every member has confirmed it. Check the Members page.';
 
-async function everywhere(request) {
-  if (!(await request).effective_everywhere) throw new Error(unconfirmed);
+async function everywhere(change) {
+  if (!(await change).effective_everywhere) throw new Error(unconfirmed);
 }
+
+/** Edits a key, and returns whether its role can reverse the edit. That is the only notice of this route. */
+async function saveEdit(id, body, key) {
+  const response = await request(path`/tokens/${id}`, { method: 'PATCH', body, key, raw: true });
+  await everywhere((await response.json()).metadata);
+  return response.headers.has('Credence-Notice');
+}
+
+const presentReversible = () => presentResult('Saved', notice('warn', 'The role of this key can reverse the change',
+  h('p', 'To prevent that, edit the key and clear its role, or revoke it.')));
 
 export const previousSecrets = secrets => secrets?.map(({ last_four: end, expires_at: expiresAt, last_used_on: day }) =>
   h('p', end ? ['The secret ', h('code', `…${end}`)] : 'A previous secret', ` expires ${dateTime(expiresAt)} UTC. `, day ? `Last used on ${day}.` : 'No use has been reported.'));
@@ -90,10 +100,11 @@ export const editAPIKey = token => openDialog({
     name, scope: words(scopes)?.join(','), audience: words(audience), 'expires-at': lifetime, metadata: metadata === '' ? '{}' : metadata, role: cleared(role),
   }, token.id),
   button: 'Save', isEdit: true,
-  submit: (_, key, { name, scopes, audience, lifetime, metadata, role }) => everywhere(patch(path`/tokens/${token.id}`, {
+  submit: (_, key, { name, scopes, audience, lifetime, metadata, role }) => saveEdit(token.id, {
     name, scopes: words(scopes), audience: words(audience), role, metadata: metadata === '' ? {} : parseMetadata(metadata),
     ...(lifetime === 'never' ? { expires_at: null } : { expires_in: seconds(lifetime) }),
-  }, key)),
+  }, key),
+  then: isReversible => (isReversible ? presentReversible() : closeDialog()),
 });
 
 export const toggleAPIKey = ({ id, name, disabled }) => openDialog({

@@ -94,7 +94,7 @@ function readHeaders(headers) {
     member.name = decodeURIComponent(headers.get('Credence-Member'));
     member.index = Math.max(member.index, Number(headers.get('Credence-Index')));
     member.ageMs = headers.has('Credence-Age') ? Number(headers.get('Credence-Age')) : null;
-    member.isStale = headers.has('Warning');
+    member.isStale = /^110 /.test(headers.get('Warning'));
   }
   setClock(headers.get('Date'));
   member.lostAt = 0;
