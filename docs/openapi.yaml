@@ -2,7 +2,7 @@ openapi: "3.1.0"
 info:
   title: Credence
   version: "0.6.0"
-  description: "Responses under /1.0 are wrapped in an envelope, whose metadata field holds the result. Later versions may add fields to any result, and values to any x-extensible-enum. Every response has the headers Credence-Member, Credence-Index, Credence-Age and X-Request-Id. A request may set Credence-Min-Index, Credence-Timeout (5, 5s or 250ms), Idempotency-Key (for writes) and ?consistency=linearizable (for GET). x-credence-scope is the scope that an operation requires, x-credence-role is the permission with which a role can use it, and x-credence-needs lists the other credentials that it accepts (see docs/reference/permissions.md). Under /1.0, a request without credentials gets 403, as in Incus. Any operation may return 405, 408, 414 or 431 for a request that is invalid at the HTTP level."
+  description: "Responses under /1.0 are wrapped in an envelope, whose metadata field holds the result. Later versions may add fields to any result, and values to any x-extensible-enum. Every response has the headers Credence-Member, Credence-Index, Credence-Age and X-Request-Id. A request may set Credence-Min-Index, Credence-Timeout (5, 5s or 250ms), Idempotency-Key (for writes) and ?consistency=linearizable (for GET). x-credence-scope is the scope that an operation requires, x-credence-role is the permission with which a role can use it, and x-credence-needs lists the other credentials that it accepts (see docs/reference/permissions.md). x-credence-exceptions gives the reason if an operation does not follow a convention of docs/reference/api.md. Under /1.0, a request without credentials gets 403, as in Incus. Any operation may return 405, 408, 414 or 431 for a request that is invalid at the HTTP level."
   license:
     name: Apache-2.0
     identifier: Apache-2.0
@@ -182,6 +182,12 @@ paths:
           bearer: []
       parameters:
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
@@ -274,6 +280,12 @@ paths:
           bearer: []
       parameters:
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
@@ -290,9 +302,7 @@ paths:
               type: object
               properties:
                 config:
-                  type:
-                    - object
-                    - "null"
+                  type: object
                   description: "core.remote_token_expiry and cluster.join_token_expiry, such as 3H or 1d 12H."
               additionalProperties: true
       responses:
@@ -367,6 +377,12 @@ paths:
           bearer: []
       x-credence-role: tokens
       parameters:
+        -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
@@ -446,6 +462,16 @@ paths:
                     - object
                     - "null"
                   description: "Up to 1 KiB of JSON that is returned as the API key's claim metadata."
+                expires_at:
+                  type:
+                    - string
+                    - "null"
+                  description: "The expiry time of the API key, instead of expires_in."
+                wait:
+                  type:
+                    - string
+                    - "null"
+                  description: "When to respond. Default for an API key: everywhere."
               additionalProperties: false
               required:
                 - subject
@@ -483,6 +509,11 @@ paths:
                   id: cYYcThfEeSgZ-gvbZUvAsQ
                   key_id: ""
                   expires_at: "9999-12-31T23:59:59Z"
+                  effective_everywhere: true
+                  members:
+                    -
+                      name: m1
+                      reason: applied
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -558,7 +589,7 @@ paths:
         -
           name: resolve
           in: query
-          description: "Set to true with name_or_id to prefer an ID to a name, tokens of the caller's roles to others, and valid tokens to revoked or expired ones."
+          description: "Set to true with name_or_id to prefer an ID to a name, tokens of the caller's roles to others, and valid tokens to revoked or expired ones. An API key of another subject is never left out."
           schema:
             type: string
         -
@@ -601,6 +632,24 @@ paths:
           name: last_four
           in: query
           description: "Return only API keys that have a secret with these last four characters."
+          schema:
+            type: string
+        -
+          name: status
+          in: query
+          description: "Return only tokens with this status: active, expired, revoked, disabled, suspended."
+          schema:
+            type: string
+        -
+          name: role
+          in: query
+          description: "Return only tokens that belong to the role with this name."
+          schema:
+            type: string
+        -
+          name: name
+          in: query
+          description: "Return only items with exactly this name."
           schema:
             type: string
         -
@@ -721,6 +770,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            ETag:
+              "$ref": "#/components/headers/ETag"
           content:
             "application/json":
               schema:
@@ -802,7 +854,15 @@ paths:
           schema:
             type: string
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -828,7 +888,12 @@ paths:
                 operation: ""
                 error_code: 0
                 error: ""
-                metadata: {}
+                metadata:
+                  effective_everywhere: true
+                  members:
+                    -
+                      name: m1
+                      reason: applied
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -849,6 +914,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "412":
+          description: "The resource has changed since it was read"
           content:
             "application/json":
               schema:
@@ -883,7 +954,15 @@ paths:
           schema:
             type: string
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -897,26 +976,20 @@ paths:
               type: object
               properties:
                 name:
-                  type:
-                    - string
-                    - "null"
+                  type: string
                 scopes:
-                  type:
-                    - array
-                    - "null"
+                  type: array
                   items:
                     type: string
                 audience:
-                  type:
-                    - array
-                    - "null"
+                  type: array
                   items:
                     type: string
                 metadata:
                   type:
                     - object
                     - "null"
-                  description: "Replaces the metadata. An empty object removes it."
+                  description: "Replaces the metadata. Null or an empty object removes it."
                 expires_at:
                   type:
                     - string
@@ -928,14 +1001,15 @@ paths:
                     - "null"
                   description: "The new expiry, in seconds from now."
                 disabled:
+                  type: boolean
+                role:
+                  type: string
+                  description: "The role that gets the key, or an empty string for none. Requires the admin scope."
+                end_overlap:
                   type:
                     - boolean
                     - "null"
-                role:
-                  type:
-                    - string
-                    - "null"
-                  description: "The role that gets the key, or an empty string for none. Requires the admin scope."
+                  description: "End every secret that a rotation replaced, and keep the current one."
                 reason:
                   type:
                     - string
@@ -1016,6 +1090,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "412":
+          description: "The resource has changed since it was read"
           content:
             "application/json":
               schema:
@@ -1202,7 +1282,7 @@ paths:
                   type:
                     - boolean
                     - "null"
-                  description: "Allow the ID of an API key in token. The result then does not show that the caller has the secret."
+                  description: "Allow the ID, name or hash of a stored token in token. The result then does not show that the caller has the secret."
               additionalProperties: false
               required:
                 - token
@@ -1275,7 +1355,15 @@ paths:
           schema:
             type: string
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -1298,6 +1386,11 @@ paths:
                     - string
                     - "null"
                   description: "Prefix of the new secret. Default: the current prefix."
+                wait:
+                  type:
+                    - string
+                    - "null"
+                  description: "When to respond. Default: everywhere."
               additionalProperties: false
             example:
               overlap_seconds: 604800
@@ -1354,6 +1447,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "412":
+          description: "The resource has changed since it was read"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
@@ -1389,6 +1488,12 @@ paths:
         -
           bearer: []
       parameters:
+        -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
@@ -1485,6 +1590,93 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+  "/1.0/tokens/export":
+    post:
+      operationId: exportAPIKeys
+      tags:
+        - tokens
+      summary: "Export the hashes of the working API keys among the next 5000 stored tokens. Each page is recorded in the audit log"
+      x-credence-scope: admin
+      security:
+        -
+          bearer: []
+      x-credence-exceptions:
+        effect: "It changes no credential."
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
+      requestBody:
+        content:
+          "application/json":
+            schema:
+              type: object
+              properties:
+                after:
+                  type:
+                    - string
+                    - "null"
+                  description: "The value of next_after on the previous page."
+              additionalProperties: false
+      responses:
+        "200":
+          description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/APIKeyExportResponse"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "413":
+          description: "Request body too large"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "415":
+          description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/subjects/suspend":
     post:
       operationId: suspendSubject
@@ -1497,6 +1689,12 @@ paths:
           bearer: []
       x-credence-role: revoke
       parameters:
+        -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
@@ -1623,6 +1821,12 @@ paths:
           bearer: []
       x-credence-role: revoke
       parameters:
+        -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
@@ -1831,6 +2035,12 @@ paths:
           bearer: []
       x-credence-role: revoke
       parameters:
+        -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
@@ -2086,7 +2296,7 @@ paths:
         -
           name: wait
           in: query
-          description: "Set to everywhere for the same effect as wait in the body, which it overrides."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -2305,6 +2515,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        if_match: "A revocation never changes."
       parameters:
         -
           name: id
@@ -2315,7 +2527,7 @@ paths:
         -
           name: wait
           in: query
-          description: "Set to everywhere to wait for every member."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -2384,6 +2596,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        paging: "The result is one report, which counts the items that it omits."
       parameters:
         -
           name: of
@@ -2455,6 +2669,12 @@ paths:
         -
           bearer: []
       parameters:
+        -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
@@ -2560,12 +2780,12 @@ paths:
       operationId: listAuditEntries
       tags:
         - audit
-      summary: "List audit log entries, oldest first (newest first with before). The response has entries and next_after, the cursor for the next page (null on the last page). through is the last entry scanned, and base is the position that precedes the first entry scanned"
+      summary: "List audit log entries, oldest first (newest first with before). The response has entries and next_after, the cursor for the next page (null on the last page). through is the last entry scanned, and base is the position that precedes the first entry scanned. A role without the audit permission sees only the entries about its own subjects"
       x-credence-scope: admin
       security:
         -
           bearer: []
-      x-credence-role: audit
+      x-credence-role: "audit or tokens or revoke"
       parameters:
         -
           name: after
@@ -2827,6 +3047,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        effect: "It changes no credential."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -3003,6 +3225,19 @@ paths:
           bearer: []
       parameters:
         -
+          name: limit
+          in: query
+          description: "Maximum number of items to return, 1 to 5000. Default: all."
+          schema:
+            type: integer
+            format: int64
+        -
+          name: after
+          in: query
+          description: "ID, name or fingerprint of the last item of the previous page."
+          schema:
+            type: string
+        -
           name: consistency
           in: query
           description: "With linearizable, the response reflects every acknowledged change."
@@ -3036,6 +3271,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -3057,6 +3298,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        effect: "It takes no access away."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -3173,6 +3416,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            ETag:
+              "$ref": "#/components/headers/ETag"
           content:
             "application/json":
               schema:
@@ -3233,7 +3479,15 @@ paths:
               - "true"
               - "false"
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -3276,6 +3530,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "412":
+          description: "The resource has changed since it was read"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -3306,7 +3566,15 @@ paths:
           schema:
             type: string
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -3361,6 +3629,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "412":
+          description: "The resource has changed since it was read"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
@@ -3395,6 +3669,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        effect: "It takes no access away."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -3584,6 +3860,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        effect: "It takes no access away."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -3684,6 +3962,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        filter: "Incus clients send their own expressions, and filter the result again."
       parameters:
         -
           name: recursion
@@ -3694,6 +3974,19 @@ paths:
             x-extensible-enum:
               - "0"
               - "1"
+        -
+          name: limit
+          in: query
+          description: "Maximum number of items to return, 1 to 5000. Default: all."
+          schema:
+            type: integer
+            format: int64
+        -
+          name: after
+          in: query
+          description: "ID, name or fingerprint of the last item of the previous page."
+          schema:
+            type: string
         -
           name: consistency
           in: query
@@ -3724,6 +4017,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -3807,6 +4106,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        effect: "It changes no credential."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -3898,6 +4199,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        effect: "It changes no credential."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -4036,6 +4339,8 @@ paths:
       x-credence-scope: none
       security: []
       x-credence-needs: join-token
+      x-credence-exceptions:
+        effect: "It takes no access away."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -4114,6 +4419,8 @@ paths:
       x-credence-scope: none
       security: []
       x-credence-needs: cluster-secret
+      x-credence-exceptions:
+        effect: "It takes no access away."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -4209,6 +4516,8 @@ paths:
       x-credence-scope: none
       security: []
       x-credence-needs: member-key
+      x-credence-exceptions:
+        effect: "It changes no credential."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -4331,6 +4640,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        effect: "It changes no credential."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -4508,6 +4819,12 @@ paths:
           schema:
             type: string
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
@@ -4648,6 +4965,12 @@ paths:
           schema:
             type: string
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
@@ -4664,31 +4987,21 @@ paths:
               type: object
               properties:
                 role:
-                  type:
-                    - string
-                    - "null"
+                  type: string
                   description: "voter, replica, or automatic (becomes a voter when one is needed)."
                 roles:
-                  type:
-                    - array
-                    - "null"
+                  type: array
                   items:
                     type: string
                   description: "Incus-style roles. Include database to make the member a voter, or omit it to make the member a replica."
                 description:
-                  type:
-                    - string
-                    - "null"
+                  type: string
                   description: "Free-form description."
                 failure_domain:
-                  type:
-                    - string
-                    - "null"
+                  type: string
                   description: "Informational label. Default: default."
                 addresses:
-                  type:
-                    - array
-                    - "null"
+                  type: array
                   items:
                     type: string
                   description: "Addresses (HOST:PORT) at which the member is reachable, in order of preference."
@@ -4780,6 +5093,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        effect: "It changes no credential."
       parameters:
         -
           name: name
@@ -4893,7 +5208,15 @@ paths:
           schema:
             type: string
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -4936,6 +5259,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "412":
+          description: "The resource has changed since it was read"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -4959,6 +5288,12 @@ paths:
         -
           bearer: []
       parameters:
+        -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
@@ -5049,6 +5384,12 @@ paths:
           bearer: []
       parameters:
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
@@ -5110,6 +5451,12 @@ paths:
           bearer: []
       parameters:
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
@@ -5170,6 +5517,12 @@ paths:
         -
           bearer: []
       parameters:
+        -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
@@ -5319,6 +5672,12 @@ paths:
           bearer: []
       parameters:
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
@@ -5436,6 +5795,12 @@ paths:
           bearer: []
       parameters:
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
@@ -5520,6 +5885,12 @@ paths:
         -
           bearer: []
       parameters:
+        -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
@@ -5647,6 +6018,12 @@ paths:
           bearer: []
       parameters:
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
@@ -5663,104 +6040,64 @@ paths:
               type: object
               properties:
                 nbf_leeway_seconds:
-                  type:
-                    - integer
-                    - "null"
+                  type: integer
                   description: "Clock skew allowed when checking a token's nbf (not before) claim."
                 max_staleness_milliseconds:
-                  type:
-                    - integer
-                    - "null"
+                  type: integer
                   description: "Maximum age of a member's state when it accepts a token, and therefore the maximum delay before a revocation takes effect."
                 staleness_policy:
-                  type:
-                    - string
-                    - "null"
+                  type: string
                   description: "What a member does when its state is older than the staleness limit: refuse (reject tokens) or serve (respond with a warning)."
                 join_token_seconds:
-                  type:
-                    - integer
-                    - "null"
+                  type: integer
                   description: "Lifetime of a join token."
                 add_token_seconds:
-                  type:
-                    - integer
-                    - "null"
+                  type: integer
                   description: "Lifetime of an enrollment token; 0 means valid until used or revoked."
                 token_seconds_default:
-                  type:
-                    - integer
-                    - "null"
+                  type: integer
                   description: "Default lifetime of a token."
                 token_seconds_max:
-                  type:
-                    - integer
-                    - "null"
+                  type: integer
                   description: "Maximum lifetime of a token; a rotated key keeps verifying tokens for this long."
                 api_key_seconds_max:
-                  type:
-                    - integer
-                    - "null"
+                  type: integer
                   description: "Maximum and default lifetime of a new API key; 0 allows keys that do not expire."
                 key_rotation_seconds:
-                  type:
-                    - integer
-                    - "null"
+                  type: integer
                   description: "Interval between automatic rotations of a signing key pair; 0 disables automatic rotation."
                 voters_max:
-                  type:
-                    - integer
-                    - "null"
+                  type: integer
                   description: "Maximum number of voters (1, 3, 5 or 7); other members are replicas."
                 replace_after_seconds:
-                  type:
-                    - integer
-                    - "null"
+                  type: integer
                   description: "How long a voter may be offline before a replica is promoted in its place; 0 disables automatic replacement."
                 forget_after_seconds:
-                  type:
-                    - integer
-                    - "null"
+                  type: integer
                   description: "How long a verifier, or a member with the role replica, may be offline before it is removed; 0 disables automatic removal."
                 token_algorithm:
-                  type:
-                    - string
-                    - "null"
+                  type: string
                   description: "Default signing algorithm for tokens; automatic uses a key pair, preferring ES256."
                 api_audience:
-                  type:
-                    - string
-                    - "null"
+                  type: string
                   description: "Whether a token needs the cluster's issuer URL as its audience to call the API. With optional, tokens without an audience can call it too."
                 client_audiences:
-                  type:
-                    - string
-                    - "null"
+                  type: string
                   description: "Whether OAuth clients, issuer rules and restricted certificates need a list of audiences. With required, those without one get tokens only for the cluster itself."
                 audit_tokens:
-                  type:
-                    - string
-                    - "null"
+                  type: string
                   description: "Which issued tokens the audit log records: only stored (named and admin) tokens, or all. With all, issuing any token writes a log entry."
                 track_use:
-                  type:
-                    - boolean
-                    - "null"
+                  type: boolean
                   description: "Whether to record the day on which each stored token, certificate and client secret was last used."
                 use_report_seconds:
-                  type:
-                    - integer
-                    - "null"
+                  type: integer
                   description: "Interval at which members report used credentials to the leader, and at which the leader records them."
                 renew_after_expiry_seconds:
-                  type:
-                    - integer
-                    - "null"
+                  type: integer
                   description: "How long after its expiry a renewable client certificate can still be renewed; it can do nothing else in that time."
                 issuer:
-                  type:
-                    - string
-                    - "null"
+                  type: string
                   description: "Issuer URL (iss) of tokens, at which clients discover the public keys. Tokens with a previous issuer URL stay valid."
               additionalProperties: false
       responses:
@@ -5833,6 +6170,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        effect: "It changes no credential."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -5937,6 +6276,9 @@ paths:
         -
           bearer: []
       x-credence-role: certificates
+      x-credence-exceptions:
+        filter: "Incus clients send their own expressions, and filter the result again."
+        paging: "The result is an object, as in Incus."
       parameters:
         -
           name: recursion
@@ -6073,11 +6415,19 @@ paths:
         -
           bearer: []
       x-credence-role: certificates
+      x-credence-exceptions:
+        if_match: "A join token or an enrollment token never changes."
       parameters:
         -
           name: id
           in: path
           required: true
+          schema:
+            type: string
+        -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -6252,6 +6602,8 @@ paths:
           bearer: []
       x-credence-needs: "admin or add-token"
       x-credence-role: certificates
+      x-credence-exceptions:
+        effect: "It takes no access away."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -6470,6 +6822,12 @@ paths:
           schema:
             type: string
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
@@ -6611,6 +6969,12 @@ paths:
           schema:
             type: string
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
@@ -6627,19 +6991,13 @@ paths:
               type: object
               properties:
                 name:
-                  type:
-                    - string
-                    - "null"
+                  type: string
                   description: "Display name. Default: the certificate's common name."
                 type:
-                  type:
-                    - string
-                    - "null"
+                  type: string
                   description: "client, or metrics for a certificate that may only read metrics. Cannot be changed later."
                 restricted:
-                  type:
-                    - boolean
-                    - "null"
+                  type: boolean
                   description: "If true, the certificate has no administrative access."
                 projects:
                   type:
@@ -6649,19 +7007,13 @@ paths:
                     type: string
                   description: "Projects that a restricted certificate may use."
                 description:
-                  type:
-                    - string
-                    - "null"
+                  type: string
                   description: "Free-form description."
                 certificate:
-                  type:
-                    - string
-                    - "null"
+                  type: string
                   description: "Certificate, as PEM or base64-encoded DER. In an update, it replaces the entry's certificate."
                 renewable:
-                  type:
-                    - boolean
-                    - "null"
+                  type: boolean
                   description: "Whether the holder can renew a certificate from the cluster CA. If omitted, it is unchanged."
                 certificate_request:
                   type:
@@ -6753,6 +7105,12 @@ paths:
           schema:
             type: string
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
@@ -6826,6 +7184,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        effect: "It changes nothing."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -6912,6 +7272,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        filter: "Incus clients send their own expressions, and filter the result again."
       parameters:
         -
           name: recursion
@@ -6922,6 +7284,19 @@ paths:
             x-extensible-enum:
               - "0"
               - "1"
+        -
+          name: limit
+          in: query
+          description: "Maximum number of items to return, 1 to 5000. Default: all."
+          schema:
+            type: integer
+            format: int64
+        -
+          name: after
+          in: query
+          description: "ID, name or fingerprint of the last item of the previous page."
+          schema:
+            type: string
         -
           name: consistency
           in: query
@@ -6952,6 +7327,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -7058,6 +7439,19 @@ paths:
               - "0"
               - "1"
         -
+          name: limit
+          in: query
+          description: "Maximum number of items to return, 1 to 5000. Default: all."
+          schema:
+            type: integer
+            format: int64
+        -
+          name: after
+          in: query
+          description: "ID, name or fingerprint of the last item of the previous page."
+          schema:
+            type: string
+        -
           name: consistency
           in: query
           description: "With linearizable, the response reflects every acknowledged change."
@@ -7091,6 +7485,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -7112,6 +7512,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        effect: "It takes no access away."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -7319,6 +7721,12 @@ paths:
           schema:
             type: string
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
@@ -7335,41 +7743,27 @@ paths:
               type: object
               properties:
                 name:
-                  type:
-                    - string
-                    - "null"
+                  type: string
                   description: "Display name."
                 description:
-                  type:
-                    - string
-                    - "null"
+                  type: string
                   description: "Free-form description."
                 restricted:
-                  type:
-                    - boolean
-                    - "null"
+                  type: boolean
                   description: "If true, the CA's clients have no administrative access."
                 projects:
-                  type:
-                    - array
-                    - "null"
+                  type: array
                   items:
                     type: string
                   description: "Projects that restricted clients may use."
                 crl_overdue:
-                  type:
-                    - string
-                    - "null"
+                  type: string
                   description: "How to treat the CA's certificates when its CRL is overdue: refuse or warn."
                 crl_url:
-                  type:
-                    - string
-                    - "null"
+                  type: string
                   description: "URL (http://HOST[:PORT]/PATH) from which the leader fetches the CRL, in DER or PEM. If empty (default), you import the CRL manually."
                 crl_refresh_seconds:
-                  type:
-                    - integer
-                    - "null"
+                  type: integer
                   description: "Interval between CRL fetches in seconds, 10 to 604800. Default: 3600. The CRL is fetched sooner when its nextUpdate is near."
               additionalProperties: false
       responses:
@@ -7464,6 +7858,12 @@ paths:
               - "true"
               - "false"
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
@@ -7537,11 +7937,19 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        if_match: "The number and the dates of a CRL decide whether it replaces the current one."
       parameters:
         -
           name: fingerprint
           in: path
           required: true
+          schema:
+            type: string
+        -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -7628,11 +8036,19 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        if_match: "The number and the dates of a CRL decide whether it replaces the current one."
       parameters:
         -
           name: fingerprint
           in: path
           required: true
+          schema:
+            type: string
+        -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -7725,6 +8141,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        paging: "The cluster's own CRL has no ID, and each CA has only one."
       parameters:
         -
           name: consistency
@@ -7784,6 +8202,19 @@ paths:
           bearer: []
       parameters:
         -
+          name: limit
+          in: query
+          description: "Maximum number of items to return, 1 to 5000. Default: all."
+          schema:
+            type: integer
+            format: int64
+        -
+          name: after
+          in: query
+          description: "ID, name or fingerprint of the last item of the previous page."
+          schema:
+            type: string
+        -
           name: consistency
           in: query
           description: "With linearizable, the response reflects every acknowledged change."
@@ -7817,6 +8248,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -7838,6 +8275,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        effect: "It takes no access away."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -8061,6 +8500,12 @@ paths:
           schema:
             type: string
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
@@ -8077,65 +8522,43 @@ paths:
               type: object
               properties:
                 audiences:
-                  type:
-                    - array
-                    - "null"
+                  type: array
                   items:
                     type: string
                   description: "Accepted audiences (aud). A token must have at least one."
                 rules:
-                  type:
-                    - array
-                    - "null"
+                  type: array
                   items:
                     type: object
                   description: "Replaces all rules in one step. Each rule has a unique name, match and scopes, and optionally projects and version."
                 client_id:
-                  type:
-                    - string
-                    - "null"
+                  type: string
                   description: "OAuth client ID with which users sign in at the issuer. It is also accepted as an audience."
                 ca:
-                  type:
-                    - string
-                    - "null"
+                  type: string
                   description: "CA certificate (PEM) for verifying the issuer's server. If empty, the system CAs are used."
                 discovery_url:
-                  type:
-                    - string
-                    - "null"
+                  type: string
                   description: "URL of the OpenID Connect discovery document. If empty, ISSUER/.well-known/openid-configuration is used."
                 login_scopes:
-                  type:
-                    - array
-                    - "null"
+                  type: array
                   items:
                     type: string
                   description: "Scopes that a sign-in requests from the issuer, in addition to openid. If empty: profile, email and offline_access, if the issuer supports them."
                 audience_claim:
-                  type:
-                    - string
-                    - "null"
+                  type: string
                   description: "Claim that is checked against the audiences if a token has no aud, such as client_id. If empty, aud is required."
                 subject_claim:
-                  type:
-                    - string
-                    - "null"
+                  type: string
                   description: "Claim that is used as the subject if a token has no sub. If empty, sub is required."
                 keys_url:
-                  type:
-                    - string
-                    - "null"
+                  type: string
                   description: "JWKS URL, for an issuer without a discovery document. If empty, OpenID Connect discovery is used."
                 keys:
-                  type:
-                    - object
-                    - "null"
+                  type: object
                   description: "Public keys of an issuer that no member can reach, as a JWKS object or a string of PEM keys."
                 refresh_seconds:
-                  type:
-                    - integer
-                    - "null"
+                  type: integer
                   description: "Interval between key fetches in seconds, 10 to 604800. Default: 300."
               additionalProperties: false
       responses:
@@ -8221,6 +8644,12 @@ paths:
           schema:
             type: string
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
@@ -8294,6 +8723,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        effect: "It takes no access away."
       parameters:
         -
           name: name
@@ -8303,6 +8734,8 @@ paths:
             type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -8379,6 +8812,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "412":
+          description: "The resource has changed since it was read"
           content:
             "application/json":
               schema:
@@ -8536,7 +8975,15 @@ paths:
               - "true"
               - "false"
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -8579,6 +9026,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "412":
+          description: "The resource has changed since it was read"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -8600,6 +9053,19 @@ paths:
       x-credence-scope: none
       security: []
       parameters:
+        -
+          name: limit
+          in: query
+          description: "Maximum number of items to return, 1 to 5000. Default: all."
+          schema:
+            type: integer
+            format: int64
+        -
+          name: after
+          in: query
+          description: "ID, name or fingerprint of the last item of the previous page."
+          schema:
+            type: string
         -
           name: consistency
           in: query
@@ -8630,6 +9096,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -8751,6 +9223,8 @@ paths:
         -
           bearer: []
       x-credence-role: certificates
+      x-credence-exceptions:
+        effect: "It takes no access away."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -8956,6 +9430,8 @@ paths:
       x-credence-scope: none
       security: []
       x-credence-needs: renewable-certificate
+      x-credence-exceptions:
+        effect: "The caller replaces its own certificate, and the response can be PEM."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -9129,7 +9605,7 @@ paths:
         -
           name: name
           in: query
-          description: "Return only clients with exactly this name."
+          description: "Return only items with exactly this name."
           schema:
             type: string
         -
@@ -9205,6 +9681,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        effect: "It takes no access away."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -9390,6 +9868,12 @@ paths:
           schema:
             type: string
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
@@ -9406,28 +9890,20 @@ paths:
               type: object
               properties:
                 name:
-                  type:
-                    - string
-                    - "null"
+                  type: string
                   description: "Display name."
                 scopes:
-                  type:
-                    - array
-                    - "null"
+                  type: array
                   items:
                     type: string
                   description: "Scopes that the client's tokens may have."
                 audiences:
-                  type:
-                    - array
-                    - "null"
+                  type: array
                   items:
                     type: string
                   description: "Patterns for the audiences of the client's tokens, as for roles. If empty, the setting client_audiences decides."
                 exchange_from:
-                  type:
-                    - array
-                    - "null"
+                  type: array
                   items:
                     type: string
                   description: "Patterns for the audiences of the tokens that the client may exchange for one of its own audiences."
@@ -9515,6 +9991,12 @@ paths:
           schema:
             type: string
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
@@ -9596,7 +10078,15 @@ paths:
           schema:
             type: string
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -9647,6 +10137,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "412":
+          description: "The resource has changed since it was read"
           content:
             "application/json":
               schema:
@@ -9761,6 +10257,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        effect: "It takes no access away."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -9966,6 +10464,12 @@ paths:
           schema:
             type: string
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
@@ -9982,44 +10486,32 @@ paths:
               type: object
               properties:
                 allow:
-                  type:
-                    - array
-                    - "null"
+                  type: array
                   items:
                     type: string
                   description: "Permissions of the role: tokens, certificates, revoke, audit, backup, introspect."
                 subjects:
-                  type:
-                    - array
-                    - "null"
+                  type: array
                   items:
                     type: string
                   description: "Patterns for token subjects and certificate names. * matches any characters except /, and ** matches any characters. Required if allow contains tokens, certificates or revoke."
                 scopes:
-                  type:
-                    - array
-                    - "null"
+                  type: array
                   items:
                     type: string
                   description: "Patterns for the scopes of tokens. A wildcard must follow text and a colon, as in shop:*."
                 audiences:
-                  type:
-                    - array
-                    - "null"
+                  type: array
                   items:
                     type: string
                   description: "Patterns for the audiences of the tokens that the role issues or introspects. Required if allow contains tokens."
                 projects:
-                  type:
-                    - array
-                    - "null"
+                  type: array
                   items:
                     type: string
                   description: "Patterns for the projects of certificates."
                 expires_in_max:
-                  type:
-                    - integer
-                    - "null"
+                  type: integer
                   description: "Longest lifetime of a token or certificate, in seconds. With 0, only the cluster's limits apply."
               additionalProperties: false
       responses:
@@ -10105,6 +10597,12 @@ paths:
           schema:
             type: string
         -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
@@ -10178,6 +10676,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        effect: "It changes nothing."
       parameters:
         -
           name: name
@@ -10187,6 +10687,8 @@ paths:
             type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -10277,6 +10779,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "412":
+          description: "The resource has changed since it was read"
           content:
             "application/json":
               schema:
@@ -14151,6 +14659,63 @@ components:
       schema:
         type: string
   schemas:
+    APIKeyExport:
+      type: object
+      required:
+        - keys
+        - exported
+        - left_out
+        - next_after
+      properties:
+        keys:
+          type: array
+          items:
+            "$ref": "#/components/schemas/ImportedAPIKey"
+          description: "One entry for each valid secret of a working key, as an import reads it."
+        exported:
+          type: integer
+          format: int64
+          description: "The number of working keys on this page."
+        left_out:
+          type: object
+          additionalProperties:
+            type: integer
+            format: int64
+          description: "The number of keys that do not work, by status, and of stored JWTs, as jwt."
+        next_after:
+          type:
+            - string
+            - "null"
+          description: "Null on the last page."
+      description: "One page of an export of API keys."
+    APIKeyExportResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/APIKeyExport"
+      description: "An envelope whose metadata field holds the result."
     APIKeyImportResult:
       type: object
       required:
@@ -14189,12 +14754,12 @@ components:
           description: "The first of those keys, each with the fields that differ."
         effective_everywhere:
           type: boolean
-          description: "Whether it is certain that no member still accepts what the change ended."
+          description: "In the response to a change, whether it is certain that every member enforces it."
         members:
           type: array
           items:
             "$ref": "#/components/schemas/MemberEffect"
-          description: "Present with wait=everywhere."
+          description: "Present if the response to a change waited for the members."
       description: "The number of keys with each outcome."
     APIKeyImportResultResponse:
       type: object
@@ -14721,6 +15286,14 @@ components:
         revoked:
           type: boolean
           description: "Whether the CA's own certificate has been revoked."
+        effective_everywhere:
+          type: boolean
+          description: "In the response to a change, whether it is certain that every member enforces it."
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberEffect"
+          description: "Present if the response to a change waited for the members."
       description: "A trusted client CA."
     AuthorityResponse:
       type: object
@@ -14931,6 +15504,14 @@ components:
         new:
           type: boolean
           description: "After a fetch: whether the CRL changed."
+        effective_everywhere:
+          type: boolean
+          description: "In the response to a change, whether it is certain that every member enforces it."
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberEffect"
+          description: "Present if the response to a change waited for the members."
       description: "A certificate revocation list."
     CRLFetchStatus:
       type: object
@@ -15177,6 +15758,14 @@ components:
               "$ref": "#/components/schemas/PreviousClusterAuthority"
             -
               type: "null"
+        effective_everywhere:
+          type: boolean
+          description: "In the response to a change, whether it is certain that every member enforces it."
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberEffect"
+          description: "Present if the response to a change waited for the members."
       description: "The cluster CA."
     ClusterAuthorityResponse:
       type: object
@@ -15731,12 +16320,12 @@ components:
           type: boolean
         effective_everywhere:
           type: boolean
-          description: "Whether it is certain that no member still accepts what the change ended."
+          description: "In the response to a change, whether it is certain that every member enforces it."
         members:
           type: array
           items:
             "$ref": "#/components/schemas/MemberEffect"
-          description: "Present with wait=everywhere."
+          description: "Present if the response to a change waited for the members."
       description: "The record of an API key after an edit."
     EditedAPIKeyResponse:
       type: object
@@ -15768,7 +16357,16 @@ components:
       description: "An envelope whose metadata field holds the result."
     Empty:
       type: object
-      description: "An object without fields."
+      properties:
+        effective_everywhere:
+          type: boolean
+          description: "In the response to a change, whether it is certain that every member enforces it."
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberEffect"
+          description: "Present if the response to a change waited for the members."
+      description: "The result of a change that returns no record."
     EmptyResponse:
       type: object
       required:
@@ -16192,6 +16790,45 @@ components:
             -
               type: "null"
       description: "An envelope whose metadata field holds the result."
+    ImportedAPIKey:
+      type: object
+      required:
+        - subject
+        - audience
+      properties:
+        sha512:
+          type: string
+          description: "The SHA-512 hash of the whole key, instead of sha256."
+        sha256:
+          type: string
+          description: "The SHA-256 hash of the whole key, in hexadecimal or base64."
+        sha512_prefix:
+          type: string
+          description: "The first 32 bytes of the SHA-512 hash, instead of sha256. An export uses it."
+        subject:
+          type: string
+        name:
+          type: string
+          description: "Default: the subject."
+        scopes:
+          type: array
+          items:
+            type: string
+        audience:
+          type: array
+          items:
+            type: string
+        expires_at:
+          type: string
+          format: date-time
+          description: "Default: as for a new key."
+        last_four:
+          type: string
+          description: "The last four characters of the key, for lists."
+        metadata:
+          type: object
+          additionalProperties: true
+      description: "An API key that another system issued."
     Introspection:
       type: object
       required:
@@ -16333,12 +16970,12 @@ components:
             "$ref": "#/components/schemas/PreviousSecret"
         effective_everywhere:
           type: boolean
-          description: "Whether it is certain that no member still accepts what the change ended."
+          description: "In the response to a change, whether it is certain that every member enforces it."
         members:
           type: array
           items:
             "$ref": "#/components/schemas/MemberEffect"
-          description: "Present with wait=everywhere."
+          description: "Present if the response to a change waited for the members."
       description: "A newly issued token."
     IssuedTokenResponse:
       type: object
@@ -16481,6 +17118,14 @@ components:
           format: date-time
         created_by:
           type: string
+        effective_everywhere:
+          type: boolean
+          description: "In the response to a change, whether it is certain that every member enforces it."
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberEffect"
+          description: "Present if the response to a change waited for the members."
       description: "A trusted external issuer."
     IssuerConditionResult:
       type: object
@@ -16844,6 +17489,14 @@ components:
             - "null"
         created_by:
           type: string
+        effective_everywhere:
+          type: boolean
+          description: "In the response to a change, whether it is certain that every member enforces it."
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberEffect"
+          description: "Present if the response to a change waited for the members."
       description: "A signing key, or an imported secret that only verifies tokens."
     KeyListResponse:
       type: object
@@ -17195,6 +17848,14 @@ components:
         warning:
           type: string
           description: "Present if the member may have had the last copy of audit log entries."
+        effective_everywhere:
+          type: boolean
+          description: "In the response to a change, whether it is certain that every member enforces it."
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberEffect"
+          description: "Present if the response to a change waited for the members."
       description: "The result of removing a member."
     MemberRemovalResponse:
       type: object
@@ -17607,6 +18268,14 @@ components:
           type: array
           items:
             type: string
+        effective_everywhere:
+          type: boolean
+          description: "In the response to a change, whether it is certain that every member enforces it."
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberEffect"
+          description: "Present if the response to a change waited for the members."
       description: "An OAuth client that authenticates with a secret."
     OAuthClientListResponse:
       type: object
@@ -17682,12 +18351,12 @@ components:
             "$ref": "#/components/schemas/PreviousSecret"
         effective_everywhere:
           type: boolean
-          description: "Whether it is certain that no member still accepts what the change ended."
+          description: "In the response to a change, whether it is certain that every member enforces it."
         members:
           type: array
           items:
             "$ref": "#/components/schemas/MemberEffect"
-          description: "Present with wait=everywhere."
+          description: "Present if the response to a change waited for the members."
       description: "The credentials of an OAuth client. The secret is returned only once."
     OAuthClientSecretResponse:
       type: object
@@ -18220,6 +18889,14 @@ components:
           type: integer
           format: int64
           description: "The number of certificates that can no longer be renewed. Absent if there are none."
+        effective_everywhere:
+          type: boolean
+          description: "In the response to a change, whether it is certain that every member enforces it."
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberEffect"
+          description: "Present if the response to a change waited for the members."
       description: "What remains of a deleted role."
     RemovedRoleResponse:
       type: object
@@ -18681,12 +19358,12 @@ components:
           description: "The IDs of the new revocations that can be undone."
         effective_everywhere:
           type: boolean
-          description: "Whether it is certain that no member still accepts what the change ended."
+          description: "In the response to a change, whether it is certain that every member enforces it."
         members:
           type: array
           items:
             "$ref": "#/components/schemas/MemberEffect"
-          description: "Present with wait=everywhere."
+          description: "Present if the response to a change waited for the members."
       description: "The plan or the result of revoking what a text identifies."
     RevokeResultResponse:
       type: object
@@ -18919,6 +19596,10 @@ components:
           description: "The new cluster CA in PEM."
         effective_everywhere:
           type: boolean
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberEffect"
         warnings:
           type: array
           items:
@@ -19231,6 +19912,14 @@ components:
         issuer:
           type: string
           description: "Issuer URL (iss) of tokens, at which clients discover the public keys. Tokens with a previous issuer URL stay valid."
+        effective_everywhere:
+          type: boolean
+          description: "In the response to a change, whether it is certain that every member enforces it."
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberEffect"
+          description: "Present if the response to a change waited for the members."
       description: "The cluster settings."
     SettingsResponse:
       type: object
@@ -19416,6 +20105,14 @@ components:
           type: integer
           format: int64
           description: "The number of certificates that can no longer be renewed. Absent if there are none."
+        effective_everywhere:
+          type: boolean
+          description: "In the response to a change, whether it is certain that every member enforces it."
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberEffect"
+          description: "Present if the response to a change waited for the members."
       description: "A role that was just created or updated."
     StoredRoleResponse:
       type: object
@@ -19577,12 +20274,12 @@ components:
             type: string
         effective_everywhere:
           type: boolean
-          description: "Whether it is certain that no member still accepts what the change ended."
+          description: "In the response to a change, whether it is certain that every member enforces it."
         members:
           type: array
           items:
             "$ref": "#/components/schemas/MemberEffect"
-          description: "Present with wait=everywhere."
+          description: "Present if the response to a change waited for the members."
       description: "The state of a subject after a request to suspend or resume it."
     SuspensionResultResponse:
       type: object
@@ -19961,12 +20658,12 @@ components:
           description: "What still rejects the subject or the certificate."
         effective_everywhere:
           type: boolean
-          description: "Whether it is certain that no member still accepts what the change ended."
+          description: "In the response to a change, whether it is certain that every member enforces it."
         members:
           type: array
           items:
             "$ref": "#/components/schemas/MemberEffect"
-          description: "Present with wait=everywhere."
+          description: "Present if the response to a change waited for the members."
       description: "The result of undoing a revocation."
     WithdrawalResultResponse:
       type: object

@@ -18,8 +18,8 @@ package struct APIKeyEdit: Sendable, Equatable, Record {
     package var isDisabled: Bool?
     /// An empty ID removes the key from its role.
     package var roleID: String?
-    /// Ends every secret that a rotation replaced.
-    package var endsOverlap: Bool = false
+    /// True ends every secret that a rotation replaced.
+    package var endsOverlap: Bool?
 
     init() {}
 
@@ -40,7 +40,7 @@ package struct APIKeyEdit: Sendable, Equatable, Record {
         visit("expires_at", &expiresAt, .time, shown: true)
         visit("disabled", &isDisabled, shown: true)
         visit("role_id", &roleID, shown: true)
-        visit("end_overlap", &endsOverlap, shown: true, absent: false, since: 6)
+        visit("end_overlap", &endsOverlap, shown: true, since: 6)
     }
 
     /// Whether the key could do something as `new` that it could not do as `old`.
@@ -114,7 +114,7 @@ package struct APIKeyEdit: Sendable, Equatable, Record {
         var key: StoredAPIKey = old
         if let metadata { key.metadata = metadata.isEmpty ? nil : metadata }
         if let lastFour { key.lastFour = lastFour }
-        if endsOverlap { key.previousSecrets = [] }
+        if endsOverlap == true { key.previousSecrets = [] }
         if let isDisabled { key.holds = isDisabled ? [Self.prevailingHold(old.disabled, adding: hold)] : [] }
         return key
     }

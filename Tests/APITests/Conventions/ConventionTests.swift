@@ -18,7 +18,7 @@ struct ConventionTests {
         "createClient", "createRole", "createKey", "importKey", "joinCluster", "bootstrapCluster", "findSuccessor",
         "rehearseChanges", "downloadBackupWithPassphrase", "transferLeadership", "healMember", "declareMembersGone",
         "renameMember",
-        "renewCertificate", "previewRoleChange", "exportAPIKeys",
+        "renewCertificate", "previewRoleChange", "exportAPIKeys", "explainCertificate",
     ]
     private static let incusQuery = "project=default&filter=&target=&all-projects=false"
     private static let operations = PublishedOperation.all.filter(\.isUnderAPI)

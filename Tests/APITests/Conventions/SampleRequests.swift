@@ -122,7 +122,7 @@ struct SampleRequests {
                 target: "/1.0/cluster/certificate",
                 body: [
                     "cluster_certificate": .string(certificate.pem),
-                    "cluster_certificate_key": .string(try Self.pem(of: key)),
+                    "cluster_certificate_key": .string(Self.pem(of: key)),
                 ])
         case "resetServerCertificate": return Sample(target: "/1.0/cluster/certificate")
         case "rotateDataKey": return Sample(target: "/1.0/cluster/data-key")
@@ -155,12 +155,13 @@ struct SampleRequests {
         let now = WallClock.nowSeconds()
         let template = CertificateTemplate(
             commonName: unique().stringValue ?? "", notBeforeAt: now - 60, notAfterAt: now + 86_400,
-            isAuthority: isAuthority)
+            dnsNames: isAuthority ? [] : ["localhost"], isAuthority: isAuthority,
+            usages: isAuthority ? [] : [.serverAuth])
         return try Certificate.issue(template, publicKey: key.publicKey, issuer: nil, key: key)
     }
 
-    private static func pem(of key: PrivateKey) throws -> String {
-        PEM.encode(label: "PRIVATE KEY", try key.pkcs8().withSpan { bytes in (0..<bytes.count).map { bytes[$0] } })
+    private static func pem(of key: PrivateKey) -> String {
+        PEM.encode(label: "PRIVATE KEY", key.pkcs8().withSpan { bytes in (0..<bytes.count).map { bytes[$0] } })
     }
 
     private func on(_ record: String, _ suffix: String = "", body: JSON? = nil) -> Sample {

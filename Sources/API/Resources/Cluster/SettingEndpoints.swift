@@ -59,7 +59,7 @@ enum SettingEndpoints {
 
     private static let schema: Schema = .component(
         "Settings", "The cluster settings.",
-        properties(Schema.Property.required))
+        properties(Schema.Property.required) + ChangeEffectFields.responseProperties)
 
     private static func properties(_ declare: (String, Schema, String?) -> Schema.Property) -> [Schema.Property] {
         ClusterSetting.allCases.map { setting in

@@ -136,7 +136,7 @@ enum APIKeyEndpoints {
         edit.scopes = body.scopes
         edit.audiences = body.audience
         edit.isDisabled = body.disabled
-        edit.endsOverlap = body.endOverlap
+        if body.endOverlap { edit.endsOverlap = true }
         edit.expiresAt = try requestedExpiry(body, at: now)
         if let name: String = body.role {
             try caller.require(.admin)
