@@ -1,3 +1,5 @@
+import HashTreeCollections
+import JOSE
 import MemberCore
 import Testing
 import TrustStore
@@ -61,9 +63,12 @@ struct OfflineMemberTests {
         #expect(leader.core.isLeader && cluster.membersAccepting("t1").count == 3)
         let third = try #require(cluster.liveProcesses.first { $0 !== leader && $0.machine !== distant })
         distant.process?.storage.stall(for: .seconds(1))
-        let revocation = cluster.revoke("t1", on: third, waitEverywhere: true)
+        let revocations = [
+            cluster.revoke("t1", on: third, waitEverywhere: true),
+            cluster.revoke("t2", on: leader, waitEverywhere: true),
+        ]
         cluster.run(for: .seconds(3))
-        #expect(revocation.members?[distant.name] == .applied && cluster.violation == nil)
+        #expect(revocations.allSatisfy { $0.members?[distant.name] == .applied } && cluster.violation == nil)
     }
 
     @Test("under the policy serve, an offline member is unknown without a wait")
@@ -77,6 +82,38 @@ struct OfflineMemberTests {
         cluster.run(for: .milliseconds(50))
         #expect(revocation[.verifier(0)] == .unknown && cluster.violation == nil)
     }
+
+    @Test(
+        "removing an offline member does not bring the wait back", arguments: [MemberEffect.Standing.stale, .unknown])
+    func removal(standing: MemberEffect.Standing) throws {
+        let cluster = SimulatedCluster(voters: 3, verifiers: 1, seed: 7)
+        cluster.crash(cluster[.verifier(0)])
+        cluster.run(for: .seconds(10))
+        let leader = try #require(cluster.leader)
+        if standing == .unknown { cluster.calls.propose(Self.shorterBound, on: leader) }
+        cluster.calls.propose(ChangeMember(cluster[.verifier(0)].id, isLeaving: true), on: leader)
+        #expect(cluster.run(for: .seconds(60), until: { leader.view.state.members.count == 3 }))
+        let revocation = cluster.revoke("t1", on: try #require(try follower(in: cluster).process), waitEverywhere: true)
+        cluster.run(for: .milliseconds(50))
+        #expect(revocation[.verifier(0)] == standing && cluster.violation == nil)
+    }
+
+    @Test("a restarted voter learns from the others that an offline member has the current bound")
+    func restartedCaller() throws {
+        let cluster = SimulatedCluster(voters: 3, verifiers: 1, seed: 7)
+        cluster.calls.propose(Self.shorterBound, on: try #require(cluster.leader))
+        cluster.run(for: .seconds(2))
+        let caller = try follower(in: cluster)
+        cluster.crash(cluster[.verifier(0)])
+        cluster.crash(caller)
+        cluster.start(caller)
+        cluster.run(for: .seconds(10))
+        let revocation = cluster.revoke("t1", on: try #require(caller.process), waitEverywhere: true)
+        cluster.run(for: .milliseconds(50))
+        #expect(revocation[.verifier(0)] == .stale && cluster.violation == nil)
+    }
+
+    private static let shorterBound = ChangeSettings(SettingsChange([.maxStalenessMilliseconds: 4_000]))
 
     private func follower(in cluster: SimulatedCluster) throws -> Machine {
         try #require(cluster.liveProcesses.first { $0.core.voters.contains($0.machine.id) && !$0.core.isLeader })

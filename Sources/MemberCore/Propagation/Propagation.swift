@@ -13,10 +13,13 @@ struct Propagation {
         let index: LogIndex
         /// True if the member is known to reject tokens once it is stale by the cluster's current bound.
         let refusesWhenStale: Bool
+        /// Nil for the verifiers from before a restore, which are not known individually.
+        var id: MemberID?
         /// The member is stale already, and stays so until it has applied this index. Zero if that is not known.
         var staleUntil: LogIndex = .zero
 
-        /// Waiting for this entry or an earlier one cannot improve the member's standing.
+        /// Callers do not wait for the member to apply this entry or an earlier one. That includes a stale member that
+        /// still accepts tokens, because it may stay offline for long.
         var settledIndex: LogIndex { max(index, staleUntil) }
 
         func effect(of entry: LogIndex, hasBoundPassed: Bool) -> MemberEffect {
@@ -52,6 +55,7 @@ struct Propagation {
     private var knownMembers: TreeDictionary<MemberID, MemberRecord>
     private var appliedTimes: AppliedTimes
     private var proof = StalenessProof()
+    private var relayed = RelayedProgress()
     /// The ephemeral verifiers that have reported their stop, until they are forgotten.
     private var stopped: Set<MemberID> = []
 
@@ -106,6 +110,11 @@ struct Propagation {
         }
         let replicas = replicaWaits.filter { $0.value.index <= settledByAll || $0.value.deadline <= now }.keys.sorted()
         for replica in replicas { replicaWaits[replica] = nil }
+        if let newest: LogIndex = waits.waits.map(\.value.index).max() {
+            // The leader names a stale member again for each new entry, so no relay is needed for it.
+            let awaited: [MemberID] = members.filter { $0.index < newest && $0.staleUntil == .zero }.compactMap(\.id)
+            relayed.request(for: awaited, reports, context, &effects)
+        }
         requestReports(reports, context, &effects)
         return replicas
     }
@@ -137,24 +146,29 @@ struct Propagation {
     private func progress(_ reports: ReportTable, _ context: MemberContext) -> [Progress] {
         // A member that lacks this entry may use an older staleness bound or policy.
         let settingsIndex = context.state.cluster?.freshnessSince ?? .zero
-        let stale: [MemberID: LogIndex] = proof.staleMembers(context)
-        let members = context.state.members.values.map { member in
-            let reported = reports.latest(of: member.id)?.report.appliedIndex ?? .zero
+        let members: [Progress] = context.state.members.values.map { member in
+            let reported = max(
+                reports.latest(of: member.id)?.report.appliedIndex ?? .zero, relayed.index(of: member.id))
             let index = member.id == context.id ? context.appliedIndex : reported
             let hasSettings: Bool = index >= settingsIndex || minimumIndex(of: member, reports) >= settingsIndex
             let refuses = context.state.stalenessPolicy(of: member.id) == .refuse
-            return Progress(
-                member: member.name, index: index, refusesWhenStale: refuses && hasSettings,
-                staleUntil: stale[member.id] ?? .zero)
+            return Progress(member: member.name, index: index, refusesWhenStale: refuses && hasSettings, id: member.id)
         }
-        return members.sorted { $0.member < $1.member } + removals.thatMayAcceptTokens(context.state, now: context.now)
+        let removed: [Progress] = removals.thatMayAcceptTokens(context.state, now: context.now)
+        let stale: [MemberID: LogIndex] = proof.staleMembers(context, removed: removed.compactMap(\.id))
+        return (members.sorted { $0.member < $1.member } + removed).map { member in
+            var member: Progress = member
+            member.staleUntil = member.id.flatMap { stale[$0] } ?? .zero
+            return member
+        }
     }
 
     /// Returns an index that the member has applied whenever it accepts tokens. After joining or restarting, a member
     /// accepts no token until it has applied everything that was committed before.
     private func minimumIndex(of member: MemberRecord, _ reports: ReportTable) -> LogIndex {
         let reported: LogIndex = reports.latest(of: member.id)?.report.appliedIndex ?? .zero
-        return max(member.joinedIndex, reported, appliedTimes.highestIndex(of: member.id))
+        return max(
+            member.joinedIndex, reported, appliedTimes.highestIndex(of: member.id), relayed.index(of: member.id))
     }
 
     // MARK: - Reports
@@ -193,6 +207,10 @@ struct Propagation {
 
     mutating func received(_ relayed: [RelayedReport]) { removals.received(relayed) }
 
+    mutating func noteProgress(_ reports: [RelayedReport], _ context: MemberContext) {
+        relayed.received(reports, context)
+    }
+
     /// Returns the last known progress of the removed members, for a peer that requests relayed reports.
     func reportsOfRemovedMembers(now: MonotonicInstant) -> [RelayedReport] { removals.reports(now: now) }
 
@@ -213,6 +231,13 @@ struct Propagation {
 
     mutating func received(_ stale: StaleMembers) { proof.received(stale) }
 
+    mutating func requestMissingReports(
+        of stale: StaleMembers, from leader: MemberID, _ reports: ReportTable, _ context: MemberContext,
+        _ effects: inout Effects
+    ) {
+        relayed.requestMissingReports(of: stale.members, from: leader, reports, context, &effects)
+    }
+
     /// Call this after each step of Raft.
     mutating func noteLeadership(_ context: MemberContext) { proof.noteLeadership(context) }
 
@@ -220,7 +245,9 @@ struct Propagation {
     func sendStaleMembers(
         to peers: [MemberID], _ reports: ReportTable, _ context: MemberContext, _ effects: inout Effects
     ) {
-        guard !peers.isEmpty, let stale: StaleMembers = proof.ownStatement(context) else { return }
+        guard !peers.isEmpty, context.raft.isLeader else { return }
+        let removed: [MemberID] = removals.thatMayAcceptTokens(context.state, now: context.now).compactMap(\.id)
+        guard let stale: StaleMembers = proof.ownStatement(context, removed: removed) else { return }
         for peer in peers where reports.supports(featureLevel: StaleMembers.featureLevel, peer, now: context.now) {
             effects.send(.staleMembers(stale), to: peer)
         }
@@ -270,6 +297,7 @@ struct Propagation {
     mutating func retain(_ peers: Set<MemberID>, _ context: MemberContext) {
         owedReports = owedReports.filter { peers.contains($0.key) }
         appliedTimes.keep { peers.contains($0) || $0 == context.id }
+        relayed.retain(peers)
         proof.forgetOldRequests(now: context.now)
     }
 }

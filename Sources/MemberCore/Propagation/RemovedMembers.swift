@@ -96,7 +96,11 @@ struct RemovedMembers {
     /// counts, because it never becomes stale and does not acknowledge the notification.
     func thatMayAcceptTokens(_ state: TrustState, now: MonotonicInstant) -> [Propagation.Progress] {
         let records = state.removedMembers.values.sorted { ($0.index, $0.id) < ($1.index, $1.id) }
-        var members = records.compactMap { progress(of: $0, state, now: now) }
+        var members: [Propagation.Progress] = records.compactMap { record in
+            var member: Propagation.Progress? = progress(of: record, state, now: now)
+            member?.id = record.id
+            return member
+        }
         if mayPreviousVerifiersAcceptTokens(state, now: now) {
             members.append(Propagation.Progress(member: "previous verifiers", index: .zero, refusesWhenStale: true))
         }
@@ -121,10 +125,13 @@ struct RemovedMembers {
     ) -> Propagation.Progress? {
         // A removed member is always reported at index zero, so no entry counts as applied on it. One that may still be
         // running after a restore can be part of another quorum, so it need not become stale.
-        if removed.mayBeRunning { return neverCertain(removed, state, now: now) }
+        if removed.mayBeRunning {
+            return Propagation.Progress(member: removed.name, index: .zero, refusesWhenStale: false)
+        }
         guard state.stalenessPolicy(of: removed.id) == .refuse else {
             // A member that a recovery left behind is no longer part of this cluster.
-            return removed.isLeftBehind ? nil : neverCertain(removed, state, now: now)
+            if removed.isLeftBehind { return nil }
+            return Propagation.Progress(member: removed.name, index: .zero, refusesWhenStale: false)
         }
         let removal: Removal? = removals[removed.id]
         let appliedIndex = max(removal?.note.appliedIndex ?? .zero, removed.joinedIndex)
@@ -135,16 +142,5 @@ struct RemovedMembers {
         let age = removal?.age(at: now) ?? .zero
         guard age <= Propagation.certainlyStale(after: bound) else { return nil }
         return Propagation.Progress(member: removed.name, index: .zero, refusesWhenStale: hasCurrentSettings)
-    }
-
-    /// Returns the progress of a removed member that no passing of time makes certain. Callers wait for it only until
-    /// this cluster's last confirmation of its state has expired.
-    private func neverCertain(
-        _ removed: RemovedMemberRecord, _ state: TrustState, now: MonotonicInstant
-    ) -> Propagation.Progress {
-        let age: Duration = removals[removed.id]?.age(at: now) ?? .zero
-        let isStale: Bool = age > Propagation.certainlyStale(after: state.settings.maxStalenessMilliseconds)
-        return Propagation.Progress(
-            member: removed.name, index: .zero, refusesWhenStale: false, staleUntil: isStale ? .max : .zero)
     }
 }

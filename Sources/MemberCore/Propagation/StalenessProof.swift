@@ -8,14 +8,14 @@ import TrustStore
 /// A member is fresh only for the staleness bound after it sent a ReadIndex request that a leader confirmed. The leader
 /// notes when each request arrives. It tells the other members its conclusion with `StaleMembers`.
 struct StalenessProof {
-    private struct Leadership {
+    private struct OwnTerm {
         let term: Term
         /// Every request that an earlier leader confirmed was sent before this instant.
         let since: MonotonicInstant
     }
 
     /// This member's latest term as the leader.
-    private var leadership: Leadership?
+    private var leadership: OwnTerm?
     private var lastRequests: [MemberID: MonotonicInstant] = [:]
     /// The statement with the highest index that this member has received.
     private var statement: StaleMembers?
@@ -35,14 +35,16 @@ struct StalenessProof {
     /// Call this after each step of Raft.
     mutating func noteLeadership(_ context: MemberContext) {
         guard context.raft.isLeader, leadership?.term != context.raft.term else { return }
-        leadership = Leadership(term: context.raft.term, since: context.now)
+        leadership = OwnTerm(term: context.raft.term, since: context.now)
     }
 
     /// Returns what this member can state as the leader. It is nil on other members, and if no member is stale.
-    func ownStatement(_ context: MemberContext) -> StaleMembers? {
+    ///
+    /// - Parameter removed: The removed members for which callers still wait.
+    func ownStatement(_ context: MemberContext, removed: [MemberID]) -> StaleMembers? {
         guard context.raft.isLeader, let leadership, leadership.term == context.raft.term else { return nil }
         let bound: Int64 = context.settings.maxStalenessMilliseconds
-        let stale: [MemberID] = context.state.members.keys.filter { member in
+        let stale: [MemberID] = (context.state.members.keys + removed).filter { member in
             let lastRequest: MonotonicInstant = max(lastRequests[member] ?? leadership.since, leadership.since)
             return member != context.id && context.now - lastRequest >= Propagation.certainlyStale(after: bound)
         }
@@ -51,8 +53,8 @@ struct StalenessProof {
     }
 
     /// Returns the stale members by this member's bound, each with the index that it must apply to become fresh.
-    func staleMembers(_ context: MemberContext) -> [MemberID: LogIndex] {
-        guard let newest: StaleMembers = ownStatement(context) ?? statement,
+    func staleMembers(_ context: MemberContext, removed: [MemberID]) -> [MemberID: LogIndex] {
+        guard let newest: StaleMembers = ownStatement(context, removed: removed) ?? statement,
             newest.boundMilliseconds >= context.settings.maxStalenessMilliseconds
         else { return [:] }
         return Dictionary(newest.members.map { ($0, newest.commitIndex) }, uniquingKeysWith: max)

@@ -25,6 +25,7 @@ extension MemberCore {
         // A voter decides who is online from direct reports only.
         resume(afterRelay: reports.received(context.isReplica ? relayed : [], context))
         propagation.received(relayed)
+        propagation.noteProgress(relayed, context)
         updatePropagation()
     }
 
@@ -32,6 +33,7 @@ extension MemberCore {
     func received(_ stale: StaleMembers, from peer: MemberID) {
         guard context.isVoter(peer) else { return }
         propagation.received(stale)
+        propagation.requestMissingReports(of: stale, from: peer, reports.table, context, &effects)
         updatePropagation()
     }
 
