@@ -107,6 +107,9 @@ package struct ImportedAPIKeyFields: Fields {
     package let expiresAt = OptionalField("expires_at", .time, "Default: as for a new key.")
     package let lastFour = OptionalField("last_four", .string, "The last four characters of the key, for lists.")
     package let metadata = OptionalField("metadata", .anyObject)
+    package let replaced = OptionalField(
+        "replaced", .boolean,
+        "True for a secret in the overlap of a rotation. Such an entry never corrects a stored key.")
 
     package init() {}
 }

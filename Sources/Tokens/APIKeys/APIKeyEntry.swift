@@ -8,7 +8,7 @@ package import TrustStore
 package enum APIKeyEntry {
     package static let fieldNames: [String] = [
         "sha256", "sha512", "subject", "name", "scopes", "audience", "expires_at", "last_four", "metadata",
-        "sha512_prefix",
+        "sha512_prefix", "replaced",
     ]
 
     /// A shorter name or subject is not checked for being the key itself.
@@ -30,6 +30,7 @@ package enum APIKeyEntry {
             request.audiences = try reader.optionalStrings("audience") ?? []
         }
         try request.checkForAPIKey(secondsMax: secondsMax)
+        if reader.has("replaced") { _ = try reader.bool("replaced") }
         let secret: StoredAPIKey = try secret(&reader)
         let name: String = request.name ?? request.subject
         for (field, text) in [("name", name), ("subject", request.subject)] where isKey(text, of: secret) {
@@ -48,6 +49,8 @@ package enum APIKeyEntry {
         -> APIKeyEdit
     {
         var edit = APIKeyEdit(of: record)
+        // The entry of a replaced secret has the end of the overlap as its expiry, which must not end the key.
+        guard entry["replaced"] != true else { return edit }
         if !key.subject.hasSameBytes(as: record.subject) { edit.newSubject = key.subject }
         // A name that equals the subject is the default, so it follows the subject.
         let setsName = entry["name"] != nil || record.name == record.subject

@@ -50,14 +50,18 @@ package struct APIKeyExport: Sendable {
             return
         }
         keyCount += 1
-        entries.append(Self.entry(of: token, hash: key.hash, lastFour: key.lastFour, expiresAt: token.expiresAt))
+        entries.append(
+            .object(Self.entry(of: token, hash: key.hash, lastFour: key.lastFour, expiresAt: token.expiresAt)))
         for secret in token.previousSecrets(at: now) {
-            entries.append(
-                Self.entry(of: token, hash: secret.hash, lastFour: secret.lastFour, expiresAt: secret.expiresAt))
+            var entry: JSONObject = Self.entry(
+                of: token, hash: secret.hash, lastFour: secret.lastFour, expiresAt: secret.expiresAt)
+            entry["replaced"] = true
+            entries.append(.object(entry))
         }
     }
 
-    private static func entry(of token: NamedTokenRecord, hash: APIKeyHash, lastFour: String?, expiresAt: Int64) -> JSON
+    private static func entry(of token: NamedTokenRecord, hash: APIKeyHash, lastFour: String?, expiresAt: Int64)
+        -> JSONObject
     {
         // Only the imported secret, from which the ID follows, can have a SHA-512 hash. Rotations use SHA-256.
         let isSHA512: Bool = token.apiKey?.isSHA512 == true && hash.tokenID == token.id
@@ -70,7 +74,7 @@ package struct APIKeyExport: Sendable {
         if expiresAt != StoredAPIKey.neverExpiresAt { entry["expires_at"] = .string(RFC3339.text(expiresAt)) }
         entry["last_four"] = lastFour.map(JSON.string)
         entry["metadata"] = token.apiKey?.metadata.flatMap { try? JSON(trusting: $0) }
-        return .object(entry)
+        return entry
     }
 
     /// One line of a JSON Lines file. An import takes doubled backslashes for a database's escaping, so a backslash is

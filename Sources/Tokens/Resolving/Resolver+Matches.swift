@@ -46,9 +46,14 @@ extension Resolver {
             guard let subject: String = active.first?.subject else { return Array(named.prefix(namesakesMax)) }
             // Several current tokens are ambiguous already, and searching a million namesakes again would be slow.
             guard active.count == 1 else { return active }
-            let ofOthers = named.filter { $0.apiKey != nil && $0.subject != subject }.prefix(namesakesMax)
+            let ofOthers = named.filter { isKey($0, ofOtherThan: [subject]) }.prefix(namesakesMax)
             return (active + ofOthers).sorted { ($0.createdAt, $0.id) < ($1.createdAt, $1.id) }
         }
+    }
+
+    /// Whether the token makes a name ambiguous although it is not current.
+    static func isKey(_ token: NamedTokenRecord, ofOtherThan subjects: Set<String>) -> Bool {
+        token.apiKey != nil && !subjects.contains(token.subject)
     }
 
     /// The stored credentials that the text identifies by an ID or by a name.

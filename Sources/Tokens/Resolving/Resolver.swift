@@ -87,7 +87,7 @@ package struct Resolver: Sendable {
             guard !activeSubjects.isEmpty, match.kind == .token, let token = view.state.namedTokens[match.id] else {
                 return false
             }
-            return token.apiKey != nil && !activeSubjects.contains(token.subject)
+            return Self.isKey(token, ofOtherThan: activeSubjects)
         }
         return active + keysOfOthers
     }
