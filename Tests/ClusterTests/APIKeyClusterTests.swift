@@ -41,7 +41,10 @@ extension ClusterTests {
                         _ = try output(await first.operate("token", "explain", identifier))
                     }
                 }
-                _ = try output(await first.operate("token", "edit", key, "--expires-at", "2020-01-01"))
+                let current = try output(await first.operate("token", "rotate", key))
+                let byReplaced = try await first.operate("token", "rotate", key)
+                #expect(byReplaced.exitCode == 1 && byReplaced.errorOutput.contains(id), "\(byReplaced.transcript)")
+                _ = try output(await first.operate("token", "edit", current, "--expires-at", "2020-01-01"))
                 _ = try output(await first.operate(creation + ["--subject", "customer/2"]))
                 for verb in [["show"], ["edit", "--disable"], ["rotate"], ["revoke"], ["explain"]] {
                     let command = try await first.operate(["token"] + verb + ["production"])

@@ -19,7 +19,7 @@ enum StoredTokenArgument {
         return token
     }
 
-    /// Proxies log URLs, so a secret is looked up by its ID or its hash.
+    /// Proxies log URLs, so a secret is looked up by its ID or its hash before the text is sent as a name.
     static func find(_ text: String, _ remote: Remote) async throws(CommandFailure) -> Body<TokenFields>? {
         if let claims: JSON = TokenArgument.claims(text) {
             guard let id: String = claims["jti"]?.stringValue else { return nil }
@@ -28,7 +28,9 @@ enum StoredTokenArgument {
         let pastedKey: String? = APIKeyText.all(in: text).first
         // An imported key has no format, so any long text can be one.
         for hash in APIKeyHash.candidates(ofSecret: pastedKey ?? text) {
-            if let key: Body<TokenFields> = try await key(withHash: hash, remote) { return key }
+            guard let key: Body<TokenFields> = try await key(withHash: hash, remote) else { continue }
+            try requireValid(pastedKey ?? text, of: key)
+            return key
         }
         guard pastedKey == nil else { return nil }
         if let token: Body<TokenFields> = try await token(withNameOrID: text, remote) { return token }
@@ -58,6 +60,17 @@ enum StoredTokenArgument {
 
     private static func token(withID id: String, _ remote: Remote) async throws(CommandFailure) -> Body<TokenFields>? {
         try await ExistingResources(remote: remote).tokens(withNameOrID: id).first { $0.id == id }
+    }
+
+    /// Anyone who rotates or disables a key by a leaked secret that no longer works would lock out its owner for nothing.
+    private static func requireValid(_ secret: String, of token: Body<TokenFields>) throws(CommandFailure) {
+        // An imported key has no prefix until its first rotation, and may have no last four characters.
+        guard token.key.prefix != nil else { return }
+        let endings: [String?] = [token.key.lastFour] + (token.key.previousSecrets ?? []).map(\.lastFour)
+        guard !endings.contains(where: { secret.hasSuffix($0 ?? "") }) else { return }
+        throw .refused(
+            "a rotation has replaced this secret, so it no longer works; to select its key anyway, pass the ID \(Table.printable(token.id))"
+        )
     }
 
     /// A token that merely has the hash as its name is not the key.

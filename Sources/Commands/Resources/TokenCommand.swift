@@ -33,7 +33,7 @@ extension TokenCommand {
         var scopes: [String] = []
         @Option(help: "Audience (aud) of the token: the service that should accept it. Can be repeated.") var audience: [String] = []
         @Option(name: [.long, .customLong("ttl")], help: "Token lifetime, in seconds or with a unit (30m, 12h, 7d).") var expiresIn: String?
-        @Option(help: "When the API key expires, instead of --expires-in: a timestamp or a date.") var expiresAt: String?
+        @Option(help: "When the API key expires, instead of --expires-in: a timestamp, a date (includes the whole day), or never.") var expiresAt: String?
         @Option(help: "When the token becomes valid (nbf): a timestamp, a date, or a duration from now.") var notBefore: String?
         @Option(help: "Signing algorithm: ES256, ES384, ES512, EdDSA, RS256 to RS512, PS256 to PS512, or HS256 to HS512.") var algorithm: String?
         @Option(help: "Value of the typ header: JWT (default), or at+jwt for applications that require it.") var type: String?
@@ -55,6 +55,7 @@ extension TokenCommand {
             }
             if exists { return }
             if apiKey { try await remote.requireVersion(minor: 4, alternative: "create a JWT") }
+            if expiresAt != nil { try await remote.requireVersion(minor: 6, alternative: "use --expires-in") }
             let token = try await remote.post("/1.0/tokens", body.object).decoded(as: IssuedTokenFields.self)
             token.rotation.effect.warnUnlessEverywhere("new key")
             let granted = body.scopes
@@ -79,7 +80,9 @@ extension TokenCommand {
             var body = Body<NewTokenFields> { ($0.subject, $0.scopes) = (subject, ClientCommand.names(scopes)) }
             if !audience.isEmpty { body.audience = audience }
             if let expiresIn { body.expiresIn = try Lifetime.seconds(expiresIn, option: "--expires-in") }
-            if let expiresAt { body.expiresAt = try Moment.end(of: expiresAt, option: "--expires-at", .future, now: now) }
+            if let expiresAt {
+                body.expiresAt = expiresAt == "never" ? StoredAPIKey.neverExpiresAt : try Moment.end(of: expiresAt, option: "--expires-at", .future, now: now)
+            }
             if let notBefore { body.notBefore = try Moment.start(of: notBefore, option: "--not-before", .future, now: now) }
             body.algorithm = algorithm
             body.type = type
