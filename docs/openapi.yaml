@@ -278,6 +278,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        "null": "Released clients send null for the fields that they keep. Such a null is ignored with a warning if another field has a value."
       parameters:
         -
           name: wait
@@ -302,7 +304,9 @@ paths:
               type: object
               properties:
                 config:
-                  type: object
+                  type:
+                    - object
+                    - "null"
                   description: "core.remote_token_expiry and cluster.join_token_expiry, such as 3H or 1d 12H."
               additionalProperties: true
       responses:
@@ -976,13 +980,19 @@ paths:
               type: object
               properties:
                 name:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                 scopes:
-                  type: array
+                  type:
+                    - array
+                    - "null"
                   items:
                     type: string
                 audience:
-                  type: array
+                  type:
+                    - array
+                    - "null"
                   items:
                     type: string
                 metadata:
@@ -1001,9 +1011,13 @@ paths:
                     - "null"
                   description: "The new expiry, in seconds from now."
                 disabled:
-                  type: boolean
+                  type:
+                    - boolean
+                    - "null"
                 role:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                   description: "The role that gets the key, or an empty string for none. Requires the admin scope."
                 end_overlap:
                   type:
@@ -4957,6 +4971,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        "null": "Released clients send null for the fields that they keep. Such a null is ignored with a warning if another field has a value."
       parameters:
         -
           name: name
@@ -4987,21 +5003,31 @@ paths:
               type: object
               properties:
                 role:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                   description: "voter, replica, or automatic (becomes a voter when one is needed)."
                 roles:
-                  type: array
+                  type:
+                    - array
+                    - "null"
                   items:
                     type: string
                   description: "Incus-style roles. Include database to make the member a voter, or omit it to make the member a replica."
                 description:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                   description: "Free-form description."
                 failure_domain:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                   description: "Informational label. Default: default."
                 addresses:
-                  type: array
+                  type:
+                    - array
+                    - "null"
                   items:
                     type: string
                   description: "Addresses (HOST:PORT) at which the member is reachable, in order of preference."
@@ -6016,6 +6042,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        "null": "Released clients send null for the fields that they keep. Such a null is ignored with a warning if another field has a value."
       parameters:
         -
           name: wait
@@ -6040,64 +6068,104 @@ paths:
               type: object
               properties:
                 nbf_leeway_seconds:
-                  type: integer
+                  type:
+                    - integer
+                    - "null"
                   description: "Clock skew allowed when checking a token's nbf (not before) claim."
                 max_staleness_milliseconds:
-                  type: integer
+                  type:
+                    - integer
+                    - "null"
                   description: "Maximum age of a member's state when it accepts a token, and therefore the maximum delay before a revocation takes effect."
                 staleness_policy:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                   description: "What a member does when its state is older than the staleness limit: refuse (reject tokens) or serve (respond with a warning)."
                 join_token_seconds:
-                  type: integer
+                  type:
+                    - integer
+                    - "null"
                   description: "Lifetime of a join token."
                 add_token_seconds:
-                  type: integer
+                  type:
+                    - integer
+                    - "null"
                   description: "Lifetime of an enrollment token; 0 means valid until used or revoked."
                 token_seconds_default:
-                  type: integer
+                  type:
+                    - integer
+                    - "null"
                   description: "Default lifetime of a token."
                 token_seconds_max:
-                  type: integer
+                  type:
+                    - integer
+                    - "null"
                   description: "Maximum lifetime of a token; a rotated key keeps verifying tokens for this long."
                 api_key_seconds_max:
-                  type: integer
+                  type:
+                    - integer
+                    - "null"
                   description: "Maximum and default lifetime of a new API key; 0 allows keys that do not expire."
                 key_rotation_seconds:
-                  type: integer
+                  type:
+                    - integer
+                    - "null"
                   description: "Interval between automatic rotations of a signing key pair; 0 disables automatic rotation."
                 voters_max:
-                  type: integer
+                  type:
+                    - integer
+                    - "null"
                   description: "Maximum number of voters (1, 3, 5 or 7); other members are replicas."
                 replace_after_seconds:
-                  type: integer
+                  type:
+                    - integer
+                    - "null"
                   description: "How long a voter may be offline before a replica is promoted in its place; 0 disables automatic replacement."
                 forget_after_seconds:
-                  type: integer
+                  type:
+                    - integer
+                    - "null"
                   description: "How long a verifier, or a member with the role replica, may be offline before it is removed; 0 disables automatic removal."
                 token_algorithm:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                   description: "Default signing algorithm for tokens; automatic uses a key pair, preferring ES256."
                 api_audience:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                   description: "Whether a token needs the cluster's issuer URL as its audience to call the API. With optional, tokens without an audience can call it too."
                 client_audiences:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                   description: "Whether OAuth clients, issuer rules and restricted certificates need a list of audiences. With required, those without one get tokens only for the cluster itself."
                 audit_tokens:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                   description: "Which issued tokens the audit log records: only stored (named and admin) tokens, or all. With all, issuing any token writes a log entry."
                 track_use:
-                  type: boolean
+                  type:
+                    - boolean
+                    - "null"
                   description: "Whether to record the day on which each stored token, certificate and client secret was last used."
                 use_report_seconds:
-                  type: integer
+                  type:
+                    - integer
+                    - "null"
                   description: "Interval at which members report used credentials to the leader, and at which the leader records them."
                 renew_after_expiry_seconds:
-                  type: integer
+                  type:
+                    - integer
+                    - "null"
                   description: "How long after its expiry a renewable client certificate can still be renewed; it can do nothing else in that time."
                 issuer:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                   description: "Issuer URL (iss) of tokens, at which clients discover the public keys. Tokens with a previous issuer URL stay valid."
               additionalProperties: false
       responses:
@@ -6961,6 +7029,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        "null": "Released clients send null for the fields that they keep. Such a null is ignored with a warning if another field has a value."
       parameters:
         -
           name: fingerprint
@@ -6991,13 +7061,19 @@ paths:
               type: object
               properties:
                 name:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                   description: "Display name. Default: the certificate's common name."
                 type:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                   description: "client, or metrics for a certificate that may only read metrics. Cannot be changed later."
                 restricted:
-                  type: boolean
+                  type:
+                    - boolean
+                    - "null"
                   description: "If true, the certificate has no administrative access."
                 projects:
                   type:
@@ -7007,13 +7083,19 @@ paths:
                     type: string
                   description: "Projects that a restricted certificate may use."
                 description:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                   description: "Free-form description."
                 certificate:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                   description: "Certificate, as PEM or base64-encoded DER. In an update, it replaces the entry's certificate."
                 renewable:
-                  type: boolean
+                  type:
+                    - boolean
+                    - "null"
                   description: "Whether the holder can renew a certificate from the cluster CA. If omitted, it is unchanged."
                 certificate_request:
                   type:
@@ -7713,6 +7795,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        "null": "Released clients send null for the fields that they keep. Such a null is ignored with a warning if another field has a value."
       parameters:
         -
           name: fingerprint
@@ -7743,27 +7827,41 @@ paths:
               type: object
               properties:
                 name:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                   description: "Display name."
                 description:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                   description: "Free-form description."
                 restricted:
-                  type: boolean
+                  type:
+                    - boolean
+                    - "null"
                   description: "If true, the CA's clients have no administrative access."
                 projects:
-                  type: array
+                  type:
+                    - array
+                    - "null"
                   items:
                     type: string
                   description: "Projects that restricted clients may use."
                 crl_overdue:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                   description: "How to treat the CA's certificates when its CRL is overdue: refuse or warn."
                 crl_url:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                   description: "URL (http://HOST[:PORT]/PATH) from which the leader fetches the CRL, in DER or PEM. If empty (default), you import the CRL manually."
                 crl_refresh_seconds:
-                  type: integer
+                  type:
+                    - integer
+                    - "null"
                   description: "Interval between CRL fetches in seconds, 10 to 604800. Default: 3600. The CRL is fetched sooner when its nextUpdate is near."
               additionalProperties: false
       responses:
@@ -8492,6 +8590,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        "null": "Released clients send null for the fields that they keep. Such a null is ignored with a warning if another field has a value."
       parameters:
         -
           name: name
@@ -8522,43 +8622,65 @@ paths:
               type: object
               properties:
                 audiences:
-                  type: array
+                  type:
+                    - array
+                    - "null"
                   items:
                     type: string
                   description: "Accepted audiences (aud). A token must have at least one."
                 rules:
-                  type: array
+                  type:
+                    - array
+                    - "null"
                   items:
                     type: object
                   description: "Replaces all rules in one step. Each rule has a unique name, match and scopes, and optionally projects and version."
                 client_id:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                   description: "OAuth client ID with which users sign in at the issuer. It is also accepted as an audience."
                 ca:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                   description: "CA certificate (PEM) for verifying the issuer's server. If empty, the system CAs are used."
                 discovery_url:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                   description: "URL of the OpenID Connect discovery document. If empty, ISSUER/.well-known/openid-configuration is used."
                 login_scopes:
-                  type: array
+                  type:
+                    - array
+                    - "null"
                   items:
                     type: string
                   description: "Scopes that a sign-in requests from the issuer, in addition to openid. If empty: profile, email and offline_access, if the issuer supports them."
                 audience_claim:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                   description: "Claim that is checked against the audiences if a token has no aud, such as client_id. If empty, aud is required."
                 subject_claim:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                   description: "Claim that is used as the subject if a token has no sub. If empty, sub is required."
                 keys_url:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                   description: "JWKS URL, for an issuer without a discovery document. If empty, OpenID Connect discovery is used."
                 keys:
-                  type: object
+                  type:
+                    - object
+                    - "null"
                   description: "Public keys of an issuer that no member can reach, as a JWKS object or a string of PEM keys."
                 refresh_seconds:
-                  type: integer
+                  type:
+                    - integer
+                    - "null"
                   description: "Interval between key fetches in seconds, 10 to 604800. Default: 300."
               additionalProperties: false
       responses:
@@ -9860,6 +9982,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        "null": "Released clients send null for the fields that they keep. Such a null is ignored with a warning if another field has a value."
       parameters:
         -
           name: id
@@ -9890,20 +10014,28 @@ paths:
               type: object
               properties:
                 name:
-                  type: string
+                  type:
+                    - string
+                    - "null"
                   description: "Display name."
                 scopes:
-                  type: array
+                  type:
+                    - array
+                    - "null"
                   items:
                     type: string
                   description: "Scopes that the client's tokens may have."
                 audiences:
-                  type: array
+                  type:
+                    - array
+                    - "null"
                   items:
                     type: string
                   description: "Patterns for the audiences of the client's tokens, as for roles. If empty, the setting client_audiences decides."
                 exchange_from:
-                  type: array
+                  type:
+                    - array
+                    - "null"
                   items:
                     type: string
                   description: "Patterns for the audiences of the tokens that the client may exchange for one of its own audiences."
@@ -10456,6 +10588,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        "null": "Released clients send null for the fields that they keep. Such a null is ignored with a warning if another field has a value."
       parameters:
         -
           name: name
@@ -10486,32 +10620,44 @@ paths:
               type: object
               properties:
                 allow:
-                  type: array
+                  type:
+                    - array
+                    - "null"
                   items:
                     type: string
                   description: "Permissions of the role: tokens, certificates, revoke, audit, backup, introspect."
                 subjects:
-                  type: array
+                  type:
+                    - array
+                    - "null"
                   items:
                     type: string
                   description: "Patterns for token subjects and certificate names. * matches any characters except /, and ** matches any characters. Required if allow contains tokens, certificates or revoke."
                 scopes:
-                  type: array
+                  type:
+                    - array
+                    - "null"
                   items:
                     type: string
                   description: "Patterns for the scopes of tokens. A wildcard must follow text and a colon, as in shop:*."
                 audiences:
-                  type: array
+                  type:
+                    - array
+                    - "null"
                   items:
                     type: string
                   description: "Patterns for the audiences of the tokens that the role issues or introspects. Required if allow contains tokens."
                 projects:
-                  type: array
+                  type:
+                    - array
+                    - "null"
                   items:
                     type: string
                   description: "Patterns for the projects of certificates."
                 expires_in_max:
-                  type: integer
+                  type:
+                    - integer
+                    - "null"
                   description: "Longest lifetime of a token or certificate, in seconds. With 0, only the cluster's limits apply."
               additionalProperties: false
       responses:
@@ -16828,6 +16974,9 @@ components:
         metadata:
           type: object
           additionalProperties: true
+        replaced:
+          type: boolean
+          description: "True for a secret in the overlap of a rotation. Such an entry never corrects a stored key."
       description: "An API key that another system issued."
     Introspection:
       type: object

@@ -39,9 +39,11 @@ package enum TimeText {
     }
 
     /// Parses a time that does not depend on the current time, so that a repeated request means the same. A date means
-    /// its first second. A JSON integer means Unix seconds.
+    /// its first second. A JSON number means Unix seconds.
     package static func absoluteSeconds(_ value: JSON) throws(Flaw) -> Int64 {
-        guard let given: String = value.stringValue ?? value.integerValue.map(String.init) else { throw .unreadable }
+        var number: Int64? = value.integerValue
+        if case .double(let seconds) = value { number = Int64(exactly: seconds.rounded(.down)) }
+        guard let given: String = value.stringValue ?? number.map(String.init) else { throw .unreadable }
         let text: String = PlainText.trimmed(PlainText.visible(given))
         // A shorter number is more likely a lifetime or a year than a time before 2001.
         guard text.utf8.count >= dateLength, let seconds: Int64 = try absoluteRange(text)?.lowerBound,

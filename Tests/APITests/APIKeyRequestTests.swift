@@ -20,12 +20,15 @@ struct APIKeyRequestTests {
             _ = try await served.operate("PATCH", disabled.path, ["disabled": true])
             #expect(try await kit.listed("status=expired") == [expired.id])
             #expect(try await kit.listed("role=backend") == [active.id, expired.id])
-            #expect(try await kit.listed("role=other").isEmpty)
+            #expect(try await kit.listed("role=other", by: backend).isEmpty)
             #expect(try await kit.listed("name=production") == [active.id, disabled.id])
             #expect(try await kit.listed("name=production&order=newest&status=disabled") == [disabled.id])
             #expect(try await kit.listed("name=\(active.id)").isEmpty)
             #expect(try await kit.listed("name=production", by: backend) == [active.id])
-            for query in ["status=dead", "status=", "revoked=true", "audience=api.example", "filter=name+eq+old"] {
+            for query in [
+                "status=dead", "status=", "revoked=true", "audience=api.example", "filter=name+eq+old", "role=other",
+                "expired=true", "metadata.plan=pro", "page=2",
+            ] {
                 #expect(try await kit.send("GET", "/1.0/tokens?\(query)").status == 400, "\(query)")
             }
         }
@@ -100,6 +103,29 @@ struct APIKeyRequestTests {
             #expect(
                 second.metadata["id"] == first.metadata["id"] && second.fields["location"] == first.fields["location"])
             #expect(try await kit.listed("name=production").count == 1)
+        }
+    }
+
+    @Test("a retry of a conditional edit or of a deletion succeeds again")
+    func retries() async throws {
+        try await ServedMember.with { served async throws in
+            let kit = KeyKit(served: served)
+            let backend = try await RoleKit(served: served).holder(of: KeyKit.backend)
+            let key = try await kit.create(by: backend)
+            let condition = "If-Match: " + (try #require(try await kit.send("GET", key.path).fields["etag"]))
+            for (attempt, status) in [("a", 200), ("a", 200), ("b", 412)] {
+                let response = try await kit.send(
+                    "PATCH", key.path, ["name": "new"], by: backend, fields: [condition, "Idempotency-Key: \(attempt)"])
+                #expect(response.status == status, "\(response)")
+            }
+            for _ in 0..<2 {
+                let response = try await kit.send(
+                    "DELETE", key.path + "?wait=1.5s", by: backend, fields: ["Idempotency-Key: c"])
+                #expect(
+                    response.metadata["effective_everywhere"] == true && response.fields["warning"] == nil,
+                    "\(response)")
+            }
+            #expect(try await kit.send("DELETE", key.path, by: backend).status == 404)
         }
     }
 
@@ -187,6 +213,11 @@ struct APIKeyRequestTests {
             #expect(page["left_out"] == ["expired": 0, "revoked": 1, "disabled": 1, "suspended": 1, "jwt": 1])
             let entries = try await served.operate("GET", "/1.0/audit?kind=record_key_export")["entries"]?.arrayValue
             #expect(entries?.map { $0["summary"] } == [["count": 3]])
+
+            // The end of an overlap must not become the expiry of the key.
+            let again = try await served.operate(
+                "POST", "/1.0/tokens/import", ["keys": page["keys"] ?? .null, "update": true])
+            #expect(again["updated"] == 0 && again["already_stored"] == 5)
 
             let secrets =
                 [plain, replaced, overlapping, current, afterImport, disabled, suspended, revoked].map(\.secret) + [

@@ -21,7 +21,10 @@ struct BackendRoleTests {
             #expect(try await explain(String(mistyped)).text.contains("its checksum is wrong"))
             #expect(try await explain(String(own.secret.dropLast(9))).metadata["valid"] == false)
             #expect(try await explain("production").metadata["valid"] == true)
-            for text in [foreign.secret, foreignCurrent.secret, "'\(foreignCurrent.secret)'"] {
+            for text in [
+                foreign.secret, foreignCurrent.secret, "'\(foreignCurrent.secret)'",
+                foreignCurrent.secret.replacing("_", with: "_ "),
+            ] {
                 #expect(try await explain(text).status == 403)
             }
             #expect(try await explain(foreign.id).metadata["valid"] == false)

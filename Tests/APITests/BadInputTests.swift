@@ -82,7 +82,8 @@ struct BadInputTests {
                 body[field.name] = field.schema == .boolean ? 1 : true
                 let wrong = try await served.send(endpoint.method.rawValue, Self.target(endpoint), .object(body), over: ServedMember.root)
                 #expect(wrong.status == 400 && wrong.error.contains(field.name), "\(field.name): \(wrong)")
-                guard !field.isRequired, !Self.needed.contains(field.name) else { continue }
+                // `ConventionTests` checks null in a PATCH.
+                guard !field.isRequired, !Self.needed.contains(field.name), endpoint.method != .patch else { continue }
                 body[field.name] = .null
                 let null = try await served.send(endpoint.method.rawValue, Self.target(endpoint), .object(body), over: ServedMember.root)
                 #expect(null.status != 400 || !null.error.hasPrefix("field \"\(field.name)\""), "\(field.name): \(null)")

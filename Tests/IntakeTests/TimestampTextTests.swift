@@ -49,6 +49,14 @@ struct TimestampTextTests {
         #expect(throws: TimeText.Flaw.self) { try TimeText.absoluteSeconds(.string(text)) }
     }
 
+    @Test("a JSON number is Unix seconds, also with the fraction that Python's timestamp() has")
+    func numbers() throws {
+        for value in [JSON.integer(Self.noon), .double(Double(Self.noon) + 0.5)] {
+            #expect(try TimeText.absoluteSeconds(value) == Self.noon)
+        }
+        #expect(throws: TimeText.Flaw.self) { try TimeText.absoluteSeconds(.double(1e300)) }
+    }
+
     @Test("any instant is read back from any offset, and a damaged text never traps")
     func property() throws {
         var random = SplitMix64(seed: 81)

@@ -37,12 +37,3 @@ extension Call {
         return answer
     }
 }
-
-extension EndpointDocument {
-    /// Throws if the body of a PATCH has a null that would be ignored.
-    func requireMeaningfulNulls(in json: JSON) throws(JSONFieldError) {
-        for field in body ?? [] where json[field.name] == .null && !acceptsNull.contains(field.name) {
-            throw JSONFieldError(field: field.name, "cannot be null; omit it to keep its value, or send the new value")
-        }
-    }
-}

@@ -54,8 +54,16 @@ extension Endpoint {
         _ answer: @escaping @Sendable (Exchange) async throws -> Answer
     ) -> Endpoint {
         let work: @Sendable (Exchange) async throws(Problem) -> Answer = { (exchange) async throws(Problem) in
-            if method == .patch { try exchange.decodeBody(document.requireMeaningfulNulls) }
-            do { return try await answer(exchange) } catch { throw Problem(converting: error) }
+            var nulls: NullFields?
+            if method == .patch {
+                nulls = try exchange.decodeBody { (json) throws(JSONFieldError) in try NullFields(in: json, of: document) }
+            }
+            do {
+                let result: Answer = try await answer(exchange)
+                return nulls?.warning(in: result) ?? result
+            } catch {
+                throw Problem(converting: error)
+            }
         }
         return Endpoint(method: method, path: PathPattern(path), document: document, work: .waiting(work))
     }

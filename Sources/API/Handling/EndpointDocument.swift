@@ -33,7 +33,6 @@ struct EndpointDocument: Sendable {
     var streamType: String?
     var effect: EffectReport = .added(defaultWait: .committed)
     /// The fields of a PATCH for which null has a meaning: it clears the field, or the field is an option of the request.
-    /// Null in any other field is rejected.
     var acceptsNull: Set<String> = []
     /// The conventions that the route does not follow, each with the reason.
     var exceptions: [Convention: String] = [:]

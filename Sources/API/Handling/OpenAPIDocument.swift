@@ -81,7 +81,7 @@ package enum OpenAPIDocument {
         if !exceptions.isEmpty { operation["x-credence-exceptions"] = .object(JSONObject(exceptions)) }
         let parameters = self.parameters(endpoint)
         if !parameters.isEmpty { operation["parameters"] = .array(parameters) }
-        if let body = endpoint.document.body { operation["requestBody"] = requestBody(body, endpoint) }
+        if let body = endpoint.document.body { operation["requestBody"] = requestBody(body, endpoint.document) }
         var responses = JSONObject()
         let declared = OperationResponses(endpoint: endpoint)
         let headers: JSONObject = OperationHeaders(endpoint: endpoint).responseHeaders
@@ -120,14 +120,9 @@ package enum OpenAPIDocument {
     private static let consistency = EndpointDocument.Parameter(
         name: "consistency", schema: .values(["local", "linearizable"]), summary: "With linearizable, the response reflects every acknowledged change.")
 
-    private static func requestBody(_ fields: [Schema.Property], _ endpoint: Endpoint) -> JSON {
-        let document: EndpointDocument = endpoint.document
+    private static func requestBody(_ fields: [Schema.Property], _ document: EndpointDocument) -> JSON {
         var properties = JSONObject()
-        for field in fields {
-            // Outside a PATCH, null stands for a field that is left out.
-            let acceptsNull: Bool = endpoint.method != .patch || document.acceptsNull.contains(field.name)
-            properties[field.name] = .object(schema(field, isNullable: acceptsNull && !field.isRequired && document.bodyType == .json))
-        }
+        for field in fields { properties[field.name] = .object(schema(field, document.bodyType)) }
         var schema: JSONObject = ["type": "object"]
         if !fields.isEmpty {
             schema["properties"] = .object(properties)
@@ -144,9 +139,10 @@ package enum OpenAPIDocument {
     }
 
     /// Requests are published with their JSON types only. A 400 names the limit that a value exceeds.
-    private static func schema(_ field: Schema.Property, isNullable: Bool) -> JSONObject {
+    private static func schema(_ field: Schema.Property, _ type: EndpointDocument.BodyType) -> JSONObject {
         func name(of schema: Schema) -> JSON { schema.json["type"] ?? "object" }
-        var schema: JSONObject = ["type": isNullable ? [name(of: field.schema), "null"] : name(of: field.schema)]
+        // In JSON null stands for a field that is left out, unless `NullFields` rejects it.
+        var schema: JSONObject = ["type": field.isRequired || type != .json ? name(of: field.schema) : [name(of: field.schema), "null"]]
         if case .array(let element) = field.schema { schema["items"] = ["type": name(of: element)] }
         schema["description"] = field.summary.map(JSON.string)
         return schema

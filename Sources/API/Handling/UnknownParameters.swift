@@ -14,7 +14,7 @@ struct UnknownParameters: Sendable {
     /// Other words for a filter, in the form that `folded` returns.
     private static let synonyms: Set<String> = [
         "sub", "subject", "subjectid", "owner", "ownerid", "user", "userid", "username", "customer", "customerid",
-        "holder", "search", "query", "q", "last4",
+        "holder", "search", "query", "q", "last4", "expired", "active", "suspended", "enabled", "state",
     ]
 
     /// The first parameter that must not be ignored.
@@ -63,6 +63,8 @@ struct UnknownParameters: Sendable {
         case "filter":
             !endpoint.isList || query.isGiven(name, as: "") || endpoint.document.exceptions[.filterExpression] != nil
         case "order": query.isGiven(name, as: "oldest")
+        case "offset": query.isGiven(name, as: "0")
+        case "page": query.isGiven(name, as: "0") || query.isGiven(name, as: "1")
         default: common.contains(name)
         }
     }
@@ -74,9 +76,11 @@ struct UnknownParameters: Sendable {
 
     /// Whether the caller evidently expects the parameter to choose or to order the rows.
     private static func selectsRows(_ name: String, filters: [String], fields: [String]) -> Bool {
-        if ["after", "before", "order", "filter"].contains(name) { return true }
+        if ["after", "before", "order", "filter", "offset", "page"].contains(name) { return true }
         let word: String = folded(name)
-        if fields.contains(where: { folded($0) == word }) { return true }
+        // In `metadata.plan` or `expires_at[lt]`, the first part names the field.
+        let firstPart: String = folded(String(name.prefix { $0 != "." && $0 != "[" }))
+        if fields.map(folded).contains(where: { $0 == word || $0 == firstPart }) { return true }
         guard !filters.isEmpty, !paging.contains(name) else { return false }
         return synonyms.contains(word)
             || filters.map(folded).contains { EditDistance.between(word, $0) <= min($0.count / 3, 2) }

@@ -43,10 +43,18 @@ extension Exchange {
 
     /// Checks `If-Match`, and makes the log repeat the comparison if every member can.
     func conditional(_ change: any ConditionalTokenChange, on token: NamedTokenRecord) throws(Problem) -> any Change {
-        guard try requireMatch(of: token.entityTag) else { return change }
         var conditional: any ConditionalTokenChange = change
-        conditional.expectedValues = token.editableValues
-        return conditional.isKnown(at: state.featureLevel) ? conditional : change
+        do throws(Problem) {
+            guard try requireMatch(of: token.entityTag) else { return change }
+            conditional.expectedValues = token.editableValues
+            return conditional.isKnown(at: state.featureLevel) ? conditional : change
+        } catch {
+            // An earlier attempt of this request may have changed the token. The log then repeats its outcome, and
+            // otherwise rejects these values, which no token has.
+            conditional.expectedValues = [0]
+            guard try requestID != nil, conditional.isKnown(at: state.featureLevel) else { throw error }
+            return conditional
+        }
     }
 }
 

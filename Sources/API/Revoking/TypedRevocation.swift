@@ -115,9 +115,12 @@ struct TypedRevocation: Sendable {
     private static func lastIndex(of results: [Committed]) -> LogIndex { results.map(\.index).max() ?? .zero }
 
     private func responseWithEffect(id: String, index: LogIndex) async -> Response {
+        // As in released versions, `wait=committed` in the query does not override the body.
+        let bodyWait: PropagationWait = request.wait.flatMap(PropagationWait.init) ?? .committed
+        let wait: PropagationWait = exchange.query.wait == .committed ? bodyWait : exchange.query.wait ?? bodyWait
         var response = Response()
         response.effect = await RevocationEffect.report(
-            id: id, index: index, wait: exchange.wait(inBody: request.wait, default: .committed), at: exchange.member)
+            id: id, index: index, wait: wait, at: exchange.member)
         return response
     }
 

@@ -13,7 +13,8 @@ package enum PropagationWait: Equatable, Sendable {
         case "committed": self = .committed
         case "everywhere": self = .everywhere
         default:
-            guard let limit = Duration(timeout: text) else { return nil }
+            // Released members ignore a bare number in the query.
+            guard text.hasSuffix("s"), let limit = Duration(timeout: text) else { return nil }
             self = .atMost(limit)
         }
     }
@@ -22,11 +23,13 @@ package enum PropagationWait: Equatable, Sendable {
 extension Duration {
     private static let timeoutDigitsMax: Int = 9
 
-    /// Parses seconds as `5` or `5s`, and milliseconds as `250ms`.
+    /// Parses seconds as `5`, `5s` or `1.5s`, and milliseconds as `250ms`.
     package init?(timeout text: String) {
-        let digits: Substring = text.prefix { ("0"..."9").contains($0) }
-        guard digits.utf8.count <= Self.timeoutDigitsMax, let amount = Int64(digits) else { return nil }
-        switch text.dropFirst(digits.count) {
+        let number: Substring = text.prefix { "0123456789.".contains($0) }
+        guard number.prefix(while: { $0 != "." }).count <= Self.timeoutDigitsMax, let amount = Double(number) else {
+            return nil
+        }
+        switch text.dropFirst(number.count) {
         case "", "s": self = .seconds(amount)
         case "ms": self = .milliseconds(amount)
         default: return nil

@@ -105,15 +105,22 @@ struct ConventionTests {
             let before = try await samples.served.operate("GET", sample.target)[name]
             var body = sample.body?.objectValue ?? [:]
             body[name] = .null
+            if operation.exception("null") != nil {
+                if body.members.count > 1 {
+                    sample.body = .object(body)
+                    let mixed = try await samples.send("PATCH", sample)
+                    #expect(
+                        mixed.status == 200 && mixed.fields["warning"]?.contains(name) == true,
+                        "\(operation.id): \(mixed)")
+                }
+                body = [name: .null]
+            }
             sample.body = .object(body)
             let response = try await samples.send("PATCH", sample)
             if response.status == 400, response.error.contains(name) { continue }
             let after = try await samples.served.operate("GET", sample.target)[name]
-            // A field that the record lacks is an option of the request. A member is always in the default group.
-            let hadNothingToClear = before == nil || before == [:] || before == ["default"]
-            #expect(
-                response.status == 200 && (hadNothingToClear || after != before),
-                "\(operation.id) ignores null in \(name)")
+            let isOption = ["wait", "reason", "end_overlap"].contains(name)
+            #expect(response.status == 200 && (isOption || after != before), "\(operation.id) ignores null in \(name)")
         }
     }
 

@@ -140,6 +140,7 @@ enum ModelOperations {
             "DELETE /1.0/issuers/{name}/rules/{rule}",
         ],
         "It reveals no secret and grants no access.": [
+            "POST /1.0/tokens/export",
             "POST /1.0/cluster/leader", "POST /1.0/cluster/heal", "PUT /1.0/cluster/members/{name}",
             "PATCH /1.0/cluster/members/{name}",
             "POST /1.0/cluster/members/{name}", "DELETE /1.0/cluster/certificate", "POST /1.0/cluster/data-key",

@@ -90,7 +90,8 @@ enum AuthorityEndpoints {
 
     private static let change = EndpointDocument(
         id: "updateAuthority", tag: .authorities, access: .admin, canBeRehearsed: true, result: AuthorityFields.schema,
-        summary: "Update the given fields of a trusted CA. Its certificate and type cannot be changed", statuses: [200, 412])
+        summary: "Update the given fields of a trusted CA. Its certificate and type cannot be changed", statuses: [200, 412],
+        exceptions: [.null: NullFields.releasedMeaning])
 
     private static let removal = EndpointDocument(
         id: "deleteAuthority", tag: .authorities, access: .admin, canBeRehearsed: true, result: .empty,

@@ -79,5 +79,5 @@ enum CertificateEndpoints {
     private static let change = EndpointDocument(
         id: "updateCertificate", tag: .certificates, access: .scopeOrRestricted(.admin), canBeRehearsed: true, result: .empty,
         summary: "Update the given fields of a trust store entry", unknownMembers: .ignored, statuses: [200, 412],
-        acceptsNull: ["projects", "certificate_request"])
+        exceptions: [.null: NullFields.releasedMeaning])
 }

@@ -40,8 +40,6 @@ struct CertificateUpdate {
         var change = ChangeCertificate(
             fingerprint: record.fingerprint, name: body.name, summary: body.summary, isRestricted: body.isRestricted,
             projects: body.projects, replacement: replacement)
-        // Go writes an empty list as null, and Incus clears the projects then.
-        if request.entry[\.projects] == .null { change.projects = [] }
         if isWhole {
             change.summary = change.summary ?? ""
             change.isRestricted = change.isRestricted ?? false

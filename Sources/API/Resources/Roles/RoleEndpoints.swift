@@ -211,7 +211,8 @@ enum RoleEndpoints {
     private static let update = EndpointDocument(
         id: "updateRole", tag: .roles, access: .admin, canBeRehearsed: true, result: StoredRoleFields.schema,
         summary: "Replace the given limits of a role. Tokens that it issued are rejected if they exceed the new limits",
-        statuses: [200, 409, 412])
+        statuses: [200, 409, 412],
+        exceptions: [.null: NullFields.releasedMeaning])
 
     private static let previewing = EndpointDocument(
         id: "previewRoleChange", tag: .roles, access: .admin, result: RolePreviewFields.schema,

@@ -22,7 +22,7 @@ enum APIKeyEndpoints {
         id: "updateAPIKey", tag: .tokens, access: .admin, role: .tokens, result: EditedAPIKeyFields.schema,
         summary: "Change an API key without changing its secret. Omitted fields keep their values",
         statuses: [200, 400, 404, 409, 412], effect: .inHandler,
-        acceptsNull: ["metadata", "expires_at", "expires_in", "end_overlap", "reason", "wait"])
+        acceptsNull: ["metadata", "expires_at", "end_overlap", "reason", "wait"])
 
     /// The part of `POST /1.0/tokens` that creates a key.
     ///

@@ -111,7 +111,7 @@ struct RoleTokenAccess {
 
     /// The explanation of a key in quotes, or with other text around it, gives the verdict on the key itself.
     private func requireNoKeyOfOthers(in text: String, _ roles: [RoleRecord]) throws(Problem) {
-        let keys: [NamedTokenRecord] = Resolver.candidates(in: text).compactMap(
+        let keys: [NamedTokenRecord] = (Resolver.candidates(in: text) + [text.filter { !$0.isWhitespace }]).compactMap(
             exchange.view.tokens.apiKey(withSecret:))
         guard keys.allSatisfy({ key in roles.contains { $0.answersFor(key) } }) else { throw Self.ofOthers }
     }

@@ -26,6 +26,7 @@ enum TokenEndpoints {
             id: "deleteToken", tag: .tokens, access: .admin, role: .revoke, result: .empty,
             summary: "Revoke a named token and delete its record", statuses: [200, 412], effect: .added(defaultWait: .everywhere))) {
             (exchange) async throws(Problem) in
+            if try isRetryOfDeletion(exchange) { return .sync(.object([:])) }
             let token = try named(exchange)
             let removal = RemoveNamedToken(id: token.id, reason: nil)
             let acting = try await RoleAccess(exchange: exchange).acting(.revoke, making: [removal])
@@ -43,6 +44,13 @@ enum TokenEndpoints {
     ]
 
     static func visibleRoles(_ exchange: Exchange) -> VisibleRoles { RoleAccess(exchange: exchange).visibleRoles(.tokens, unless: .read) }
+
+    /// A caller that lost the response to a deletion must still be able to learn whether it is in effect everywhere.
+    private static func isRetryOfDeletion(_ exchange: Exchange) throws(Problem) -> Bool {
+        let id: String = exchange.parameter("id")
+        guard try exchange.requestID != nil, exchange.state.namedTokens[id] == nil, exchange.state.revokedTokens.contains(id) else { return false }
+        return RoleAccess(exchange: exchange).visibleRoles(.revoke, unless: .admin).includes(exchange.state.roleID(ofRevokedToken: id))
+    }
 
     private static func named(_ exchange: Exchange, among visible: VisibleRoles? = nil) throws(Problem) -> NamedTokenRecord {
         guard let token = exchange.state.namedTokens[exchange.parameter("id")], visible?.includes(token.roleID) ?? true else {

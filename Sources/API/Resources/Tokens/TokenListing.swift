@@ -33,6 +33,10 @@ struct TokenListing: Sendable {
         }
         filter = try CredentialFilter(
             exchange.query, supporting: CredentialFilter.Parameter.ofTokens, state: view.state, now: now)
+        // A caller with only a role must not learn which other roles exist.
+        if filter.roleIDs?.isEmpty == true, exchange.caller.holds(.read) {
+            throw .badRequest("query parameter role names no role; see `credence role list`")
+        }
         visible = TokenEndpoints.visibleRoles(exchange)
         namespaces = try exchange.query.value("issuing_for").map(RoleTokenAccess(exchange: exchange).namespaces)
     }
