@@ -23,7 +23,8 @@ package enum APIKeyMetadata {
     private static func check(_ value: JSON, depth: Int) throws(JSONFieldError) {
         if case .double(let number) = value, isRoundedInteger(number) {
             throw JSONFieldError(
-                field: "metadata", "has an integer that exceeds 64 bits with a sign, and would be rounded; send it as a string")
+                field: "metadata",
+                "has an integer that exceeds 64 bits with a sign, and would be rounded; send it as a string")
         }
         guard let children: [JSON] = value.arrayValue ?? value.objectValue?.members.map(\.value) else { return }
         guard depth <= depthMax else {
