@@ -12,9 +12,12 @@ struct MemberCoreTests {
         cluster.partitioned = [4]
         let index = try cluster.committedIndex(of: cluster.revoke(1, through: 1))
         let call = cluster.call(.waitEverywhere(index), on: 1)
-        cluster.run(for: .seconds(5))
-        #expect(cluster.results[call] == nil)
-        cluster.run(for: .milliseconds(200))
+        try #require(cluster.isFresh(4))
+        // The bound counts from the replica's last request, which was just before the partition.
+        for _ in 0..<52 {
+            if cluster.isFresh(4) { #expect(cluster.results[call] == nil) }
+            cluster.run(for: .milliseconds(100))
+        }
         let expected = (1...4).map { MemberEffect(member: "m\($0)", standing: $0 == 4 ? .stale : .applied) }
         #expect(cluster.results[call] == .propagated(expected))
         #expect(!cluster.isFresh(4))
