@@ -34,7 +34,9 @@ struct UnknownParameters: Sendable {
         if endpoint.isList {
             let filters: [String] = declared.filter(Self.isFilter)
             let fields: [String] = endpoint.document.result.rowFields
-            rejected = unknown.first { Self.selectsRows($0, filters: filters, fields: fields) }
+            rejected = unknown.first {
+                !Self.namesFirstPage($0, in: query) && Self.selectsRows($0, filters: filters, fields: fields)
+            }
             advice =
                 filters.isEmpty
                 ? "this list has no filters" : "the filters of this list are \(filters.joined(separator: ", "))"
@@ -63,10 +65,14 @@ struct UnknownParameters: Sendable {
         case "filter":
             !endpoint.isList || query.isGiven(name, as: "") || endpoint.document.exceptions[.filterExpression] != nil
         case "order": query.isGiven(name, as: "oldest")
-        case "offset": query.isGiven(name, as: "0")
-        case "page": query.isGiven(name, as: "0") || query.isGiven(name, as: "1")
         default: common.contains(name)
         }
+    }
+
+    /// The result is right for a client of another paging scheme as long as it asks for the first page.
+    private static func namesFirstPage(_ name: String, in query: QueryParameters) -> Bool {
+        if name == "page", query.isGiven(name, as: "1") { return true }
+        return ["page", "offset"].contains(name) && query.isGiven(name, as: "0")
     }
 
     private static func isFilter(_ name: String) -> Bool {

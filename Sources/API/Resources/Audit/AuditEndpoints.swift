@@ -13,7 +13,7 @@ enum AuditEndpoints {
         .getWaiting("/1.0/audit", listing) { (exchange) async throws in
             var query = try AuditQuery(exchange.query, now: exchange.member.time.roughSeconds)
             query.history = RoleHistory(exchange)
-            try query.history?.check(query)
+            try query.history?.check(query, exchange)
             if let actor = query.actor { query.deletedActors = try await exchange.offLoop { actor.deletedActors(in: exchange.state) } }
             let gaps: AuditGaps = try await exchange.member.auditHead().gaps
             var page: Body<AuditPageFields>

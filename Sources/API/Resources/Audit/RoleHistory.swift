@@ -23,9 +23,9 @@ struct RoleHistory: Sendable {
     }
 
     /// Throws if the result of the query would depend on something that the roles may not see.
-    func check(_ query: AuditQuery) throws(Problem) {
-        guard !query.isRaw, query.about == nil else {
-            throw Problem(roleRefusal: "the parameters raw and about require a role that allows audit")
+    func check(_ query: AuditQuery, _ exchange: Exchange) throws(Problem) {
+        if query.isRaw || query.about != nil {
+            try exchange.caller.require(.admin, orRole: .audit, in: exchange.view.tokens)
         }
         guard let subject: String = query.subject, !isOwn(subject) else { return }
         throw Problem(roleRefusal: "this subject is not among the subjects of your role")
