@@ -2,6 +2,7 @@ import Bodies
 import Cluster
 import HTTPTypes
 import JOSE
+import Raft
 import Tokens
 import TrustStore
 
@@ -49,6 +50,10 @@ enum CertificateEndpoints {
             (exchange) async throws(Problem) in
             let record = try await CertificateUpdate(exchange: exchange).entryOfPath()
             let version = try exchange.expectedVersion(of: record.version)
+            // The revocations of a renewable entry follow from its record, so a member that is behind must catch up first.
+            if let version, version > record.version {
+                throw Problem(.preconditionFailed, "ETag doesn't match: \(record.version.rawValue) vs \(version.rawValue)")
+            }
             let removal = exchange.view.tokens.removal(of: record, expecting: version)
             try await RoleAccess(exchange: exchange).acting(.certificates, making: removal).propose(inOrder: removal)
             return Answer.sync(.object([:])).notingRemoval(of: record, exchange)
