@@ -7,7 +7,7 @@ import JOSE
 extension Call {
     /// Throws if the handler would ignore a part of the request that decides its result.
     func requireNothingIgnored() throws(Problem) {
-        try unknown.requireNoneDecisive()
+        try unknown.requireIgnorable(in: query, of: route.endpoint)
         guard let condition: String = request.head.value(of: .ifMatch), condition != "*" else { return }
         guard route.endpoint.isChange, !route.endpoint.honorsIfMatch else { return }
         throw .badRequest("this operation does not support the header If-Match, so nothing was changed; omit it")
@@ -15,7 +15,7 @@ extension Call {
 
     /// The values of `Warning` headers for the parts of a successful request that had no effect.
     var warnings: [String] {
-        var warnings: [String] = unknown.warning.map { [$0] } ?? []
+        var warnings: [String] = unknown.warning(for: route.endpoint).map { [$0] } ?? []
         guard route.endpoint.isChange else { return warnings }
         if route.endpoint.reportsEffect, query.isGiven("wait"), query.wait == nil {
             warnings.append(#"299 - "wait was ignored; it must be committed, everywhere, or a duration such as 2s""#)

@@ -17,46 +17,58 @@ struct UnknownParameters: Sendable {
         "holder", "search", "query", "q", "last4", "expired", "active", "suspended", "enabled", "state",
     ]
 
-    /// The first parameter that must not be ignored.
-    private var rejected: String?
-    private var needsWarning: Bool = false
-    /// What the operation supports instead.
-    private var advice: String = ""
+    private var names: [String] = []
 
+    /// This runs before the caller is authenticated, so it only collects the names.
     init(_ query: QueryParameters, of endpoint: borrowing Endpoint) {
         let given: [String] = query.names
         guard !given.isEmpty, endpoint.isUnderAPI else { return }
         let declared: [String] = endpoint.queryParameters.map(\.name)
-        let unknown: [String] = given.filter { !declared.contains($0) && !Self.isHarmless($0, in: query, of: endpoint) }
-        guard !unknown.isEmpty else { return }
-        // Clients may take any warning on a verdict for that of a stale member.
-        needsWarning = endpoint.isList || endpoint.isChange
-        if endpoint.isList {
-            let filters: [String] = declared.filter(Self.isFilter)
-            let fields: [String] = endpoint.document.result.rowFields
-            rejected = unknown.first {
-                !Self.namesFirstPage($0, in: query) && Self.selectsRows($0, filters: filters, fields: fields)
-            }
-            advice =
-                filters.isEmpty
-                ? "this list has no filters" : "the filters of this list are \(filters.joined(separator: ", "))"
-        } else {
-            // A missing reason is no cause to leave a credential valid.
-            let fields: [String] = (endpoint.document.body ?? []).map(\.name).filter { $0 != "reason" }
-            let decisive = Set<String>((fields + (endpoint.isChange ? ["dry_run"] : [])).map(Self.folded))
-            rejected = unknown.first { decisive.contains(Self.folded($0)) }
-            advice = "/openapi.json lists the parameters of this operation, and the fields of its body"
-        }
+        names = given.filter { !declared.contains($0) && !Self.isHarmless($0, in: query, of: endpoint) }
     }
 
     /// The value of a `Warning` header. It omits the names, because a misplaced secret could be one.
-    var warning: String? {
-        needsWarning ? "299 - \"unknown query parameters were ignored; \(advice)\"" : nil
+    func warning(for endpoint: borrowing Endpoint) -> String? {
+        guard !names.isEmpty else { return nil }
+        // Clients may take any warning on a verdict for that of a stale member.
+        let isList: Bool = endpoint.isList
+        let isChange: Bool = endpoint.isChange
+        guard isList || isChange else { return nil }
+        return "299 - \"unknown query parameters were ignored; \(Self.advice(for: endpoint))\""
     }
 
-    func requireNoneDecisive() throws(Problem) {
+    /// Throws if ignoring one of the parameters would give a wrong result.
+    func requireIgnorable(in query: QueryParameters, of endpoint: borrowing Endpoint) throws(Problem) {
+        guard !names.isEmpty else { return }
+        let rejected: String?
+        if endpoint.isList {
+            let filters: [String] = Self.filters(of: endpoint)
+            let fields = Set<String>(endpoint.document.result.rowFields.map(Self.folded))
+            rejected = names.first {
+                !Self.namesFirstPage($0, in: query) && Self.selectsRows($0, filters: filters, foldedFields: fields)
+            }
+        } else {
+            // An ignored `reason` is harmless, whereas an error would leave a credential valid.
+            let fields: [String] = (endpoint.document.body ?? []).map(\.name).filter { $0 != "reason" }
+            let decisive = Set<String>((fields + (endpoint.isChange ? ["dry_run"] : [])).map(Self.folded))
+            rejected = names.first { decisive.contains(Self.folded($0)) }
+        }
         guard let rejected else { return }
-        throw .badRequest("unknown query parameter \"\(PrintableText.of(rejected))\"; \(advice)")
+        throw .badRequest("unknown query parameter \"\(PrintableText.of(rejected))\"; \(Self.advice(for: endpoint))")
+    }
+
+    /// Says what the operation supports instead.
+    private static func advice(for endpoint: borrowing Endpoint) -> String {
+        guard endpoint.isList else {
+            return "/openapi.json lists the parameters of this operation, and the fields of its body"
+        }
+        let filters: [String] = filters(of: endpoint)
+        guard !filters.isEmpty else { return "this list has no filters" }
+        return "the filters of this list are \(filters.joined(separator: ", "))"
+    }
+
+    private static func filters(of endpoint: borrowing Endpoint) -> [String] {
+        endpoint.queryParameters.map(\.name).filter(isFilter)
     }
 
     private static func isHarmless(_ name: String, in query: QueryParameters, of endpoint: borrowing Endpoint) -> Bool {
@@ -81,12 +93,12 @@ struct UnknownParameters: Sendable {
     }
 
     /// Whether the caller evidently expects the parameter to choose or to order the rows.
-    private static func selectsRows(_ name: String, filters: [String], fields: [String]) -> Bool {
+    private static func selectsRows(_ name: String, filters: [String], foldedFields: Set<String>) -> Bool {
         if ["after", "before", "order", "filter", "offset", "page"].contains(name) { return true }
         let word: String = folded(name)
         // In `metadata.plan` or `expires_at[lt]`, the first part names the field.
         let firstPart: String = folded(String(name.prefix { $0 != "." && $0 != "[" }))
-        if fields.map(folded).contains(where: { $0 == word || $0 == firstPart }) { return true }
+        if foldedFields.contains(word) || foldedFields.contains(firstPart) { return true }
         guard !filters.isEmpty, !paging.contains(name) else { return false }
         return synonyms.contains(word)
             || filters.map(folded).contains { EditDistance.between(word, $0) <= min($0.count / 3, 2) }
