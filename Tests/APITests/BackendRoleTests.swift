@@ -31,6 +31,22 @@ struct BackendRoleTests {
         }
     }
 
+    @Test("an explanation does not search through more than 1,000 namesakes, and an ID still works")
+    func manyNamesakes() async throws {
+        try await ServedMember.with { served async throws in
+            let kit = KeyKit(served: served)
+            let backend = try await RoleKit(served: served).holder(of: KeyKit.backend)
+            let own = try await kit.create(["name": "common"], by: backend)
+            // An imported key is named after its subject.
+            let entries = (0..<1_000).map { KeyKit.entry("key-\($0)", subject: "common") }
+            _ = try await served.operate("POST", "/1.0/tokens/import", ["keys": .array(entries)])
+            for (text, status) in [("common", 409), (own.id, 200)] {
+                let body: JSON = ["token": .string(text), "accept_id": true]
+                #expect(try await kit.send("POST", "/1.0/tokens/explain", body, by: backend).status == status)
+            }
+        }
+    }
+
     @Test("it reads the history of its own subjects, and nothing of other teams")
     func history() async throws {
         try await ServedMember.with { served async throws in

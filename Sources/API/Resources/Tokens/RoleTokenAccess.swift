@@ -10,6 +10,7 @@ struct RoleTokenAccess {
     /// A role needs one of these permissions to have a token explained.
     static let explaining = RoleRequirement.anyOf(.tokens, .revoke)
 
+    private static let namesakesMax: Int = 1_000
     private static let ofOthers = Problem(
         roleRefusal: "this token does not belong to your role; explaining it requires the read scope")
 
@@ -66,6 +67,7 @@ struct RoleTokenAccess {
         let roles: [RoleRecord]? = RoleAccess(exchange: exchange).limitingRoles(Self.explaining)
         // A secret is explained as a secret, even if a token has it as its name.
         guard roles?.isEmpty != true, !exchange.view.tokens.isAPIKey(text) else { return nil }
+        try requireFewNamesakes(text)
         let tokens: [NamedTokenRecord] = storedTokens(identifiedBy: text) { token in
             roles?.contains { $0.answersFor(token) } ?? true
         }
@@ -75,6 +77,14 @@ struct RoleTokenAccess {
         if let token: NamedTokenRecord = tokens.first { return token.id }
         guard let roles else { return text }
         return roles.contains { exchange.state.roleID(ofRevokedToken: text) == $0.id } ? text : nil
+    }
+
+    /// An explanation runs on the request loop, so a search through a million namesakes would delay verifications.
+    private func requireFewNamesakes(_ text: String) throws(Problem) {
+        guard exchange.state.namedTokens[text] == nil else { return }
+        let count: Int = exchange.state.tokens(withNameOrID: text).prefix(Self.namesakesMax + 1).count { _ in true }
+        guard count > Self.namesakesMax else { return }
+        throw .conflict("too many tokens have this name; pass the ID that `credence token list --subject` shows")
     }
 
     /// An explanation names keys, clients and revocations, so a role gets one only for a token of its own, and for a text
