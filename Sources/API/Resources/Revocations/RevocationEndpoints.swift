@@ -139,7 +139,9 @@ struct RevocationRequest: Sendable {
     init(_ body: Body<RevocationRequestFields>) throws(Problem) {
         let (token, tokenID, tokenIDs, name, issuer) = (body.token, body.tokenID, body.tokenIDs, body.subject, body.issuer)
         let (keyID, certificate, before) = (body.keyID, body.certificate, body.before)
-        (expiresAt, reason, wait) = (body.expiresAt, body.reason, body.wait)
+        expiresAt = body.expiresAt
+        reason = body.reason
+        wait = body.wait
         for (field, ids) in [("token_id", tokenID.map { [$0] }), ("token_ids", tokenIDs)] where ids?.contains(where: Self.isToken) == true {
             throw .field(field, "contains a complete token instead of a token ID, so nothing was revoked; send it in the token field")
         }
