@@ -74,6 +74,8 @@ package enum Feature: Sendable {
 
     /// The cluster's CRL is stored in parts, and changes by differences.
     case clusterListRevisions
+    /// Revocations of descendants and of all tokens can be undone, and no revocation is lost as redundant.
+    case reversibleRevocations
 
     package var level: Int64 {
         switch self {
@@ -88,7 +90,7 @@ package enum Feature: Sendable {
         case .administratorTokenReserve, .backupReminders, .changeSubjects, .deletedRoleClients,
             .revokedImportOutcomes, .severalPreviousSecrets, .verifierTraces:
             5
-        case .clusterListRevisions:
+        case .clusterListRevisions, .reversibleRevocations:
             6
         }
     }

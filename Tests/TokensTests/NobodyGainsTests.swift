@@ -270,7 +270,7 @@ extension NobodyGainsTests.Run {
     private var everybody: Allowance { Allowance(gainers: Set(cast.people.indices)) }
 
     private mutating func withdraw() -> Allowance? {
-        let revocations = history.state.broadRevocations.values.filter(\.target.canBeWithdrawn).sorted {
+        let revocations = history.state.broadRevocations.values.filter(\.canBeWithdrawn).sorted {
             $0.index < $1.index
         }
         guard let revocation = revocations.randomElement(using: &random) else { return nil }

@@ -37,7 +37,8 @@ struct LaterRevocations {
         changes += certificateRemovals(now: now)
         changes += roleAndImportedKeyRemovals()
         changes += signingKeyRetirements(now: now)
-        changes += laterBroadRevocations.flatMap(Self.revocations)
+        changes += laterBroadRevocations.map(\.alone).flatMap(Self.revocations)
+        if !backup.supports(.reversibleRevocations) { changes = changes.map(Self.withoutUndo) }
         for record in latest.suspensions(after: nil) where backup.suspension(of: record.subject) != record {
             changes.append(SuspendSubject(record.subject, reason: record.hold.reason))
         }
@@ -55,9 +56,12 @@ struct LaterRevocations {
     private mutating func follow(_ command: Command, at index: LogIndex) {
         // `changes` are what the restore applies in place of the command, and `lost` is the part that it omits.
         let repetition: Repetition = command.repetition(in: latest)
+        let withdrawal = command.change as? WithdrawRevocation
+        let undoneGroup: RevocationGroup? = withdrawal.flatMap { latest.descendantRevocation(id: $0.id)?.group }
         let effects = latest.apply(command, at: index)
         guard !effects.isRepeat, case .done(let result) = effects.outcome else { return }
         changes += repetition.changes
+        if let undoneGroup { changes.removeAll { ($0 as? RevokeDescendants)?.group?.id == undoneGroup.id } }
         let isByUser = command.actor.method != TrustStore.Actor.system.method
         if let lost: any Change = repetition.lost, isByUser {
             omit(lost, of: command, at: index)
@@ -174,9 +178,35 @@ struct LaterRevocations {
         case .formerAuthority: return []
         }
         var revocation = Revoke(target, reason: record.reason)
-        guard let keysBefore = record.apiKeysBefore else { return [revocation] }
-        // API keys have an earlier cutoff than other tokens, so each cutoff needs its own revocation.
+        revocation.group = record.group
+        revocation.isReversible = record.isReversible
+        guard let keysBefore = record.apiKeysBefore else { return absorbedRevocations(of: record) + [revocation] }
         revocation.keepsAPIKeys = true
+        // A reversible revocation that keeps API keys keeps all of them.
+        guard !record.isReversible else { return [revocation] }
+        // API keys have an earlier cutoff than other tokens, so each cutoff needs its own revocation.
         return [Revoke(.everything(before: keysBefore), reason: record.reason), revocation]
+    }
+
+    private static func absorbedRevocations(of record: BroadRevocationRecord) -> [any Change] {
+        guard let cutoff: Int64 = record.absorbedCutoff else { return [] }
+        let reason: String = "replaces earlier revocations"
+        switch record.target {
+        case .subject(let subject, _): return [Revoke(.subject(subject, before: cutoff), reason: reason)]
+        case .certificate(let fingerprint): return [Revoke(.certificate(fingerprint: fingerprint), reason: reason)]
+        case .key, .everything, .issuer, .session, .formerCertificate, .formerAuthority: return []
+        }
+    }
+
+    /// The change as a backup from before reversible revocations can store it.
+    private static func withoutUndo(_ change: any Change) -> any Change {
+        if var revocation = change as? Revoke {
+            revocation.group = nil
+            revocation.isReversible = false
+            return revocation
+        }
+        guard var descendants = change as? RevokeDescendants else { return change }
+        descendants.group = nil
+        return descendants
     }
 }

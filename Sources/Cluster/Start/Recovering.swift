@@ -161,7 +161,7 @@ package struct Recovering {
     private func isRebuilt(_ state: TrustState, around member: MemberRecord) -> Bool {
         guard Self.isAlone(member, in: state) else { return false }
         guard let revokeBefore else { return true }
-        guard let before = state.revocationOfEverything(forAPIKey: !keepsAPIKeys)?.target.before else { return false }
+        guard let before = state.permanentRevocationOfEverything?.applying(toAPIKey: !keepsAPIKeys)?.target.before else { return false }
         return before >= revokeBefore
     }
 

@@ -101,6 +101,7 @@ package struct SetTime: AppliedChange {
             case .session, .certificate, .key, .formerCertificate, .formerAuthority: break
             }
             changed.createdAt = min(record.createdAt, now)
+            changed.absorbedCutoff = record.absorbedCutoff.map { min($0, now) }
             step.put(changed)
         }
     }
@@ -124,10 +125,11 @@ package struct SetTime: AppliedChange {
     }
 
     private func revokeAllTokens(_ step: inout Step) throws(CommandRefusal) {
-        // Remove any earlier revocation of all tokens. It may have the same cutoff by now, and `Revoke` would then
+        // Remove the earlier revocations of all tokens. One may have the same cutoff by now, and `Revoke` would then
         // return it without revoking what was created after it.
-        let everything: String = RevocationTarget.nameOfEverything
-        if step.state.broadRevocations[everything] != nil { step.remove(BroadRevocationRecord.self, everything) }
+        for record in step.state.revocations(named: RevocationTarget.nameOfEverything) {
+            step.remove(BroadRevocationRecord.self, record.key)
+        }
         _ = try Revoke(.everything(before: seconds), reason: "the cluster's time was set back").apply(to: &step)
     }
 }

@@ -4,12 +4,13 @@ import Raft
 
 extension BroadRevocationRecord {
     static let indexes: [TableIndex<Self>] = [
-        byPlace, sessionsByEnd, formerCertificatesByEnd, logoutsByCutoff, ofCertificates, byRole,
-        StackedRevocations.coveredBySubject,
+        byPlace, sessionsByEnd, formerCertificatesByEnd, logoutsByCutoff, ofCertificates, byRole, byGroup,
+        StackedRevocations.coveredByTarget,
     ]
     /// A revocation's place is the index of its log entry and its position within that entry.
     static let byPlace = TableIndex<Self>("revocations by place") { IndexRank(RevocationPlace(index: $0.index)) }
     static let byRole = TableIndex<Self>("revocations by role") { $0.roleID.map(IndexRank.init(hashing:)) }
+    static let byGroup = TableIndex<Self>("revocations by group") { $0.group.map { IndexRank(hashing: $0.id) } }
     static let sessionsByEnd = TableIndex<Self>("sessions by end") { record in
         if case .session(_, _, let until) = record.target { IndexRank(until) } else { nil }
     }
@@ -30,7 +31,10 @@ extension BroadRevocationRecord {
 }
 
 extension DescendantRevocationRecord {
-    static let indexes: [TableIndex<Self>] = [byPlace]
+    static let indexes: [TableIndex<Self>] = [byPlace, byGroup]
+    static let byGroup = TableIndex<Self>("descendant revocations by group") {
+        $0.group.map { IndexRank(hashing: $0.id) }
+    }
     static let byPlace = TableIndex<Self>("descendant revocations by place") { IndexRank($0.place) }
 }
 

@@ -2,6 +2,8 @@ import HashTreeCollections
 import Raft
 
 /// The periods in which everything that one principal issued is revoked.
+///
+/// A principal has one record for each revocation that can be undone, and at most one for all permanent ones.
 package struct DescendantRevocationRecord: Sendable, Equatable {
     package struct Period: Sendable, Equatable, Record {
         /// The first second of the period.
@@ -32,22 +34,32 @@ package struct DescendantRevocationRecord: Sendable, Equatable {
     package static let countMax = 100_000
     /// Beyond this, the two oldest periods become one that also covers the time between them.
     static let periodsMax = 8
+    /// Beyond this number of reversible revocations of one principal, the oldest one becomes permanent.
+    static let reversibleCountMax: Int = 32
 
     /// The digest of the principal's name, as traces contain it.
-    var principal = ""
+    package var principal = ""
     package var name = ""
     /// Oldest first.
     package var periods: [Period] = []
-    // The remaining fields describe the latest revocation.
+    // The next five fields describe the latest revocation, or the first one of the record's group.
     package var reason: String?
     package var createdAt: Int64 = 0
     package var createdBy = ""
     var index = LogIndex.zero
     /// The principal's position among those that the log entry at `index` revoked. Both together form the ID.
     var ordinal: UInt16 = 0
+    /// Nil for the permanent revocations.
+    package var group: RevocationGroup?
+    /// The record's position among those of its principal.
+    var position: UInt16 = 0
+    /// The number of the principal's records at later positions. Knowing it saves verification a lookup.
+    var followingCount: UInt16 = 0
 
     package var place: RevocationPlace { RevocationPlace(index: index, ordinal: ordinal) }
     package var id: String { place.id }
+
+    func covers(_ step: IssuanceTrace.Step) -> Bool { periods.contains { $0.covers(step) } }
 
     /// Appends the newest period, and drops the earlier ones that it contains.
     mutating func add(_ period: Period) {
@@ -64,7 +76,11 @@ extension DescendantRevocationRecord: TableRow {
     static var table: WritableKeyPath<TrustState, TreeDictionary<String, DescendantRevocationRecord>>? {
         \.descendantRevocations
     }
-    var key: String { principal }
+    var key: String { Self.key(of: principal, at: position) }
+
+    static func key(of principal: String, at position: UInt16) -> String {
+        position == 0 ? principal : "\(principal):\(position)"
+    }
 
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("principal", &principal)
@@ -75,6 +91,9 @@ extension DescendantRevocationRecord: TableRow {
         visit("created_by", &createdBy)
         visit("index", &index)
         visit("ordinal", &ordinal, absent: 0)
+        visit("group", &group)
+        visit("position", &position, absent: 0)
+        visit("following_count", &followingCount, absent: 0)
     }
 }
 
@@ -82,25 +101,35 @@ extension TrustState {
     /// The revocation that covers a credential with this trace, if there is one.
     package func revocation(covering trace: IssuanceTrace) -> DescendantRevocationRecord? {
         for step in trace.steps {
-            guard let record = descendantRevocations[step.principal] else { continue }
-            if record.periods.contains(where: { $0.covers(step) }) { return record }
+            var next: DescendantRevocationRecord? = descendantRevocations[step.principal]
+            while let record = next {
+                if record.covers(step) { return record }
+                next = descendantRevocation(after: record)
+            }
         }
         return nil
     }
-}
 
-extension Step {
-    /// When the cluster's time is set back, a period that ends in the future would cover credentials not yet issued.
-    mutating func redateDescendantRevocations() {
-        let now = now
-        let futureRecords = state.descendantRevocations.values.filter { $0.createdAt > now }
-        for var record in futureRecords.sorted(by: { $0.principal < $1.principal }) {
-            record.createdAt = now
-            record.periods = record.periods.map { period in
-                DescendantRevocationRecord.Period(
-                    since: min(period.since, now), index: period.index, seconds: min(period.seconds, now))
-            }
-            put(record)
-        }
+    package func descendantRevocation(id: String) -> DescendantRevocationRecord? {
+        guard let place = RevocationPlace(id) else { return nil }
+        return records(DescendantRevocationRecord.byPlace, at: IndexRank(place)).first
+    }
+
+    /// The records of one principal, in the order of their positions.
+    package func descendantRevocations(of principal: String) -> [DescendantRevocationRecord] {
+        guard let first: DescendantRevocationRecord = descendantRevocations[principal] else { return [] }
+        return Array(sequence(first: first, next: descendantRevocation(after:)))
+    }
+
+    /// Oldest first.
+    package func descendantRevocations(inGroup id: String) -> [DescendantRevocationRecord] {
+        records(DescendantRevocationRecord.byGroup, at: IndexRank(hashing: id))
+            .filter { $0.group?.id == id }
+            .sorted { $0.place < $1.place }
+    }
+
+    private func descendantRevocation(after record: DescendantRevocationRecord) -> DescendantRevocationRecord? {
+        guard record.followingCount > 0 else { return nil }
+        return descendantRevocations[DescendantRevocationRecord.key(of: record.principal, at: record.position + 1)]
     }
 }

@@ -1,7 +1,6 @@
-import HashTreeCollections
 import Raft
 
-/// Revokes every credential that has one of these principals in its trace. It cannot be withdrawn.
+/// Revokes every credential that has one of these principals in its trace.
 ///
 /// The principals' own credentials must be revoked first. Otherwise they can issue new credentials afterwards.
 package struct RevokeDescendants: AppliedChange {
@@ -37,17 +36,21 @@ package struct RevokeDescendants: AppliedChange {
 
     var sources: [Source] = []
     var reason: String?
+    /// All changes of a group are undone together. Without a group, the revocation is permanent.
+    package var group: RevocationGroup?
 
     init() {}
 
-    package init(_ sources: [Source], reason: String?) {
+    package init(_ sources: [Source], reason: String?, group: RevocationGroup? = nil) {
         self.sources = sources
         self.reason = reason
+        self.group = group
     }
 
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("sources", &sources, max: Self.sourcesMax)
         visit("reason", &reason, .text, shown: true)
+        visit("group", &group, since: Feature.reversibleRevocations.level)
     }
 
     func checkWhole() throws(CommandRefusal) {
@@ -67,17 +70,12 @@ package struct RevokeDescendants: AppliedChange {
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         for (ordinal, source) in sources.enumerated() {
-            let earlier = step.state.descendantRevocations[source.principal]
-            if earlier == nil {
-                try step.checkRoom(
-                    step.state.descendantRevocations.count, below: DescendantRevocationRecord.countMax,
-                    "revocations of descendants")
-            }
-            var record = DescendantRevocationRecord(
-                principal: source.principal, name: source.name, periods: earlier?.periods ?? [], reason: reason,
-                createdAt: step.now, createdBy: step.author, index: step.index, ordinal: UInt16(ordinal))
-            record.add(DescendantRevocationRecord.Period(since: source.since, index: step.index, seconds: step.now))
-            step.put(record)
+            let period = DescendantRevocationRecord.Period(since: source.since, index: step.index, seconds: step.now)
+            try step.addDescendantRevocation(
+                DescendantRevocationRecord(
+                    principal: source.principal, name: source.name, periods: [period], reason: reason,
+                    createdAt: step.now, createdBy: step.author, index: step.index, ordinal: UInt16(ordinal),
+                    group: group))
         }
         return step.done(String(step.index.rawValue))
     }

@@ -201,7 +201,10 @@ extension RefusalWording {
         ),
         RefusalWording(
             stored: "no subject or certificate is revoked under this id; a revoked token stays revoked",
-            displayed: "no subject or certificate revocation has this id; token revocations cannot be withdrawn"),
+            displayed: "no revocation that can be undone has this id; the revocation of a single token is permanent"),
+        RefusalWording(
+            stored: "only revocations of subjects and certificates can be withdrawn",
+            displayed: "this revocation is permanent, and cannot be undone"),
         RefusalWording(
             stored: "a token with this id is recorded",
             displayed: "a token with this id is already stored"),

@@ -9,7 +9,7 @@ package struct BroadRevocationRecord: Sendable, Equatable {
     package var createdBy = ""
     /// The index of the log entry that created the revocation.
     package var index = LogIndex.zero
-    /// True while another revocation of the same subject is stored under the subject's key. That one has the same
+    /// True while another revocation of the same target is stored under the target's key. That one has the same
     /// cutoff or a later one. This one is kept, so that it still applies if the other is undone.
     var isCovered: Bool = false
     /// The role whose quota the revocation counts against. Nil if it counts against none.
@@ -17,8 +17,20 @@ package struct BroadRevocationRecord: Sendable, Equatable {
     /// The cutoff for API keys, if a revocation of all tokens has an earlier one for them. Zero keeps all API keys. Nil
     /// means that the cutoff in `target` applies to them too.
     package var apiKeysBefore: Int64?
+    package var group: RevocationGroup?
+    /// The latest cutoff among the revocations of the same target that have no record, because this one covers them.
+    /// It is zero for a certificate. Undoing this revocation stores one in their place.
+    package var absorbedCutoff: Int64?
+    /// Set for a revocation of all tokens that can be undone.
+    package var isReversible: Bool = false
+    /// The cutoffs that a revocation of all tokens was given, if the record includes those of other revocations.
+    var ownCutoffs: EverythingCutoffs?
+    /// Whether a reversible revocation of all tokens has deleted the cluster's own imported key.
+    package var hasRemovedClusterKey: Bool = false
 
     package var id: String { String(index.rawValue) }
+
+    package var canBeWithdrawn: Bool { target.canAlwaysBeWithdrawn || isReversible }
 }
 
 extension BroadRevocationRecord: TableRow {
@@ -35,19 +47,11 @@ extension BroadRevocationRecord: TableRow {
         visit("is_covered", &isCovered, absent: false)
         visit("role_id", &roleID)
         visit("api_keys_before", &apiKeysBefore)
-    }
-}
-
-extension TrustState {
-    /// The revocation of all tokens, with the cutoff that applies to this kind of token. Nil if there is no such
-    /// revocation, or if it keeps all API keys and the token is one.
-    package func revocationOfEverything(forAPIKey isAPIKey: Bool) -> BroadRevocationRecord? {
-        guard var record = broadRevocations[RevocationTarget.nameOfEverything] else { return nil }
-        guard isAPIKey, let before = record.apiKeysBefore else { return record }
-        let keepsAllAPIKeys: Bool = before == 0
-        guard !keepsAllAPIKeys else { return nil }
-        record.target = .everything(before: before)
-        return record
+        visit("group", &group)
+        visit("absorbed_cutoff", &absorbedCutoff)
+        visit("is_reversible", &isReversible, absent: false)
+        visit("own_cutoffs", &ownCutoffs)
+        visit("has_removed_cluster_key", &hasRemovedClusterKey, absent: false)
     }
 }
 
@@ -63,15 +67,28 @@ extension Step {
     mutating func putRevocation(
         of target: RevocationTarget, reason: String? = nil, roleID owner: String? = nil
     ) throws(CommandRefusal) {
-        if state.broadRevocations[target.name] == nil {
-            // Back-channel logouts cannot use the reserve, so they cannot take all the room from other revocations.
-            let mayUseReserve = state.supports(.signOutLimits) && command.actor.method != SignOuts.method
-            let limit: Int = mayUseReserve ? SignOuts.tableSizeWithReserve : StateLimits.broadRevocationsMax
-            try checkRoom(state.broadRevocations.count, below: limit, "revocations of subjects, keys and certificates")
-        }
-        put(
-            BroadRevocationRecord(
-                target: target, reason: reason, createdAt: now, createdBy: author, index: index,
-                roleID: shareOwner(owner ?? roleID)))
+        try putRevocation(newRevocation(of: target, reason: reason, roleID: owner))
+    }
+
+    mutating func putRevocation(_ record: BroadRevocationRecord) throws(CommandRefusal) {
+        try checkRoom(forRevocationOf: record.target)
+        put(record)
+    }
+
+    /// The record of a revocation that this entry makes.
+    func newRevocation(of target: RevocationTarget, reason: String?, roleID owner: String? = nil)
+        -> BroadRevocationRecord
+    {
+        BroadRevocationRecord(
+            target: target, reason: reason, createdAt: now, createdBy: author, index: index,
+            roleID: shareOwner(owner ?? roleID))
+    }
+
+    func checkRoom(forRevocationOf target: RevocationTarget) throws(CommandRefusal) {
+        guard state.broadRevocations[target.name] == nil else { return }
+        // Back-channel logouts cannot use the reserve, so they cannot take all the room from other revocations.
+        let mayUseReserve = state.supports(.signOutLimits) && command.actor.method != SignOuts.method
+        let limit: Int = mayUseReserve ? SignOuts.tableSizeWithReserve : StateLimits.broadRevocationsMax
+        try checkRoom(state.broadRevocations.count, below: limit, "revocations of subjects, keys and certificates")
     }
 }

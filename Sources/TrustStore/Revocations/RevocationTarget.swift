@@ -107,8 +107,8 @@ package enum RevocationTarget: Sendable, Hashable {
     /// tokens of any issue time.
     func includes(_ other: RevocationTarget) -> Bool { (before ?? .max) >= (other.before ?? .max) }
 
-    /// Whether the revocation can be undone. That is possible only for subjects, certificates and CAs.
-    package var canBeWithdrawn: Bool {
+    /// True for subjects, certificates and CAs. For all tokens, it depends on `BroadRevocationRecord.isReversible`.
+    var canAlwaysBeWithdrawn: Bool {
         switch self {
         case .subject, .certificate, .formerCertificate, .formerAuthority: true
         case .key, .everything, .issuer, .session: false

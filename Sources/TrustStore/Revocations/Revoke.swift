@@ -20,6 +20,10 @@ package struct Revoke: AppliedChange {
     package var reason: String?
     /// True if a revocation of all tokens applies only to JWTs.
     package var keepsAPIKeys: Bool = false
+    /// True if a revocation of all tokens can be undone.
+    package var isReversible: Bool = false
+    /// Only revocations of subjects and certificates store it.
+    package var group: RevocationGroup?
 
     /// The maximum lifetime of an external issuer's token that belongs to a session.
     package static let sessionSecondsMax: Int64 = 30 * 86_400
@@ -52,12 +56,14 @@ package struct Revoke: AppliedChange {
     /// The log's time can be behind the clock of a member that has just issued a token. `latest` is the latest issue
     /// time that any token can have.
     func dated(_ latest: Int64) -> Revoke? {
+        var dated: Revoke = self
         switch target {
-        case .subject(let subject, nil): Revoke(.subject(subject, before: latest), reason: reason)
-        case .everything(nil): Revoke(.everything(before: latest), reason: reason, keepsAPIKeys: keepsAPIKeys)
-        case .issuer(let name, nil): Revoke(.issuer(name, before: latest), reason: reason)
-        case .subject, .everything, .certificate, .key, .issuer, .session: nil
+        case .subject(let subject, nil): dated.target = .subject(subject, before: latest)
+        case .everything(nil): dated.target = .everything(before: latest)
+        case .issuer(let name, nil): dated.target = .issuer(name, before: latest)
+        case .subject, .everything, .certificate, .key, .issuer, .session: return nil
         }
+        return dated
     }
 
     mutating func fields(_ visit: inout some FieldVisitor) {
@@ -65,6 +71,8 @@ package struct Revoke: AppliedChange {
         flat.fields(&visit)
         visit("reason", &reason, .text, shown: true)
         if flat.kind == .everything { visit("keeps_api_keys", &keepsAPIKeys, absent: false, since: 5) }
+        visit("is_reversible", &isReversible, absent: false, since: Feature.reversibleRevocations.level)
+        visit("group", &group, since: Feature.reversibleRevocations.level)
         target = flat.target
     }
 
@@ -81,14 +89,15 @@ package struct Revoke: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("revocations", result?.id) }
 
-    /// Each target has at most one revocation, except for subjects. A second revocation that covers nothing more
-    /// returns the first one, which has been in effect since its own entry.
+    /// Revocations that can be undone are stacked. Any other target has one revocation, and a second revocation that
+    /// covers nothing more returns the first one, which has been in effect since its own entry.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         let target: RevocationTarget = target(at: step.now)
         try Self.check(target, in: step)
         switch target {
         case .everything(let before):
-            return try revokeEverything(before: before, &step)
+            let cutoffs = EverythingCutoffs(jwts: before, apiKeys: keepsAPIKeys ? 0 : before)
+            return try step.revokeEverything(upTo: cutoffs, reason: reason, isReversible: isReversible)
         case .key(let kid):
             try Self.removeOrRetireKey(kid, &step)
         case .session:
@@ -98,12 +107,10 @@ package struct Revoke: AppliedChange {
             break
         }
 
-        if let stacked: CommandResult = step.stackRevocation(of: target, reason: reason) { return stacked }
-        if let earlier = step.state.broadRevocations[target.name], earlier.target.includes(target) {
-            return CommandResult(id: earlier.id, index: earlier.index)
-        }
-        try step.putRevocation(of: target, reason: reason)
-        return step.done(String(step.index.rawValue))
+        var new: BroadRevocationRecord = step.newRevocation(of: target, reason: reason)
+        if target.canAlwaysBeWithdrawn { new.group = group }
+        if let stacked: CommandResult = step.stackRevocation(new) { return stacked }
+        return try step.mergeRevocation(new)
     }
 
     /// Rejects a cutoff that is too far in the future, and an issuer that does not exist.
@@ -129,26 +136,5 @@ package struct Revoke: AppliedChange {
         let isUnknown: Bool = !isSigningKey && !removesImportedKey && !isAlreadyRevoked
         // For an unknown key, `RetireSigningKey` supplies the rejection.
         if isSigningKey || isUnknown { _ = try RetireSigningKey(kid: kid, retiringSeconds: 0).apply(to: &step) }
-    }
-
-    /// Neither the cutoff for JWTs nor the one for API keys ever moves back.
-    private func revokeEverything(before: Int64, _ step: inout Step) throws(CommandRefusal) -> CommandResult {
-        let earlier: BroadRevocationRecord? = step.state.revocationOfEverything(forAPIKey: false)
-        // A cutoff of zero stands for no revocation. Here, "key" means an API key.
-        let earlierKeyCutoff: Int64 = step.state.revocationOfEverything(forAPIKey: true)?.target.before ?? 0
-        let jwtCutoff: Int64 = max(earlier?.target.before ?? 0, before)
-        let keyCutoff: Int64 = keepsAPIKeys ? earlierKeyCutoff : max(earlierKeyCutoff, before)
-        if let earlier, earlier.target.before == jwtCutoff, earlierKeyCutoff == keyCutoff {
-            return CommandResult(id: earlier.id, index: earlier.index)
-        }
-        // Tokens of the cluster's own imported key have no issue time. The key is therefore deleted, and its
-        // replacement is newer than the revocation.
-        if let clusterKey = step.state.clusterImportedKey { step.remove(ImportedKeyRecord.self, clusterKey.id) }
-        try step.putRevocation(of: .everything(before: jwtCutoff), reason: reason)
-        if keyCutoff < jwtCutoff, var record = step.state.revocationOfEverything(forAPIKey: false) {
-            record.apiKeysBefore = keyCutoff
-            step.put(record)
-        }
-        return step.done(String(step.index.rawValue))
     }
 }

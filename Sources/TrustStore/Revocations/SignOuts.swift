@@ -27,12 +27,18 @@ package enum SignOuts {
         return isLogout ? name : nil
     }
 
-    /// Whether a stored revocation already rejects every token that `target` names. This is unrelated to the flag
-    /// `BroadRevocationRecord.isCovered`.
+    /// Whether storing a revocation of `target` is unnecessary, because others reject its tokens and an undo cannot
+    /// change that unnoticed. This is unrelated to the flag `BroadRevocationRecord.isCovered`.
     package static func isCovered(_ target: Revoke.Target, in state: TrustState, at now: Int64) -> Bool {
         // The stored form of the target has `now` as its cutoff if it names none.
         let wanted: RevocationTarget = Revoke(target, reason: nil).target(at: now)
         guard let stored = state.broadRevocations[wanted.name] else { return false }
-        return stored.target.includes(wanted)
+        guard stored.canBeWithdrawn, state.supports(.reversibleRevocations) else {
+            return stored.target.includes(wanted)
+        }
+        return state.revocations(named: wanted.name).contains { record in
+            guard issuer(of: record) != nil else { return false }
+            return record.target == wanted || (record.absorbedCutoff ?? .min) >= (wanted.before ?? .max)
+        }
     }
 }

@@ -175,11 +175,12 @@ extension Revoke: DelegableChange {
         let storedTarget: RevocationTarget = target(at: 0)
         let stacks: Bool = StackedRevocations.applies(to: storedTarget, in: state)
         // A revocation that stacks adds a record beside the earlier ones. Any other adds one only for a new target.
-        guard stacks || state.broadRevocations[storedTarget.name] == nil else { return [] }
+        let isFirst: Bool = state.broadRevocations[storedTarget.name] == nil
+        guard stacks || isFirst else { return [] }
 
         var additions: [RoleQuota.Addition] = [RoleQuota.Addition(to: .broadRevocations)]
         // A certificate that the cluster issued also enters the cluster's CRL.
-        if case .certificate(let fingerprint) = target, state.issuedCertificates[fingerprint] != nil {
+        if isFirst, case .certificate(let fingerprint) = target, state.issuedCertificates[fingerprint] != nil {
             additions.append(RoleQuota.Addition(to: .clusterList))
         }
         return additions

@@ -49,7 +49,7 @@ package enum RoleShare {
         case .clusterList:
             let entryCount: Int = count(BroadRevocationRecord.byRole) { record in
                 guard record.roleID == id, case .certificate(let fingerprint) = record.target else { return false }
-                return state.issuedCertificates[fingerprint] != nil
+                return !record.isCovered && state.issuedCertificates[fingerprint] != nil
             }
             return entryCount * listEntryBytes
         }

@@ -79,6 +79,20 @@ package struct APIKeyEdit: Sendable, Equatable, Record {
         _ = try editedRecord(in: state, hold: Hold(), caller: IssuanceTrace())
     }
 
+    /// Whether the key could do something after the edit that it cannot do in this state.
+    package func givesAccess(in state: TrustState) -> Bool {
+        guard let old: NamedTokenRecord = state.namedTokens[id], let key: StoredAPIKey = old.apiKey else {
+            return false
+        }
+        return Self.givesAccess(old, to: applied(to: old, key: applied(to: key, hold: Hold())), in: state)
+    }
+
+    /// A key that exceeds a narrowed role works again once it fits, so even a narrowing edit can give it access.
+    private static func givesAccess(_ old: NamedTokenRecord, to new: NamedTokenRecord, in state: TrustState) -> Bool {
+        let beginsToFitRole: Bool = !state.fitsRole(old) && state.fitsRole(new)
+        return beginsToFitRole || widens(old, to: new)
+    }
+
     /// Returns the key's record after the edit, or throws the reason for rejecting the edit.
     ///
     /// - Parameters:
@@ -101,9 +115,7 @@ package struct APIKeyEdit: Sendable, Equatable, Record {
         try StoredAPIKey.checkGrant(scopes: new.scopes, audiences: new.audiences ?? [])
         try Self.checkExpiry(new.expiresAt, of: old, secondsMax: state.settings.apiKeySecondsMax)
 
-        // A key that exceeds a narrowed role works again once it fits, so even a narrowing edit can give it access.
-        let beginsToFitRole: Bool = !state.fitsRole(old) && state.fitsRole(new)
-        if beginsToFitRole || Self.widens(old, to: new) {
+        if Self.givesAccess(old, to: new, in: state) {
             try state.checkRole(of: new)
             try new.descend(from: caller)
         }
