@@ -52,6 +52,17 @@ package enum APIKeyText {
         return words.filter(hasShape).map { String(decoding: $0, as: UTF8.self) }
     }
 
+    /// The keys with a correct checksum inside a word, even if other letters or digits adjoin them.
+    static func embedded(in word: ArraySlice<UInt8>) -> [ArraySlice<UInt8>] {
+        word.indices.dropLast(tailCount).compactMap { position in
+            guard word[position] == underscore else { return nil }
+            let end: Int = position + 1 + tailCount
+            guard word[position + 1..<end].allSatisfy(isBase62) else { return nil }
+            let starts: Range<Int> = max(word.startIndex, position - prefixBytesMax)..<position
+            return starts.reversed().lazy.map { word[$0..<end] }.first(where: isWellFormed)
+        }
+    }
+
     private static func isValid(prefix: ArraySlice<UInt8>) -> Bool {
         guard let first: UInt8 = prefix.first, prefix.count <= prefixBytesMax else { return false }
         return isLetter(first) && prefix.last != underscore && prefix.allSatisfy(isKeyCharacter)

@@ -69,19 +69,19 @@ package enum PastedToken {
         guard let headerBytes = Base64URL.decode(String(parts[0])), let header = try? JSON(parsing: headerBytes),
             let algorithm = header["alg"]?.stringValue
         else { return false }
-        return isSignatureLength(parts[2].utf8.count, of: algorithm)
+        return signatureLengths(of: algorithm).contains(parts[2].utf8.count)
     }
 
-    /// - Parameter count: The number of base64url characters.
-    private static func isSignatureLength(_ count: Int, of algorithm: String) -> Bool {
+    /// The possible numbers of base64url characters.
+    static func signatureLengths(of algorithm: String) -> [Int] {
         switch algorithm {
-        case "HS256": count == 43
-        case "HS384": count == 64
-        case "HS512", "ES256", "EdDSA", "Ed25519": count == 86
-        case "ES384": count == 128
-        case "ES512": count == 176
+        case "HS256": [43]
+        case "HS384": [64]
+        case "HS512", "ES256", "EdDSA", "Ed25519": [86]
+        case "ES384": [128]
+        case "ES512": [176]
         // RSA signatures of 2048, 3072 and 4096 bits.
-        default: [342, 512, 683].contains(count)
+        default: [342, 512, 683]
         }
     }
 
@@ -118,17 +118,7 @@ package enum PastedToken {
         return found.first
     }
 
-    /// The tokens of both kinds, even if they are wrapped. The number of attempts grows with the size of the text.
-    static func wrapped(in text: String) -> Set<String> {
-        guard text.utf8.contains(encodedObjectPrefix.utf8) else { return [] }
-        return all(in: text, triesMax: triesMax + text.utf8.count / 256) { candidate in
-            if isWholeJWS(candidate) { return true }
-            let couldBeBase64: Bool = !candidate.utf8.contains(UInt8(ascii: "."))
-            return couldBeBase64 && object(ofToken: candidate) != nil
-        }
-    }
-
-    private static func all(in text: String, triesMax: Int = triesMax, isWhole: (String) -> Bool) -> Set<String> {
+    private static func all(in text: String, isWhole: (String) -> Bool) -> Set<String> {
         // Quoted-printable email encodes `=` as `=3D`.
         let pieces = pieces(of: PlainText.visible(text).replacing("=3D", with: "="))
         var found: Set<String> = []

@@ -1,3 +1,4 @@
+import Crypto
 import Intake
 import Notation
 import Testing
@@ -16,7 +17,7 @@ struct LeakedTextTests {
         var random = SplitMix64(seed: seed)
         let forms = [
             "@", "KEY=@", "export A='@'", #"{"a":"b","key":"@"}"#, #""line\n@\n""#, "GET /x?a=1&key=@&b=2", "It was @.",
-            "\u{1B}[31m@\u{1B}[0m", "-H X-API-Key:@", "(@)", "“@”", "a,@,b",
+            "\u{1B}[31m@\u{1B}[0m", "-H X-API-Key:@", "(@)", "“@”", "a,@,b", "KEY=${KEY:-@}",
         ]
         let lines = Self.secrets.map { forms[Int.random(in: forms.indices, using: &random)].replacing("@", with: $0) }
         let noise = (0..<9).map { _ in
@@ -24,7 +25,7 @@ struct LeakedTextTests {
         }
         #expect(
             Set(Self.secrets).subtracting(
-                LeakedText.candidates(in: (lines + noise).shuffled(using: &random).joined(separator: "\n"))) == [])
+                LeakedText((lines + noise).shuffled(using: &random).joined(separator: "\n")).candidates) == [])
     }
 
     @Test("encoded and wrapped secrets are found")
@@ -32,18 +33,114 @@ struct LeakedTextTests {
         for secret in Self.secrets {
             let escaped = secret.utf8.map { "%" + Hex.encode([$0]) }.joined()
             for text in ["Basic " + Base64.encode(Array("user:\(secret)".utf8)), "?key=" + escaped] {
-                #expect(LeakedText.candidates(in: text).contains(secret))
+                #expect(LeakedText(text).candidates.contains(secret))
             }
         }
-        #expect(LeakedText.candidates(in: "> \(Self.jwt.prefix(40))\n> \(Self.jwt.dropFirst(40))").contains(Self.jwt))
+        #expect(LeakedText("> \(Self.jwt.prefix(40))\n> \(Self.jwt.dropFirst(40))").candidates.contains(Self.jwt))
     }
 
-    @Test("ordinary words, times and private keys are no candidates")
+    @Test("ordinary words and times are no candidates")
     func omitted() {
-        #expect(
-            LeakedText.candidates(
-                in:
-                    "2030-01-01T00:00:00.123Z alice signed in\n-----BEGIN PRIVATE KEY-----\n0123456789abcdef0123\n-----END PRIVATE KEY-----"
-            ) == [])
+        #expect(LeakedText("2030-01-01T00:00:00.123Z alice signed in").candidates == [])
+    }
+
+    @Test("a single key or JWT is the only candidate")
+    func single() {
+        let claims = Base64URL.encode(Array(#"{"jti":"0123456789abcdefghijkl"}"#.utf8))
+        for secret in [Self.secrets[1], Self.jwt.replacing("eyJhIjoxfQ", with: claims)] {
+            #expect(LeakedText(secret).candidates == [secret])
+        }
+    }
+
+    @Test("Credence's own formats are found between letters and digits", arguments: 0..<UInt64(10))
+    func substrings(seed: UInt64) {
+        var random = SplitMix64(seed: seed)
+        for secret in [LeakSamples.apiKey(using: &random), Self.jwt, LeakSamples.hex(64, using: &random)] {
+            #expect(LeakedText("x22ab\(secret)e9X").candidates.contains(secret))
+        }
+    }
+
+    @Test("every kind of secret is found under a random stack of encodings", arguments: 0..<UInt64(150))
+    func stacks(seed: UInt64) throws {
+        var random = SplitMix64(seed: seed)
+        let joinSecret = LeakSamples.hex(64, using: &random)
+        let joinToken = JoinToken(
+            serverName: "m2", fingerprint: "ab", addresses: ["a:1"], secret: joinSecret, expiresAt: 9)
+        let key = try PrivateKey.generate(.p256)
+        let plain = [
+            LeakSamples.apiKey(using: &random), Self.jwt, LeakSamples.hex(64, using: &random),
+            "sk_live_" + LeakSamples.hex(32, using: &random),
+        ]
+        var samples = plain.map { (text: "KEY=\"\($0)\" # café", candidate: $0) }
+        samples.append(("join \(joinToken.text)", joinSecret))
+        samples.append((LeakSamples.pem(key), PEM.encode(label: "PUBLIC KEY", key.publicKey.spki)))
+        for sample in samples {
+            let stack = (0..<Int.random(in: 1...4, using: &random)).compactMap { _ in
+                LeakEncoding.allCases.randomElement(using: &random)
+            }
+            let text = stack.reduce(sample.text) { "step 1 of 2\nvalue: \($1.encode($0, using: &random))\ndone." }
+            let leak = LeakedText(text)
+            let isFound = leak.all.contains(sample.candidate)
+            #expect(isFound, "\(stack): \(text)")
+            #expect(leak.isComplete && !leak.hasUnreadableKey, "\(stack): \(text)")
+        }
+    }
+
+    @Test("a certificate counts only with its key, and no part of the key is a candidate")
+    func certificates() throws {
+        let keys = [try PrivateKey.generate(.p256), try PrivateKey.generate(.p256)]
+        let certificates = try keys.map { key in
+            try Certificate.issue(
+                CertificateTemplate(commonName: "c", notBeforeAt: 1, notAfterAt: 9), publicKey: key.publicKey,
+                issuer: nil, key: key
+            ).pem
+        }
+        let bundle = "-----BEGIN CERTIFICATE-----\ndamaged\n" + certificates.joined() + LeakSamples.pem(keys[1])
+        #expect(LeakedText("seen: " + certificates.joined()).certificates == [])
+        let logged = bundle.split(separator: "\n").map { "2030-01-01 INFO msg=\"\($0)\" pid=7" }.joined(separator: "\n")
+        let secretPart = LeakSamples.pem(keys[1]).split(separator: "\n")[2].prefix(12)
+        for text in ["x\n" + bundle, logged, "tls.key: " + Base64.encode(Array(bundle.utf8))] {
+            let leak = LeakedText(text)
+            #expect(leak.certificates == [certificates[1]] && leak.publicKeys.count == 1)
+            #expect(!leak.candidates.contains { $0.contains(secretPart) })
+        }
+        let encrypted = LeakedText("x\n" + certificates[0] + PEM.encode(label: "ENCRYPTED PRIVATE KEY", [1, 2, 3]))
+        #expect(encrypted.hasUnreadableKey && encrypted.certificates == [certificates[0]])
+    }
+
+    @Test("a search that stops at the limit of nested encodings says so")
+    func limit() {
+        let nested = "%" + String(repeating: "25", count: 40) + "41 0123456789abcdef"
+        #expect(!LeakedText(nested).isComplete)
+    }
+
+    @Test("arbitrary mixtures of markers and escapes are searched without a crash", arguments: 0..<UInt64(40))
+    func arbitrary(seed: UInt64) {
+        var random = SplitMix64(seed: seed)
+        let pieces = [
+            "-----BEGIN ", "PRIVATE KEY", "CERTIFICATE", "-----", "\n", "\\", "\\u00", "\\x", "%", "&#", "&#x", ";",
+            "#0",
+            "=3D", "=", "\u{1B}", "[", "eyJ", ".", "_", "0", "777", "AAAAAAAAAAAAAAAAAAAA", " ", "> ", "\0", "é",
+            Self.jwt,
+        ]
+        let text = (0..<200).compactMap { _ in pieces.randomElement(using: &random) }.joined()
+        #expect(LeakedText(text + " \(Self.secrets[1])").candidates.contains(Self.secrets[1]))
+    }
+
+    @Test("compressed and random data are recognized, and logs in any encoding are not", arguments: 0..<UInt64(20))
+    func binary(seed: UInt64) {
+        var random = SplitMix64(seed: seed)
+        let log = Array(String(repeating: "GET /café \u{1B}[32m200\u{1B}[0m\r\n", count: 100).utf8)
+        let noise = (0..<2_000).map { _ in UInt8.random(in: 0...255, using: &random) }
+        #expect(BinaryInput.detected(in: log + [0x1F, 0x8B, 0x08, 0])?.description == "compressed with gzip")
+        #expect(BinaryInput.detected(in: log + noise) != nil)
+        let framed: [UInt8] = (20..<120).flatMap { (length: Int) -> [UInt8] in
+            [1, 0, 0, 0, 0, 0, 0, UInt8(length)] + log.prefix(length)
+        }
+        let latin1 = log.map { $0 < 0x80 ? $0 : 0xE9 }
+        let utf16: [UInt8] = log.flatMap { [$0, 0] }
+        for text in [log, latin1, framed, [UInt8](repeating: 0, count: 999) + log, utf16] {
+            #expect(BinaryInput.detected(in: text) == nil)
+        }
     }
 }

@@ -12,6 +12,9 @@ struct RevokeResolution: Sendable {
     /// The beginning of the response. It is complete if there are no targets.
     private(set) var response = Body<RevokeResultFields>()
 
+    /// About parts of the input that could be secrets, but match nothing.
+    private(set) var warnings: [String] = []
+
     /// Throws if the input matches nothing or is ambiguous, unless the request is a dry run.
     ///
     /// - Parameter roles: The roles that limit the caller. Nil for an administrator.
@@ -20,8 +23,8 @@ struct RevokeResolution: Sendable {
         let resolver = Resolver(in: view, at: now, roles: roles)
         let matches = request.matches(by: resolver)
         // A role's resolver omits the secrets that the role cannot revoke. The request must not appear to succeed while
-        // one of them still works.
-        if roles != nil, !matches.isEmpty {
+        // one of them still works. A list of secrets may be one of several batches, so it is always checked.
+        if roles != nil, !matches.isEmpty || request.secrets != nil {
             let unlimitedResolver = Resolver(in: view, at: now)
             guard request.usableSecretsCount(by: unlimitedResolver) <= request.usableSecretsCount(by: resolver) else {
                 throw Problem(
@@ -30,6 +33,7 @@ struct RevokeResolution: Sendable {
                 )
             }
         }
+        warnings = [resolver.unmatchedKeysWarning(among: request.candidates)].compactMap(\.self)
         response.outcome = .planned
         let listedMax = matches.isAmbiguous ? Self.choicesMax : PlanEntryFields.listedMax
         response.matches = matches.prefix(listedMax).map(PlanReport.describe)
@@ -43,11 +47,13 @@ struct RevokeResolution: Sendable {
     }
 
     private mutating func reportNoMatch(for request: Body<RevokeRequestFields>, by resolver: Resolver) throws(Problem) {
-        let advice = request.text.map(resolver.advice) ?? "The input has no current secret of this cluster."
-        let message = "No credential matches, so nothing was revoked. " + advice
+        let advice = request.text.map(resolver.advice) ?? "No secret of this cluster was found in the input."
+        let message: String = (["No credential matches, so nothing was revoked.", advice] + warnings).joined(
+            separator: " ")
         guard request.dryRun else { throw .notFound(message) }
         response.nearMatches = request.text.map(resolver.nearMatches)
         response.outcome = .noMatch
+        response.warnings = warnings.unlessEmpty
         response.message = message
     }
 
@@ -75,9 +81,10 @@ extension Body<RevokeRequestFields> {
         matchingSecrets(by: resolver).count { !$0.standing.hasEnded }
     }
 
+    fileprivate var candidates: [String] { self.secrets ?? Resolver.candidates(in: self.text ?? "") }
+
     /// The cluster's secrets that the request lists, or that its text contains.
     private func matchingSecrets(by resolver: Resolver) -> [Match] {
-        let candidates = self.secrets ?? Resolver.candidates(in: self.text ?? "")
         let matches = resolver.secrets(among: candidates)
         guard let wantedKind else { return matches }
         return matches.filter { $0.kind == wantedKind }

@@ -3,11 +3,20 @@ import EventLoop
 import Intake
 import JOSE
 
-/// Turns the argument of `credence revoke` into the text or the secrets of a request.
+/// Turns the argument of `credence revoke` into the text or the secrets of requests.
 struct RevocationInput {
     typealias Request = Body<RevokeRequestFields>
-    /// Below the limit of a request body.
-    private static let secretsBytesMax: Int = 900_000
+
+    /// What to send.
+    struct Requests {
+        /// At least one. There are several only if the secrets of a leak are in different batches.
+        let all: [Request]
+        /// What the search of a leak could not do.
+        var warnings: [String] = []
+
+        var isLeak: Bool { all[0].secrets != nil }
+    }
+
     private static let nameBytesMax: Int = 1_024
 
     let remote: Remote
@@ -16,8 +25,12 @@ struct RevocationInput {
 
     /// The argument is `-` for standard input, the path of a certificate file, or a text for the member to resolve.
     /// This method may send dry runs to decide, but it revokes nothing.
-    func request(for argument: String) async throws(CommandFailure) -> Request {
+    func requests(for argument: String) async throws(CommandFailure) -> Requests {
         guard !StreamArgument.isStandardInput(argument) else { return try await fromStandardInput() }
+        return Requests(all: [try await request(for: argument)])
+    }
+
+    private func request(for argument: String) async throws(CommandFailure) -> Request {
         let mayBeCertificate = base.kind == nil || base.kind == "certificate"
         guard mayBeCertificate, PrivateFile.exists(argument),
             let pem = try? FileArgument.client(argument)
@@ -37,34 +50,46 @@ struct RevocationInput {
         return request
     }
 
-    private func fromStandardInput() async throws(CommandFailure) -> Request {
-        if Terminal.isInputTerminal { Terminal.error("Paste the text, and press Enter and Ctrl-D.") }
-        let bytes: [UInt8] = try Terminal.readInput(bytesMax: LeakedText.bytesMax)
-        let text: String = PlainText.trimmed(PlainText.visible(PlainText.of(bytes)))
-        guard !text.isEmpty else { throw .usage("no token on standard input") }
-        let candidates: [String] = LeakedText.candidates(in: text) + LeakedText.certificates(in: text)
+    private func fromStandardInput() async throws(CommandFailure) -> Requests {
+        let text: String = try Self.readText()
+        let leak = LeakedText(text)
+        let candidates: [String] = leak.all
         let mayBeName: Bool = text.utf8.count <= Self.nameBytesMax && !text.contains(where: \.isNewline)
+        let asText = Requests(all: [with(text: text)])
         let isOneValue = candidates == [text] || (mayBeName && candidates.isEmpty)
-        if isOneValue { return with(text: text) }
-        guard candidates.count <= RevokeRequestFields.secretsMax,
-            JSON.strings(candidates).encoded().count <= Self.secretsBytesMax
-        else {
-            throw .usage(
-                "the input has \(candidates.count) strings that could be secrets, which is too many for one plan, so nothing was revoked; split it into smaller parts"
-            )
-        }
+        if isOneValue { return asText }
+
         // A member before 0.5.0 takes only one text per request.
         let lookup = SeparateSecretLookup(remote: remote, base: base)
         if try await remote.olderVersion(than: 5) != nil, let secrets = try await lookup.find(candidates, in: text) {
-            if secrets.count == 1 { return with(text: secrets[0]) }
-            if secrets.isEmpty, mayBeName { return with(text: text) }
+            if secrets.count == 1 { return Requests(all: [with(text: secrets[0])]) }
+            if secrets.isEmpty, mayBeName { return asText }
         }
         try await remote.requireVersion(minor: 5, alternative: "pass one secret at a time, without other text")
-        var request: Request = base
-        request.secrets = candidates
+        let requests: Requests = try await LeakBatches(remote: remote, base: base).requests(for: leak)
         // If none of the candidates is a secret, the whole text is tried as a name.
-        if mayBeName, try await remote.plan(request).outcome == .noMatch { return with(text: text) }
-        return request
+        if mayBeName, !leak.hasPEM, try await remote.plan(requests.all[0]).outcome == .noMatch { return asText }
+        return requests
+    }
+
+    private static func readText() throws(CommandFailure) -> String {
+        if Terminal.isInputTerminal { Terminal.error("Paste the text, and press Enter and Ctrl-D.") }
+        let bytes: [UInt8]
+        do throws(CommandFailure) {
+            bytes = try Terminal.readInput(bytesMax: LeakedText.bytesMax)
+        } catch {
+            throw .usage(
+                "\(error.message), so nothing was revoked; for a larger log, run `split -C 4M --filter='credence revoke -' FILE`"
+            )
+        }
+        if let binary: BinaryInput = BinaryInput.detected(in: bytes) {
+            throw .usage(
+                "the input is \(binary.description), so it was not searched and nothing was revoked; convert it to text, for example with `\(binary.reader)`"
+            )
+        }
+        let text: String = PlainText.trimmed(PlainText.visible(PlainText.of(bytes)))
+        guard !text.isEmpty else { throw .usage("no token on standard input") }
+        return text
     }
 
     private func with(text: String) -> Request {

@@ -36,7 +36,7 @@ struct SeparateSecretLookup {
     /// Whether a candidate that the member did not match could still be a secret. `secret` is the one that it matched.
     private func mayHaveSecret(among unmatched: [String], besides secret: String) async throws(CommandFailure) -> Bool {
         let hasRandomValue: Bool = unmatched.contains { Hex.decode($0)?.count == Self.randomSecretBytes }
-        if try await isAdministrator(lookingUp: secret) {
+        if try await remote.isAdministrator(planning: request(for: secret)) {
             guard hasRandomValue else { return false }
             // The value could be the secret of a join or enrollment token, if the cluster has any.
             return try await !remote.operations().isEmpty
@@ -50,24 +50,11 @@ struct SeparateSecretLookup {
         return false
     }
 
-    /// Only an administrator may plan the revocation of descendants.
-    private func isAdministrator(lookingUp secret: String) async throws(CommandFailure) -> Bool {
-        var probe: Body<RevokeRequestFields> = request(for: secret)
-        probe.withDescendants = true
-        do throws(CommandFailure) {
-            _ = try await remote.plan(probe)
-            return true
-        } catch {
-            guard error.code == .missingScope else { throw error }
-            return false
-        }
-    }
-
     /// True for certificates, join tokens, enrollment tokens, and several tokens of which a role might see only one.
     private static func needsNewerMember(_ text: String) -> Bool {
         do throws(PastedToken.Flaw) {
             _ = try PastedToken.jws(in: text)
-            return try PastedToken.object(in: text) != nil || !LeakedText.certificates(in: text).isEmpty
+            return try PastedToken.object(in: text) != nil || LeakedText(text).hasPEM
         } catch {
             return true
         }

@@ -3,21 +3,22 @@ internal import HashTreeCollections
 internal import Intake
 internal import TrustStore
 
-/// Identifies credentials by their own text: a token, a secret, or a certificate in PEM format.
+/// Identifies credentials by their own text: a token, a secret, or a certificate or public key in PEM format.
 extension Resolver {
     /// The parts of a text that may be secrets or certificates. Unless it contains PEM, the whole text is one of them.
     package static func candidates(in text: String) -> [String] {
         let wholeText: [String] = text.contains("-----BEGIN") ? [] : [PlainText.trimmed(text)]
-        return wholeText + LeakedText.candidates(in: text) + LeakedText.certificates(in: text)
+        return wholeText + LeakedText(text).all
     }
 
     /// The credentials whose secrets are among the strings. No string is treated as a name or an ID.
     package func secrets(among candidates: [String]) -> [Match] {
         let itemsByHash: [[UInt8]: AccessItem] = itemsBySecretHash()
+        let found: [Match] =
+            candidates.flatMap { matches(ofSecret: $0, among: itemsByHash) }
+            + matches(of: LeakedKeys(among: candidates))
         var seenIDs: Set<String> = []
-        return candidates.flatMap { matches(ofSecret: $0, among: itemsByHash) }.filter {
-            seenIDs.insert($0.id).inserted
-        }
+        return found.filter { seenIDs.insert($0.id).inserted }
     }
 
     /// The OAuth clients, enrollment tokens and join tokens that the caller may see.
@@ -36,7 +37,9 @@ extension Resolver {
     }
 
     private func matches(ofSecret text: String, among itemsByHash: [[UInt8]: AccessItem]) -> [Match] {
-        if text.hasPrefix("-----BEGIN"), let certificate = try? Certificate(pem: text) { return resolve(certificate) }
+        if text.utf8.starts(with: "-----BEGIN".utf8), let certificate = try? Certificate(pem: text) {
+            return resolve(certificate)
+        }
 
         let hashes: [[UInt8]] = [
             ClientSecretHash.of(text), TokenSecretHash.ofEnrollment(text), TokenSecretHash.ofJoin(text),
@@ -58,6 +61,24 @@ extension Resolver {
                 token: token)
         case .rejected(_, nil): return nil
         }
+    }
+
+    /// The certificates and signing keys whose private keys have leaked.
+    private func matches(of keys: LeakedKeys) -> [Match] {
+        var found: [Match] = keys.entries(in: view.state).flatMap { resolve($0.fingerprint, kind: .certificate) }
+        if roles == nil { found += keys.signingKeys(in: view.state).flatMap { resolve($0.kid, kind: .key) } }
+        for position in found.indices { found[position].isJoint = true }
+        return found
+    }
+
+    /// Nil unless a public key among the strings belongs to nothing that the cluster or the strings have.
+    package func unmatchedKeysWarning(among candidates: [String]) -> String? {
+        let count: Int = LeakedKeys(among: candidates).unmatchedCount(in: view.state)
+        guard count > 0 else { return nil }
+        let keys: String =
+            count == 1 ? "A private key in the input matches" : "\(count) private keys in the input match"
+        return
+            "\(keys) no stored client certificate or signing key. If a trusted CA issued its certificate, revoke that certificate by its file."
     }
 
     /// If a restore lost the renewal that issued this certificate, its entry has another fingerprint. Both are meant.

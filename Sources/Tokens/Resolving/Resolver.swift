@@ -43,8 +43,8 @@ package struct Resolver: Sendable {
     package func resolve(
         _ text: String, kind: Match.Kind? = nil, acceptsUnseen: Bool = false, withDescendants: Bool = false
     ) -> [Match] {
-        // A text that contains a certificate is searched for certificates and secrets. It is never a name or an ID.
-        if !LeakedText.certificates(in: text).isEmpty {
+        // A text that contains a certificate or a key is only searched for secrets. It is never a name or an ID.
+        if text.contains("-----BEGIN"), LeakedText(text).hasPEM {
             return secrets(among: Self.candidates(in: text)).filter { kind == nil || $0.kind == kind }
         }
         var found: [Match] = matches(of: text, kind: kind)

@@ -1,0 +1,73 @@
+import Bodies
+import Intake
+import JOSE
+
+/// Divides the candidates of a leak among requests, and keeps the requests that contain a secret.
+struct LeakBatches {
+    typealias Request = Body<RevokeRequestFields>
+
+    /// Below the limit of a request body.
+    static let bytesMax: Int = 900_000
+
+    let remote: Remote
+    /// The request with its options.
+    let base: Request
+
+    /// Every batch is planned before any is revoked. A role's request therefore fails as a whole if the leak has a
+    /// secret outside the role's limits.
+    func requests(for leak: LeakedText) async throws(CommandFailure) -> RevocationInput.Requests {
+        let all: [Request] = Self.batches(of: leak.all).map { batch in
+            var request: Request = base
+            request.secrets = batch
+            return request
+        }
+        let isOldMember: Bool = try await remote.olderVersion(than: 6) != nil
+        var warnings: [String] = Self.warnings(about: leak, isOldMember: isOldMember)
+        guard all.count > 1 else { return RevocationInput.Requests(all: all, warnings: warnings) }
+
+        // An older member does not tell a role about a batch that has only secrets outside the role's limits.
+        if isOldMember, try await !remote.isAdministrator(planning: all[0]) {
+            try await remote.requireVersion(minor: 6, alternative: "ask an administrator")
+        }
+        var matching: [Request] = []
+        for request in all {
+            let plan: Body<RevokeResultFields> = try await remote.plan(request)
+            if plan.outcome == .noMatch { warnings += plan.warnings ?? [] } else { matching.append(request) }
+        }
+        return RevocationInput.Requests(all: matching.isEmpty ? [all[all.count - 1]] : matching, warnings: warnings)
+    }
+
+    /// Returns at least one batch.
+    static func batches(of candidates: [String]) -> [[String]] {
+        var batches: [[String]] = []
+        var start: Int = 0
+        var byteCount: Int = 0
+        for position in candidates.indices {
+            // Only PEM has characters that JSON escapes, namely its line breaks. Quotes and a comma are added to each string.
+            let length: Int = candidates[position].utf8.count
+            let encodedBytes: Int = length + length / 16 + 3
+            if position - start == RevokeRequestFields.secretsMax || byteCount + encodedBytes > bytesMax {
+                batches.append(Array(candidates[start..<position]))
+                start = position
+                byteCount = 0
+            }
+            byteCount += encodedBytes
+        }
+        return batches + [Array(candidates[start...])]
+    }
+
+    private static func warnings(about leak: LeakedText, isOldMember: Bool) -> [String] {
+        var warnings: [String] = []
+        if !leak.isComplete {
+            warnings.append("Parts of the input have too many nested encodings, and could not be searched.")
+        }
+        if leak.hasUnreadableKey {
+            warnings.append("A private key in the input could not be read. Revoke its certificate by name or by file.")
+        }
+        if isOldMember, leak.publicKeys.count > leak.certificates.count {
+            warnings.append(
+                "This member cannot find the certificate of a private key. Revoke that certificate by name or by file.")
+        }
+        return warnings
+    }
+}

@@ -1,0 +1,45 @@
+/// Input that is not text. A search would find no secret in it, although it may contain some.
+package struct BinaryInput: Sendable, Equatable {
+    /// Completes the sentence "the input is".
+    package let description: String
+    /// A program that prints the text in such a file.
+    package let reader: String
+
+    private static let gzip = BinaryInput(description: "compressed with gzip", reader: "zcat -f")
+    private static let gzipMagic: [UInt8] = [0x1F, 0x8B, 0x08]
+    private static let formats: [(magic: [UInt8], input: BinaryInput)] = [
+        ([0x28, 0xB5, 0x2F, 0xFD], BinaryInput(description: "compressed with zstd", reader: "zstdcat")),
+        ([0xFD, 0x37, 0x7A, 0x58, 0x5A], BinaryInput(description: "compressed with xz", reader: "xzcat")),
+        ([0x04, 0x22, 0x4D, 0x18], BinaryInput(description: "compressed with lz4", reader: "lz4cat")),
+        (Array("BZh91AY&SY".utf8), BinaryInput(description: "compressed with bzip2", reader: "bzcat")),
+        ([0x50, 0x4B, 0x03, 0x04], BinaryInput(description: "a zip archive", reader: "unzip -p")),
+        (Array("LPKSHHRH".utf8), BinaryInput(description: "a systemd journal", reader: "journalctl --file")),
+        (Array("%PDF-".utf8), BinaryInput(description: "a PDF document", reader: "pdftotext")),
+    ]
+    private static let unknown = BinaryInput(description: "binary data", reader: "strings")
+
+    /// The control characters that text does not have. Zeros are allowed, because a truncated log has them.
+    private static let controls = ByteClass { $0 < 0x20 && !"\0\u{07}\u{08}\t\n\u{0B}\u{0C}\r\u{1B}".utf8.contains($0) }
+    private static let windowBytes: Int = 512
+    /// Random data has about 20 different control characters in one window. Logs with binary framing have a few.
+    private static let distinctControlsMin: Int = 14
+
+    /// Returns nil for text in any encoding.
+    package static func detected(in bytes: [UInt8]) -> BinaryInput? {
+        if let format = formats.first(where: { bytes.starts(with: $0.magic) }) { return format.input }
+        guard PlainText.Encoding.marked(in: bytes) == nil else { return nil }
+        // `cat app.log*` puts the rotated logs after the current one.
+        let hasGzip: Bool = bytes.indices.contains { bytes[$0] == gzipMagic[0] && bytes[$0...].starts(with: gzipMagic) }
+        if hasGzip { return gzip }
+        let windows = stride(from: 0, to: bytes.count, by: windowBytes).lazy.map { bytes[$0...].prefix(windowBytes) }
+        return windows.contains(where: isBinary) ? unknown : nil
+    }
+
+    /// A short window needs fewer control characters, but also bytes that are not UTF-8.
+    private static func isBinary(_ window: ArraySlice<UInt8>) -> Bool {
+        let distinctCount: Int = Set(window.lazy.filter(controls.contains)).count
+        if distinctCount >= distinctControlsMin { return true }
+        let isDense: Bool = distinctCount > 2 && distinctCount * windowBytes >= distinctControlsMin * window.count
+        return isDense && String(validating: window, as: UTF8.self) == nil
+    }
+}

@@ -1,0 +1,36 @@
+/// The strings in a log, a configuration file or a command line that could be secrets. Only a member can tell which of
+/// them are.
+///
+/// Credence's own formats are found as substrings. An imported API key has no format, so every long word is a candidate
+/// too. Both searches also run on what escapes, base64 and line wrapping hide. The time is linear in the text's size.
+package struct LeakedText: Sendable {
+    package static let bytesMax: Int = 4 << 20
+
+    /// The possible secrets, sorted and without duplicates. None of them is a part of a private key.
+    package let candidates: [String]
+    /// The client certificates that the text compromises, in PEM. A certificate without its key is not a secret, so it
+    /// is listed only if the text begins with a PEM block.
+    package let certificates: [String]
+    /// The public keys of the private keys in the text, in PEM.
+    package let publicKeys: [String]
+    /// Whether a private key is encrypted, damaged or in an unsupported format.
+    package let hasUnreadableKey: Bool
+    /// False if the text has so many nested encodings that the search stopped early.
+    package let isComplete: Bool
+
+    package init(_ text: String) {
+        var search = LeakSearch(Array(PlainText.visible(text).utf8))
+        search.run()
+        let words: [ArraySlice<UInt8>] = search.words.filter { !search.pem.isPartOfPrivateKey($0) }
+        candidates = search.secrets.union(words).map { String(decoding: $0, as: UTF8.self) }.sorted()
+        certificates = search.pem.compromisedCertificates(includingAll: text.hasPrefix("-----BEGIN"))
+        publicKeys = search.pem.publicKeys
+        hasUnreadableKey = search.pem.hasUnreadableKey
+        isComplete = search.isComplete
+    }
+
+    package var hasPEM: Bool { !certificates.isEmpty || !publicKeys.isEmpty }
+
+    /// Everything that a member should look up. Keys and certificates come first, so that one request has them all.
+    package var all: [String] { certificates + publicKeys + candidates }
+}
