@@ -2075,7 +2075,7 @@ paths:
                     - "null"
                   items:
                     type: string
-                  description: "Instead of text: strings from a leak. Each one that is a secret of this cluster is revoked, and the others are ignored."
+                  description: "Instead of text: strings from a leak. Each one that is a secret of this cluster is revoked, and the others are ignored. For a private key, send its public key in PEM."
                 text:
                   type:
                     - string
@@ -2524,7 +2524,7 @@ paths:
       operationId: deleteRevocation
       tags:
         - revocations
-      summary: "Withdraw the revocation of a subject or a certificate. Token revocations cannot be withdrawn"
+      summary: "Undo the revocation of a subject, a certificate, descendants or all tokens. What another revocation covers stays revoked"
       x-credence-scope: admin
       security:
         -
@@ -6275,6 +6275,11 @@ paths:
                     - boolean
                     - "null"
                   description: "Whether that revocation applies only to JWTs."
+                undo:
+                  type:
+                    - string
+                    - "null"
+                  description: "The ID of a revocation. Also rehearse undoing it, before the steps."
               additionalProperties: false
               required:
                 - steps
@@ -14906,6 +14911,10 @@ components:
           items:
             "$ref": "#/components/schemas/MemberEffect"
           description: "Present if the response to a change waited for the members."
+        gaining_access:
+          type: integer
+          format: int64
+          description: "How many of the updated or different keys get a further scope or audience, a later expiry, or another subject, role or metadata. They come first in differences."
       description: "The number of keys with each outcome."
     APIKeyImportResultResponse:
       type: object
@@ -15074,6 +15083,13 @@ components:
         still_works_count:
           type: integer
           format: int64
+        undo_ids:
+          type: array
+          items:
+            type: string
+          description: "The IDs of the new revocations that can be undone."
+        ends:
+          "$ref": "#/components/schemas/CredentialLoss"
       description: "The result of revoking an owner's access."
     AccessRevocationResultResponse:
       type: object
@@ -16291,6 +16307,39 @@ components:
         metadata:
           "$ref": "#/components/schemas/CreatedIssuerRule"
       description: "An envelope whose metadata field holds the result."
+    CredentialGain:
+      type: object
+      required:
+        - api_keys
+        - tokens
+        - certificates
+        - blocked
+        - administrators
+        - administrators_count
+      properties:
+        api_keys:
+          type: integer
+          format: int64
+        tokens:
+          type: integer
+          format: int64
+          description: "Tokens without a name are not stored, and are not counted."
+        certificates:
+          type: integer
+          format: int64
+        blocked:
+          type: integer
+          format: int64
+          description: "How many of them would still be disabled, suspended or expired."
+        administrators:
+          type: array
+          items:
+            "$ref": "#/components/schemas/PlanEntry"
+          description: "The first of those that have the admin scope."
+        administrators_count:
+          type: integer
+          format: int64
+      description: "The stored credentials that the undo of a revocation would bring back."
     CredentialLoss:
       type: object
       required:
@@ -16316,6 +16365,9 @@ components:
           type: integer
           format: int64
           description: "How many of them are already disabled, suspended or expired. Omitted if none is."
+        permanent_part:
+          type: string
+          description: "If permanent is false, what a reversal does not bring back, in words."
       description: "The stored credentials that would stop working, including those that are blocked but can work again."
     CredentialMatch:
       type: object
@@ -18790,6 +18842,9 @@ components:
             - string
             - "null"
           description: "The command that ends the access, or that shows what to review."
+        permanent:
+          type: boolean
+          description: "True for an entry of stops that no undo brings back."
       description: "A credential, a class of unnamed tokens, or another source of access."
     PreviousClusterAuthority:
       type: object
@@ -18970,6 +19025,8 @@ components:
           "$ref": "#/components/schemas/CallerSources"
         ends:
           "$ref": "#/components/schemas/CredentialLoss"
+        restores:
+          "$ref": "#/components/schemas/CredentialGain"
       description: "What a sequence of requests would do."
     RehearsalFailure:
       type: object
@@ -19236,6 +19293,9 @@ components:
         token_subject:
           type: string
           description: "The subject of the token, if it is stored."
+        can_be_undone:
+          type: boolean
+          description: "Omitted if the revocation is permanent."
       description: "A revocation. Its kind determines which optional fields are present."
     RevocationListResponse:
       type: object
@@ -19312,6 +19372,9 @@ components:
           type: array
           items:
             type: string
+        can_be_undone:
+          type: boolean
+          description: "For a revocation of all tokens, whether an administrator can undo it."
       description: "A committed revocation."
     RevocationResultResponse:
       type: object
@@ -19414,6 +19477,9 @@ components:
         token_subject:
           type: string
           description: "The subject of the token, if it is stored."
+        can_be_undone:
+          type: boolean
+          description: "Omitted if the revocation is permanent."
         effective_everywhere:
           type: boolean
         members:
@@ -19513,6 +19579,8 @@ components:
           items:
             "$ref": "#/components/schemas/MemberEffect"
           description: "Present if the response to a change waited for the members."
+        ends:
+          "$ref": "#/components/schemas/CredentialLoss"
       description: "The plan or the result of revoking what a text identifies."
     RevokeResultResponse:
       type: object
@@ -20429,6 +20497,14 @@ components:
           items:
             "$ref": "#/components/schemas/MemberEffect"
           description: "Present if the response to a change waited for the members."
+        still_works:
+          type: array
+          items:
+            "$ref": "#/components/schemas/PlanEntry"
+          description: "Related access that this request does not end. At most 1000 entries are listed."
+        still_works_count:
+          type: integer
+          format: int64
       description: "The state of a subject after a request to suspend or resume it."
     SuspensionResultResponse:
       type: object
@@ -20804,7 +20880,7 @@ components:
           type: array
           items:
             type: string
-          description: "What still rejects the subject or the certificate."
+          description: "What stays revoked or suspended, and why."
         effective_everywhere:
           type: boolean
           description: "In the response to a change, whether it is certain that every member enforces it."

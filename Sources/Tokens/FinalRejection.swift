@@ -15,9 +15,9 @@ package enum FinalRejection {
         switch reason {
         // An edit can extend an API key, even after it has expired.
         case .expired: verified?.isExpiryFinal ?? true
-        // The algorithm and the binding are part of the token. The revocation of a token, an issuer, a session or an
-        // ancestor cannot be undone.
-        case .unsupportedAlgorithm, .tokenRevoked, .certificateBindingMismatch: true
+        // The algorithm and the binding are part of the token.
+        case .unsupportedAlgorithm, .certificateBindingMismatch: true
+        case .tokenRevoked: verified.map { !view.mayUndoRevocation(of: $0) } ?? true
         // The cluster may have imported its first API keys, which have no format of their own.
         case .malformed where APIKeyLookup.mayBeImported(token): false
         // An external issuer's settings and keys decide how its tokens are read.

@@ -60,7 +60,7 @@ struct BroadRevocationTests {
         }
     }
 
-    @Test("everything up to a time, and a key: neither comes back")
+    @Test("undoing the revocation of everything does not bring back the tokens of a revoked key")
     func everythingAndKey() async throws {
         try await ServedMember.with { served async throws in
             let token = try await served.mint("bob", ["read"])
@@ -71,10 +71,10 @@ struct BroadRevocationTests {
             let kid = try #require(keys.first { $0["algorithm"] == "ES256" }?["id"]?.stringValue)
             let key = try await served.operate("POST", "/1.0/revocations", ["key_id": .string(kid)])
             #expect(try await verdict(later, served) == "key_retired")
-            for made in [everything, key] {
-                let answer = try await served.send("DELETE", "/1.0/revocations/\(made["id"]?.stringValue ?? "")", over: ServedMember.root)
-                #expect(answer.status == 409 && answer.error.contains("only revocations of subjects and certificates"), "\(answer)")
-            }
+            _ = try await served.operate("DELETE", "/1.0/revocations/\(everything["id"]?.stringValue ?? "")")
+            let answer = try await served.send("DELETE", "/1.0/revocations/\(key["id"]?.stringValue ?? "")", over: ServedMember.root)
+            #expect(answer.status == 409 && answer.error.contains("permanent"), "\(answer)")
+            #expect(try await verdict(token, served) == "key_retired")
         }
     }
 

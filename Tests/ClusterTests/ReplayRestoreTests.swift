@@ -51,7 +51,7 @@ extension ClusterTests {
                     credence token revoke - < revoked
                     credence token create --subject eve --scope admin > admin
                     credence revoke everything --before now --wait everywhere --format json 2> preview | jq '.index - 1' > until
-                    grep '1 API key.*CANNOT be undone' preview
+                    grep '1 API key.*work again if you reverse' preview
                     credence audit export export --since-backup backup --data \(verifier.data)
                     sed -i 's/$/\\r/' export
                     """)
@@ -198,11 +198,13 @@ extension ClusterTests {
                     """)
                 for command in [
                     "role edit shop --subject none", "role remove shop", "apply -f trust.yaml --prune",
-                    "revoke everything --before now",
+                    "revoke everything --before now", "revoke team --kind owner --unseen --with-descendants",
+                    "revoke subject team --with-descendants", "access revoke team --with-descendants",
                 ] {
                     let declined = try await shell.attempt("echo no | script -qec 'credence \(command)' /dev/null")
                     #expect(declined.exitCode == 1 && declined.output.contains("4 API keys"), "\(declined.transcript)")
-                    #expect(declined.output.contains("CANNOT be undone") != command.contains("edit"))
+                    let isPermanent = command.contains("remove") || command.contains("prune")
+                    #expect(declined.output.contains("CANNOT be undone") == isPermanent)
                 }
                 try await awaitStatuses(["key": 200], on: cluster[0], shell)
                 try await shell.run("credence role remove shop")

@@ -29,8 +29,10 @@ enum AccessEndpoints {
         let advice: [String] = try await exchange.offLoop {
             extent == .descendants ? [] : Resolver(in: view, at: now).warnings(forSubject: request.of)
         }
-        let run = try await RevocationRun(
-            AccessRevocation(of: .holder(request.of), extent: extent, since: since, reason: request.reason), exchange)
+        let revocation = AccessRevocation(
+            of: .holder(request.of), extent: extent, since: since, reason: request.reason,
+            groupID: RevocationRun.newGroupID(in: view.state))
+        let run = try await RevocationRun(revocation, exchange)
 
         let after: MemberView = exchange.member.view
         let remaining: [AccessItem] = run.after.graph.items.filter { !$0.standing.hasEnded }
@@ -61,6 +63,8 @@ enum AccessEndpoints {
         }
         result.warnings = warnings + advice + run.after.warnings
         result.remainder = PlanReport.remainder(run.after.stillWorks)
+        result.undoIDs = run.undoIDs.unlessEmpty
+        result.ends = Body(CredentialLoss(of: [run.before]))
         return result
     }
 

@@ -10,6 +10,17 @@ enum PlanReport {
         }
     }
 
+    static func describe(_ gain: CredentialGain) -> Body<CredentialGainFields> {
+        Body {
+            $0.apiKeys = Int64(gain.apiKeyCount)
+            $0.tokens = Int64(gain.tokenCount)
+            $0.certificates = Int64(gain.certificateCount)
+            $0.blocked = Int64(gain.blockedCount)
+            $0.administrators = list(gain.administrators)
+            $0.administratorsCount = Int64(gain.administratorCount)
+        }
+    }
+
     /// The entries that fit in a response.
     static func list(_ entries: [PlanEntry]) -> [Body<PlanEntryFields>] {
         entries.prefix(PlanEntryFields.listedMax).map { entry in
@@ -18,6 +29,7 @@ enum PlanReport {
                 $0.id = entry.id.unlessEmpty
                 $0.summary = entry.summary
                 $0.command = entry.remedy?.command
+                if entry.isPermanent { $0.permanent = true }
             }
         }
     }

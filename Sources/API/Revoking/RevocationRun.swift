@@ -55,6 +55,11 @@ struct RevocationRun {
         }
     }
 
+    /// A new value for `AccessRevocation`'s `groupID`. Nil while a member would not understand it.
+    static func newGroupID(in state: TrustState) -> String? {
+        state.supports(.reversibleRevocations) ? RequestID.random().description : nil
+    }
+
     private var hasRoomForItemChange: Bool { itemChangesCount < Self.itemChangesMax }
 
     /// Plans with the member's newest view, off the request loop.
@@ -78,7 +83,7 @@ struct RevocationRun {
             let committed: Committed = try await exchange.member.propose(action.change, by: acting.actor)
             if action.items.isEmpty, revocationID == nil { revocationID = committed.result.id }
             revoked += action.items
-            if action.canBeUndone { undoIDs.append(committed.result.id) }
+            if action.hasUndoID { undoIDs.append(committed.result.id) }
         } catch .refused(let refusal)
             where [.clientUnknown, .addTokenUnknown, .joinTokenUnknown].contains(refusal.code)
         {

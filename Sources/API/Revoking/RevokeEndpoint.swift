@@ -47,7 +47,8 @@ enum RevokeEndpoint {
         for match in resolution.targets {
             // Without `since`, the time is zero, so that descendants of any age are covered.
             let revocation = AccessRevocation(
-                of: match, extent: extent, since: request.since ?? 0, reason: request.reason, roles: roles)
+                of: match, extent: extent, since: request.since ?? 0, reason: request.reason, roles: roles,
+                groupID: RevocationRun.newGroupID(in: view.state))
             runs.append(try await RevocationRun(revocation, isDryRun: request.dryRun, exchange))
         }
         return await report(runs, of: request, continuing: resolution, exchange)
@@ -61,7 +62,7 @@ enum RevokeEndpoint {
         let stops: [PlanEntry] = runs.flatMap(\.before.stops).distinct
         let isEnforced = runs.allSatisfy(\.after.isEnforced)
         var response = resolution.response
-        response.warnings = distinctWarnings(of: runs)
+        response.warnings = resolution.warnings + distinctWarnings(of: runs)
         response.stops = PlanReport.list(stops)
         response.stopsCount = PlanReport.count(stops)
         if !request.dryRun {
@@ -77,6 +78,7 @@ enum RevokeEndpoint {
             stillWorks.removeAll { stopped.contains([$0.kind, $0.id]) }
         }
         response.remainder = PlanReport.remainder(stillWorks)
+        response.ends = Body(CredentialLoss(of: runs.map(\.before)))
         return response
     }
 

@@ -2,6 +2,7 @@ import Bodies
 import Cluster
 import HTTP
 import HashTreeCollections
+import Intake
 import Notation
 import Raft
 import Tokens
@@ -24,19 +25,44 @@ struct TypedRevocation: Sendable {
     private let pending: TypedRevocationChanges
 
     static func respond(_ exchange: Exchange) async throws(Problem) -> Answer {
-        let revocation: TypedRevocation
-        if exchange.request.body.count > inlineBytesMax {
-            revocation = try await exchange.offLoop { try TypedRevocation(exchange) }
-        } else {
-            revocation = try TypedRevocation(exchange)
-        }
-        return try await revocation.perform()
+        let isLong: Bool = exchange.request.body.count > inlineBytesMax
+        let request: RevocationRequest =
+            if isLong { try await exchange.offLoop { try read(exchange) } } else { try read(exchange) }
+        let current: Exchange = try await knowingTarget(of: request, exchange)
+        if isLong { return try await current.offLoop { try TypedRevocation(request, current) }.perform() }
+        return try await TypedRevocation(request, current).perform()
     }
 
-    private init(_ exchange: Exchange) throws(Problem) {
+    private static func read(_ exchange: Exchange) throws(Problem) -> RevocationRequest {
+        try RevocationRequest(exchange.body(RevocationRequestFields.self))
+    }
+
+    /// A member that is behind may lack the key that a request identifies. It must catch up, or fail with 503.
+    private static func knowingTarget(of request: RevocationRequest, _ exchange: Exchange) async throws(Problem)
+        -> Exchange
+    {
+        let isStale: Bool = !exchange.member.freshness(of: exchange.view).isFresh
+        let mayBeUnknown: Bool
+        switch request.subject {
+        case .token(let bytes):
+            let verdict: Verdict = exchange.member.verify(
+                bytes.span, in: exchange.view, expecting: Expectation(), cache: nil, isUse: false)
+            mayBeUnknown = if case .rejected(_, nil) = verdict { true } else { false }
+        case .tokenID(let text): mayBeUnknown = isStale && !TokenIDText.isStandard(text)
+        case .many(let texts): mayBeUnknown = isStale && !texts.allSatisfy(TokenIDText.isStandard)
+        case .keyID, .broad: mayBeUnknown = false
+        }
+        guard mayBeUnknown else { return exchange }
+        _ = try await exchange.latestView()
+        var current: Exchange = exchange
+        current.view = exchange.member.view
+        return current
+    }
+
+    private init(_ request: RevocationRequest, _ exchange: Exchange) throws(Problem) {
         self.exchange = exchange
+        self.request = request
         roles = RevokeEndpoint.roles(of: exchange)
-        request = try RevocationRequest(exchange.body(RevocationRequestFields.self))
         try request.requireNoAPIKey(in: exchange.view.tokens)
         if let expiresAt = request.expiresAt, expiresAt <= exchange.member.time.roughSeconds {
             throw .field(
@@ -153,6 +179,9 @@ struct TypedRevocation: Sendable {
         }
         if let stillWorks = remainder.stillWorks { response.remainder = PlanReport.remainder(stillWorks) }
         response.warnings = pending.warnings + remainder.warnings
+        if case .everything = pending.target {
+            response.canBeUndone = view.state.broadRevocation(id: response.effect.id)?.canBeWithdrawn ?? false
+        }
         return response
     }
 

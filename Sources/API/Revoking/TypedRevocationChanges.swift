@@ -67,6 +67,8 @@ extension TypedRevocationChanges {
                 let match = Match.known(.token, id: token.tokenID, token: token)
                 let tokens = Tokens(ids: [token.tokenID], ambiguousCount: 0)
                 return TypedRevocationChanges(target: .token(match, tokens), changes: [change])
+            case .rejected(let reason, nil) where reason.isOfMember:
+                throw Problem(ofMember: reason)
             case .rejected(let reason, nil):
                 throw .field(
                     "token", "is not a valid token of this cluster (\(reason.rawValue)); use token_id to revoke by ID")
@@ -175,7 +177,9 @@ extension TypedRevocationChanges {
         }
 
         private func forEverything(_ target: Revoke.Target) -> TypedRevocationChanges {
-            var result = TypedRevocationChanges(target: .everything, changes: [revocation(of: target)])
+            var change: Revoke = revocation(of: target)
+            change.isReversible = exchange.state.supports(.reversibleRevocations)
+            var result = TypedRevocationChanges(target: .everything, changes: [change])
             let hasImportedSecrets = exchange.state.importedKeys.values.contains { $0.origin != .cluster }
             if hasImportedSecrets {
                 result.warnings.append(

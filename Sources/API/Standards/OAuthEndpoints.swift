@@ -52,7 +52,7 @@ enum OAuthEndpoints {
         case .rejected(.expired, let token?):
             // Verification reports the expiry before a revocation. A repeated request must not grow the log.
             known = token.isExpiryFinal || exchange.state.revokedTokens.contains(token.tokenID) ? nil : token
-        case .rejected(.tokenRevoked, _): known = nil
+        case .rejected(.tokenRevoked, let token?): known = exchange.view.tokens.mayUndoRevocation(of: token) ? token : nil
         case .rejected(_, let token): known = token
         }
         // Of tokens that their holder signs for himself he could make, and revoke, as many as fill the table for good.

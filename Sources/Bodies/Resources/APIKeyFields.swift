@@ -128,6 +128,10 @@ package struct APIKeyImportResultFields: Fields {
     package let differences = OptionalField(
         "differences", .strings, "The first of those keys, each with the fields that differ.")
     package let effect = Included<ChangeEffectFields>()
+    package let gainingAccess = OptionalField(
+        "gaining_access", .integer,
+        "How many of the updated or different keys get a further scope or audience, a later expiry, or another subject, role or metadata. They come first in differences."
+    )
 
     package init() {}
 }

@@ -63,6 +63,8 @@ package struct AccessRevocationResultFields: Fields {
     package let remainingCount = Field("remaining_count", .integer)
     package let warnings = Field("warnings", .strings)
     package let remainder = Included<StillWorksFields>()
+    package let undoIDs = OptionalField("undo_ids", .strings, "The IDs of the new revocations that can be undone.")
+    package let ends = OptionalField("ends", .object(CredentialLossFields.self))
 
     package init() {}
 }

@@ -10,6 +10,8 @@ package struct CredentialLossFields: Fields {
     package let permanent = Field("permanent", .boolean, "False if reversing the changes makes them work again.")
     package let blocked = OptionalField(
         "blocked", .integer, "How many of them are already disabled, suspended or expired. Omitted if none is.")
+    package let permanentPart = OptionalField(
+        "permanent_part", .string, "If permanent is false, what a reversal does not bring back, in words.")
 
     package init() {}
 }
@@ -22,5 +24,6 @@ extension Body<CredentialLossFields> {
         self.certificates = Int64(loss.certificateCount)
         self.permanent = loss.isPermanent
         if loss.blockedCount > 0 { self.blocked = Int64(loss.blockedCount) }
+        self.permanentPart = loss.permanentPart
     }
 }

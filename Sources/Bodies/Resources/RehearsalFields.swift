@@ -12,6 +12,8 @@ package struct RehearsalRequestFields: Fields {
     package let before = OptionalField("before", .unixSeconds, "The cutoff of that revocation. Default: now.")
     package let keepAPIKeys = Field(
         "keep_api_keys", .boolean, "Whether that revocation applies only to JWTs.", absent: false)
+    package let undo = OptionalField(
+        "undo", .string(min: 1), "The ID of a revocation. Also rehearse undoing it, before the steps.")
 
     package init() {}
 }
@@ -36,6 +38,7 @@ package struct RehearsalFields: Fields {
         "The step after which the caller would no longer be an administrator. Later steps are not checked.")
     package let authSources = OptionalField("auth_sources", .object(CallerSourcesFields.self))
     package let ends = OptionalField("ends", .object(CredentialLossFields.self))
+    package let restores = OptionalField("restores", .object(CredentialGainFields.self))
 
     package init() {}
 }

@@ -27,6 +27,7 @@ package struct RevocationFields: Fields {
     package let createdBy = Field("created_by", .string)
     package let index = Field("index", .integer)
     package let label = Included<TokenLabelFields>()
+    package let canBeUndone = OptionalField("can_be_undone", .boolean, "Omitted if the revocation is permanent.")
 
     package init() {}
 }
@@ -93,6 +94,8 @@ package struct RevocationResultFields: Fields {
     package let stored = OptionalField("stored", .integer, "The number of requested IDs that belong to stored tokens.")
     package let remainder = Included<StillWorksFields>()
     package let warnings = OptionalField("warnings", .strings)
+    package let canBeUndone = OptionalField(
+        "can_be_undone", .boolean, "For a revocation of all tokens, whether an administrator can undo it.")
 
     package init() {}
 }
@@ -136,7 +139,7 @@ package struct WithdrawalResultFields: Fields {
     package static let summary: String = "The result of undoing a revocation."
 
     package let undone = OptionalField("undone", .object(RevocationFields.self))
-    package let warnings = OptionalField("warnings", .strings, "What still rejects the subject or the certificate.")
+    package let warnings = OptionalField("warnings", .strings, "What stays revoked or suspended, and why.")
     package let effect = Included<ChangeEffectFields>()
 
     package init() {}

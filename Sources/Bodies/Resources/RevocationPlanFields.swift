@@ -6,7 +6,7 @@ package struct RevokeRequestFields: Fields {
 
     package let secrets = OptionalField(
         "secrets", .strings(max: Self.secretsMax, each: JWSCompact.bytesMax),
-        "Instead of text: strings from a leak. Each one that is a secret of this cluster is revoked, and the others are ignored."
+        "Instead of text: strings from a leak. Each one that is a secret of this cluster is revoked, and the others are ignored. For a private key, send its public key in PEM."
     )
     package let text = OptionalField(
         "text", .string(min: 1, max: JWSCompact.bytesMax),
@@ -60,6 +60,7 @@ package struct RevokeResultFields: Fields {
     package let index = OptionalField("index", .integer, "The log index of the revocation.")
     package let undoIDs = OptionalField("undo_ids", .strings, "The IDs of the new revocations that can be undone.")
     package let effect = Included<ChangeEffectFields>()
+    package let ends = OptionalField("ends", .object(CredentialLossFields.self))
 
     package init() {}
 }
@@ -90,6 +91,8 @@ package struct PlanEntryFields: Fields {
     package let summary = Field("summary", .string)
     package let command = NullableField(
         "command", .string, "The command that ends the access, or that shows what to review.")
+    package let permanent = OptionalField(
+        "permanent", .boolean, "True for an entry of stops that no undo brings back.")
 
     package init() {}
 }

@@ -15,6 +15,7 @@ package struct SuspensionResultFields: Fields {
     package let suspended = Field("suspended", .boolean)
     package let warnings = Field("warnings", .strings)
     package let effect = Included<ChangeEffectFields>()
+    package let remainder = Included<StillWorksFields>()
 
     package init() {}
 }

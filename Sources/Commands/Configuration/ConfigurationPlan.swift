@@ -43,6 +43,7 @@ struct ConfigurationPlan {
             notices.append("the member has not checked the changes, because that requires the admin scope")
         case .unavailable(let reason):
             notices.append("the member has not checked the changes, because \(reason)")
+            if changes.contains(where: { $0.action != "create" }) { loss = .unknown }
             for change in changes where cluster.caller.isAtRisk(from: change) {
                 report(line(of: change), "cannot \(change.title), because that could remove \(Self.ownAccess)")
             }

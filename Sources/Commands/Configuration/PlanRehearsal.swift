@@ -47,7 +47,7 @@ enum PlanRehearsal {
                 .decoded(as: RehearsalFields.self)
             self = .done(
                 outcomes: try Self.outcomes(in: result, of: steps), sources: result.authSources?.json,
-                loss: result.ends.map(LossPreview.init))
+                loss: result.ends.map { LossPreview($0) })
         }
     }
 

@@ -100,6 +100,12 @@ struct APIKeyImportCommand: Verb {
                 "WARNING: \(count) of the stored keys differ from the file, and were left unchanged. Pass --update to correct them."
             )
         }
+        if let count = counts.gainingAccess {
+            let verb: String = update && !dryRun ? "gained access" : "would gain access with --update"
+            Terminal.error(
+                "WARNING: \(PlanText.counted(count, "key")) \(verb). An old file reverts later edits, and a new subject escapes a suspension."
+            )
+        }
         try result.lastResponse.effect.requireEverywhere("correction")
         if dryRun {
             Terminal.error(
@@ -207,7 +213,7 @@ struct APIKeyImportCommand: Verb {
         return request
     }
 
-    /// Adds the counts of one batch. Only the first list of differences is kept.
+    /// Adds the counts of one batch. Only one list of differences is kept: the first with keys that gain access, if any.
     private static func add(_ part: Counts, to sum: inout Counts) {
         sum.imported += part.imported
         sum.alreadyStored += part.alreadyStored
@@ -215,6 +221,8 @@ struct APIKeyImportCommand: Verb {
         sum.expired += part.expired
         if let count = part.updated { sum.updated = (sum.updated ?? 0) + count }
         if let count = part.different { sum.different = (sum.different ?? 0) + count }
-        sum.differences = sum.differences ?? part.differences
+        let hasFirstGains: Bool = sum.gainingAccess == nil && part.gainingAccess != nil
+        if hasFirstGains || sum.differences == nil { sum.differences = part.differences }
+        if let count = part.gainingAccess { sum.gainingAccess = (sum.gainingAccess ?? 0) + count }
     }
 }

@@ -57,6 +57,7 @@ extension AccessCommand {
                 "With --with-descendants, keep what the owner issued before this time: a timestamp, a date, or a duration such as 2d."
         )
         var since: String?
+        @OptionGroup var confirmation: ConfirmationOptions
         @OptionGroup var options: RevocationOptions
 
         func perform() async throws(CommandFailure) {
@@ -67,9 +68,9 @@ extension AccessCommand {
                 $0.withDescendants = withDescendants
             }
             body.since = try await Moment.since(since, at: options.connection)
-            let removal = AccessRemoval(options: options)
+            let removal = AccessRemoval(options: options, confirmation: confirmation)
             try await removal.requireSupport()
-            let answer = try await removal.run(body)
+            let answer = try await removal.revoke(body)
             options.show(answer.json, effect: answer.effect)
             try options.checkEffect(answer.effect)
             try await removal.checkEncoding(of: holder)

@@ -1,5 +1,7 @@
 import Bodies
+import Intake
 import JOSE
+import TrustStore
 
 /// The command line's side of `POST /1.0/access/revoke`. The member decides what to revoke.
 ///
@@ -7,6 +9,7 @@ import JOSE
 /// directly or indirectly.
 struct AccessRemoval {
     let options: RevocationOptions
+    let confirmation: ConfirmationOptions
 
     /// Enough requests for as many certificates and clients as a cluster can store.
     static let requestsMax = 256
@@ -15,21 +18,54 @@ struct AccessRemoval {
     /// therefore does not suggest `--with-descendants` for them.
     private static let sharedKinds: Set<String> = ["authority", "issuer", "imported_key", "member", "role"]
 
-    /// Repeats the request until the member reports that it is complete.
-    ///
-    /// - Returns: the last response.
-    func run(_ request: Body<AccessRevocationRequestFields>) async throws(CommandFailure) -> Body<
+    /// Revokes an owner's credentials, and returns the last response.
+    func revoke(_ request: Body<AccessRevocationRequestFields>) async throws(CommandFailure) -> Body<
         AccessRevocationResultFields
     > {
+        try await confirm(request.of, withDescendants: request.withDescendants, since: request.since)
+        return try await run(request)
+    }
+
+    /// On a terminal, previews the plan of `credence revoke`, and prompts if it ends many keys.
+    private func confirm(_ holder: String, withDescendants: Bool, since: Int64? = nil) async throws(CommandFailure) {
+        guard confirmation.mayAsk else { return }
+        let remote: Remote = try options.connection.remote()
+        var plan = Body<RevokeRequestFields>()
+        plan.text = holder
+        plan.withDescendants = withDescendants
+        plan.since = since
+        plan.unseen = true
+        // The routes of these commands also take the ID of a certificate or a client as the owner.
+        let isID: Bool = FingerprintText.whole(holder) != nil || OAuthClientID.isValid(holder)
+        if !isID { plan.kind = "owner" }
+        let preview: LossPreview = await .atMost(plan, at: remote)
+        if preview.needsConfirmation { try preview.confirm(yes: false) }
+    }
+
+    /// Repeats the request until the member reports that it is complete.
+    ///
+    /// - Parameter earlierUndoIDs: The IDs of what this command has revoked before.
+    /// - Returns: the last response, with the IDs for an undo from all responses.
+    private func run(_ request: Body<AccessRevocationRequestFields>, earlierUndoIDs: [String] = [])
+        async throws(CommandFailure) -> Body<AccessRevocationResultFields>
+    {
+        var undoIDs: [String] = earlierUndoIDs
+        var loss: Body<CredentialLossFields>?
         var body = request
         body.reason = options.reason
         body.wait = options.wait
         let remote = try options.connection.remote()
         for _ in 0..<Self.requestsMax {
-            let response = try await remote.postLong("/1.0/access/revoke", body.object).decoded(
+            var response = try await remote.postLong("/1.0/access/revoke", body.object).decoded(
                 as: AccessRevocationResultFields.self)
             show(response.revoked, count: response.revokedCount, prefix: "revoked: ")
-            if response.complete { return response }
+            undoIDs += response.undoIDs ?? []
+            loss = loss ?? response.ends
+            guard response.complete else { continue }
+            if !undoIDs.isEmpty { response.undoIDs = undoIDs }
+            options.showReversal(
+                of: loss, undoIDs: undoIDs, withDescendants: request.withDescendants || request.onlyDescendants)
+            return response
         }
         throw .refused("new credentials appear as fast as they are revoked; run this command again")
     }
@@ -44,8 +80,10 @@ struct AccessRemoval {
         async throws(CommandFailure)
     {
         if withDescendants { try await requireSupport() }
+        if withDescendants || target.subject != nil { try await confirm(holder, withDescendants: withDescendants) }
         let first = try await options.revokeAndShow(target)
         guard withDescendants else {
+            options.showReversal(of: nil, undoIDs: [first.effect.id])
             try await check(target, of: holder, after: first)
             return try options.checkEffect(first.effect)
         }
@@ -53,7 +91,7 @@ struct AccessRemoval {
             Body {
                 $0.of = holder
                 $0.onlyDescendants = true
-            })
+            }, earlierUndoIDs: [first.effect.id])
         try Self.checkSpelling(of: target, among: response.remaining)
         try options.checkEffect(response.effect)
         _ = showWhatRemains(after: response, of: holder)

@@ -147,7 +147,7 @@ extension ClusterCommand {
             let remote = try connection.remote()
             let status = try await remote.status()
             guard let time = status.time.map(RFC3339.text) else { throw .refused("this member cannot determine the cluster time; correct its clock first (see `credence doctor`)") }
-            try await LossPreview.ofRevokingEverything(before: nil, at: remote)?.confirm(yes: true)
+            try await LossPreview.ofRevokingEverything(before: nil, at: remote).asPermanent.confirm(yes: true)
             if !yes { try Terminal.confirm("Set the time to \(time) and invalidate all existing tokens and API keys?") }
             _ = try await remote.post("/1.0/cluster/time", [:])
             Terminal.error("the log's time has been reset; issue new tokens with `credence token create`")

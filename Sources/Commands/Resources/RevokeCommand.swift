@@ -25,11 +25,12 @@ struct RevokeCommand: Noun {
         defaultSubcommand: RevokeCredentialCommand.self)
 
     struct Undo: Verb {
-        static let configuration = CommandConfiguration(abstract: "Undo one revocation of a subject or a certificate. Other revocations stay in effect.")
-        @Argument(help: "ID of the revocation, as shown by `credence revoke list`.") var id: String
-        @OptionGroup var connection: ConnectionOptions
+        static let configuration = CommandConfiguration(
+            abstract: "Undo one revocation of a subject, a certificate, descendants or everything.",
+            discussion: "The command first counts what will work again. What another revocation covers stays revoked.")
+        @OptionGroup var undo: RevocationUndo
 
-        func perform() async throws(CommandFailure) { try await RevocationCommand.undo(id, connection) }
+        func perform() async throws(CommandFailure) { try await undo.perform() }
     }
 
     struct Token: Verb {
@@ -48,12 +49,13 @@ struct RevokeCommand: Noun {
         @Argument(help: "Subject (sub) of the tokens.") var subject: String
         @Option(help: "Revoke only tokens issued at or before this time: a timestamp, a date (includes the whole day), or an age such as 12h.") var before: String?
         @Flag(help: "Also revoke the certificates, tokens, join tokens and enrollment tokens that this subject created for others.") var withDescendants = false
+        @OptionGroup var confirmation: ConfirmationOptions
         @OptionGroup var options: RevocationOptions
 
         func perform() async throws(CommandFailure) {
             var body = Body<RevocationRequestFields> { $0.subject = subject }
             if let before { body.before = try await Moment.issuedUntil(before, at: options.connection) }
-            try await AccessRemoval(options: options).revoke(body, of: subject, withDescendants: withDescendants)
+            try await AccessRemoval(options: options, confirmation: confirmation).revoke(body, of: subject, withDescendants: withDescendants)
         }
     }
 
@@ -86,6 +88,7 @@ struct RevokeCommand: Noun {
             discussion: "This applies to connections that use the certificate, tokens signed with its key, and tokens bound to it.", shouldDisplay: false)
         @Argument(help: "Name, fingerprint or file of the certificate.", completion: Completion.names("certificates")) var certificate: String
         @Flag(help: "Also revoke the certificates, tokens, join tokens and enrollment tokens that were created with this certificate.") var withDescendants = false
+        @OptionGroup var confirmation: ConfirmationOptions
         @OptionGroup var options: RevocationOptions
 
         func perform() async throws(CommandFailure) {
@@ -104,7 +107,7 @@ struct RevokeCommand: Noun {
                 // As for the `trust` commands. This handles short prefixes and members before 0.4.0.
                 target = try await TrustArgument.whole(certificate, remote)
             }
-            try await AccessRemoval(options: options).revoke(Body { $0.certificate = target }, of: holder ?? target, withDescendants: withDescendants)
+            try await AccessRemoval(options: options, confirmation: confirmation).revoke(Body { $0.certificate = target }, of: holder ?? target, withDescendants: withDescendants)
         }
     }
 
@@ -113,7 +116,7 @@ struct RevokeCommand: Noun {
         @Option(help: "Revoke tokens issued at or before this time: a timestamp, a date (includes the whole day), or an age such as 12h.") var before: String
         @Flag(name: .customLong("keep-api-keys"), help: "Revoke only JWTs.") var keepsAPIKeys: Bool = false
         @Flag(help: "Show how many stored credentials would stop working, and change nothing.") var dryRun: Bool = false
-        @Flag(help: "Do not prompt for confirmation on a terminal.") var yes: Bool = false
+        @OptionGroup var confirmation: ConfirmationOptions
         @OptionGroup var options: RevocationOptions
 
         func perform() async throws(CommandFailure) {
@@ -121,9 +124,9 @@ struct RevokeCommand: Noun {
             if keepsAPIKeys || dryRun { try await remote.requireVersion(minor: 5, alternative: "upgrade this one") }
             let preview = await LossPreview.ofRevokingEverything(
                 before: try await Moment.issuedUntil(before, at: options.connection), keepsAPIKeys: keepsAPIKeys, at: remote)
-            try preview?.confirm(yes: yes || dryRun)
+            try preview.confirm(yes: confirmation.yes || dryRun)
             guard !dryRun else {
-                guard preview != nil else { throw .refused("the member cannot preview this revocation; it needs the admin scope, a quorum and a time in the past") }
+                guard preview.isKnown else { throw .refused("the member cannot preview this revocation; it needs the admin scope, a quorum and a time in the past") }
                 return Terminal.error("This was a dry run, so nothing was revoked.")
             }
             // Tokens may have been issued during the prompt.
@@ -179,6 +182,7 @@ struct RevocationOptions: ParsableArguments {
     /// - Parameter token: what is known of it: its subject, name and end.
     func revoke(_ what: Body<RevocationRequestFields>, of token: JSON? = nil) async throws(CommandFailure) {
         let revocation = try await revokeAndShow(what, of: token)
+        if revocation.canBeUndone == true { showReversal(of: nil, undoIDs: [revocation.effect.id]) }
         for line in PlanText.remainder(revocation.remainder, warnings: revocation.warnings) { Terminal.error(line) }
         try checkEffect(revocation.effect)
     }
@@ -192,8 +196,12 @@ struct RevocationOptions: ParsableArguments {
         try RevocationCheck.require(revocation, count: 1)
         let until = what.before.map { "tokens issued up to \(RFC3339.text($0))" }
         show(revocation.json, effect: revocation.effect, of: Self.described(token) ?? until, isUnstored: revocation.stored == 0)
-        if what.subject ?? what.certificate != nil, connection.format == .table { Terminal.error(PlanText.undoing([revocation.effect.id])[0]) }
         return revocation
+    }
+
+    func showReversal(of loss: Body<CredentialLossFields>?, undoIDs: [String], withDescendants: Bool = false) {
+        guard connection.format == .table else { return }
+        for line in PlanText.reversal(of: loss, undoIDs: undoIDs, withDescendants: withDescendants) { Terminal.error(line) }
     }
 
     func show(_ response: JSON, effect: Body<RevocationEffectFields>, of target: String? = nil, isUnstored: Bool = false) {
@@ -230,15 +238,6 @@ struct RevocationCommand: Noun {
     static let configuration = CommandConfiguration(
         commandName: "revocation", abstract: "List and undo revocations.", shouldDisplay: false, subcommands: [List.self, Remove.self])
 
-    static func undo(_ id: String, _ connection: ConnectionOptions) async throws(CommandFailure) {
-        let result = try await connection.remote().delete("/1.0/revocations/\(PercentEncoding.encode(id))?wait=everywhere").decoded(as: WithdrawalResultFields.self)
-        if let text = connection.format.text(of: result.json) { Terminal.out(text) }
-        let target: String = (result.undone?.subject ?? result.undone?.certificate).map { " of \(Table.printable($0))" } ?? ""
-        let reach: String = result.effect.effectiveEverywhere == true ? " on every member" : ", but not every member has confirmed that"
-        Terminal.error("Revocation \(Table.printable(id))\(target) is undone\(reach).")
-        for warning in result.warnings ?? [] { Terminal.error("WARNING: \(Table.printable(warning))") }
-    }
-
     struct List: Verb {
         static let configuration = CommandConfiguration(abstract: "List revocations, oldest first.")
         @OptionGroup var connection: ConnectionOptions
@@ -256,13 +255,9 @@ struct RevocationCommand: Noun {
     }
 
     struct Remove: Verb {
-        static let configuration = CommandConfiguration(
-            abstract: "Undo the revocation of a subject or a certificate. Revoking a token cannot be undone.")
-        @Argument(help: "ID of the revocation, as shown by `credence revocation list`.") var id: String
-        @OptionGroup var connection: ConnectionOptions
+        static let configuration = CommandConfiguration(abstract: "Undo a revocation. Revoking a token cannot be undone.")
+        @OptionGroup var undo: RevocationUndo
 
-        func perform() async throws(CommandFailure) {
-            try await RevocationCommand.undo(id, connection)
-        }
+        func perform() async throws(CommandFailure) { try await undo.perform() }
     }
 }

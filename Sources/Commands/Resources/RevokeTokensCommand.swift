@@ -23,6 +23,7 @@ extension RevokeCommand {
             help: "Accept IDs in any format, such as the jti of tokens that were signed elsewhere with an imported key."
         )
         var anyFormat = false
+        @OptionGroup var confirmation: ConfirmationOptions
         @OptionGroup var options: RevocationOptions
 
         private static let fileBytesMax = 256 << 20
@@ -36,6 +37,9 @@ extension RevokeCommand {
             let now = try await Moment.now(for: expiresAt, at: options.connection)
             var expiry: Int64?
             if let expiresAt { expiry = try Moment.end(of: expiresAt, option: "--expires-at", .future, now: now) }
+            if confirmation.mayAsk, ids.count > LossPreview.unconfirmedKeysMax {
+                try Terminal.confirm("Revoke \(ids.count) tokens or API keys? This CANNOT be undone.")
+            }
             try await revoke(ids, expiringAt: expiry, at: try options.connection.remote())
         }
 

@@ -169,7 +169,7 @@ extension RoleCommand {
                     "nothing to change; pass --allow, --subject, --scope, --audience, --project or --expires-in-max")
             }
             let change = ChangeRequest(method: .patch, path: RoleCommand.target(name), body: body.object)
-            try await LossPreview.of(change, at: connection.remote())?.confirm(yes: yes || dryRun)
+            try await LossPreview.of(change, at: connection.remote()).confirm(yes: yes || dryRun)
             if dryRun { return try await RoleCommand.preview(Body { $0.change = body }, of: name, connection) }
             try RoleCommand.report(
                 await connection.remote().confirm(.patch, RoleCommand.target(name), body.object), connection.format)
@@ -188,7 +188,7 @@ extension RoleCommand {
 
         func perform() async throws(CommandFailure) {
             let change = ChangeRequest(method: .delete, path: RoleCommand.target(name))
-            try await LossPreview.of(change, at: connection.remote())?.confirm(yes: yes || dryRun)
+            try await LossPreview.of(change, at: connection.remote()).confirm(yes: yes || dryRun)
             if dryRun { return try await RoleCommand.preview(Body { $0.remove = true }, of: name, connection) }
             let result: JSON = try await connection.remote().confirm(.delete, RoleCommand.target(name))
             if let text: String = connection.format.text(of: result) { return Terminal.out(text) }

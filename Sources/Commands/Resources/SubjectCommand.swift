@@ -12,6 +12,8 @@ struct SubjectCommand: Noun {
         static let configuration = CommandConfiguration(
             abstract: "Reject a subject's tokens and API keys, including later ones, until it is resumed.",
             discussion: """
+                OAuth clients and certificates of the same name keep working. The command lists them.
+
                 Example:
                   credence subject suspend customer/42 --reason 'invoice overdue'
                 """)
@@ -61,11 +63,18 @@ struct SubjectCommand: Noun {
             let result: Body<SuspensionResultFields> = try await remote.postLong("/1.0/subjects/" + verb, body.object)
                 .decoded(as: SuspensionResultFields.self)
             if let text: String = connection.format.text(of: result.json) { Terminal.out(text) }
-            for warning in result.warnings { Terminal.error("WARNING: \(Table.printable(warning))") }
+            for line in PlanText.remainder(result.remainder, warnings: result.warnings) { Terminal.error(line) }
             try result.effect.requireEverywhere("change")
-            Terminal.error(
-                "\(Table.printable(subject)) is \(result.suspended ? "suspended on every" : "not suspended on any") member."
-            )
+            Terminal.error(Self.conclusion(of: result))
+        }
+
+        private static func conclusion(of result: Body<SuspensionResultFields>) -> String {
+            let name: String = Table.printable(result.subject)
+            guard result.suspended else { return "\(name) is not suspended on any member." }
+            let text: String = "\(name) is suspended on every member."
+            // A member before 0.6.0 does not report what still works.
+            guard result.remainder.stillWorksCount != 0 else { return text }
+            return text + " That covers its tokens and API keys, but no client or certificate."
         }
     }
 }

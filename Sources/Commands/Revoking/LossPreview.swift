@@ -1,43 +1,78 @@
+import ArgumentParser
 package import Bodies
 import HTTPTypes
 import JOSE
 
-/// Tells the operator how many working credentials a command is about to end.
+/// The option of every command that can end many API keys.
+struct ConfirmationOptions: ParsableArguments {
+    @Flag(help: "Do not prompt for confirmation on a terminal.") var yes: Bool = false
+
+    /// Whether the command may prompt. Otherwise, it need not compute a preview first.
+    var mayAsk: Bool { !yes && Terminal.isInteractive }
+}
+
+/// Tells the operator how many working credentials a command is about to end, and whether that can be undone.
 package struct LossPreview {
     /// On a terminal, ending more API keys than this needs confirmation.
     static let unconfirmedKeysMax: Int64 = 3
+    /// For a member that is too old or too busy to count. It must not prevent an urgent revocation.
+    static var unknown: LossPreview { LossPreview(nil) }
 
-    private let loss: Body<CredentialLossFields>
+    private var loss: Body<CredentialLossFields>?
+    /// True if the command may end fewer credentials than were counted.
+    private var isUpperBound: Bool = false
 
-    package init(_ loss: Body<CredentialLossFields>) { self.loss = loss }
+    package init(_ loss: Body<CredentialLossFields>?) { self.loss = loss }
 
-    /// Nil if no stored credential ends.
+    var isKnown: Bool { loss != nil }
+
+    var needsConfirmation: Bool { loss.map { $0.apiKeys > Self.unconfirmedKeysMax } ?? true }
+
+    /// The preview of a command that ends the same credentials, but cannot be undone.
+    var asPermanent: LossPreview {
+        var preview: LossPreview = self
+        preview.loss?.permanent = true
+        return preview
+    }
+
+    /// Nil if no stored credential ends and nothing else is permanent, or if that is unknown.
     package var text: String? {
-        guard loss.apiKeys > 0 || loss.tokens > 0 || loss.certificates > 0 else { return nil }
-        let keys = PlanText.counted(loss.apiKeys, "API key")
-        let tokens = PlanText.counted(loss.tokens, "stored token")
-        let certificates = PlanText.counted(loss.certificates, "certificate")
-        var text = "With this change, \(keys), \(tokens) and \(certificates) stop working. "
+        guard let loss else { return nil }
+        guard loss.apiKeys > 0 || loss.tokens > 0 || loss.certificates > 0 else {
+            return loss.permanentPart == nil ? nil : permanence
+        }
+        let counts: String = PlanText.counts(keys: loss.apiKeys, tokens: loss.tokens, certificates: loss.certificates)
+        var text = "With this change, \(isUpperBound ? "up to " : "")\(counts) stop working. "
         if let blocked: Int64 = loss.blocked {
             text += "That includes \(blocked) already disabled, suspended or expired. "
         }
-        if loss.permanent { return text + "This CANNOT be undone." }
-        return text + "\(loss.blocked == nil ? "They" : "The others") work again if you reverse the change."
+        return text
+            + (permanence ?? "\(loss.blocked == nil ? "They" : "The others") work again if you reverse the change.")
+    }
+
+    /// Nil if everything can be undone, or if that is unknown.
+    var permanence: String? {
+        guard let loss else { return nil }
+        if loss.permanent { return "This CANNOT be undone." }
+        return loss.permanentPart.map { "This permanently ends \(Table.printable($0)). The rest can be undone." }
     }
 
     /// Prints the preview. Without a terminal, it never stops the command.
     func confirm(yes: Bool) throws(CommandFailure) {
         if let text { Terminal.error(text) }
-        if !yes, Terminal.isInteractive, loss.apiKeys > Self.unconfirmedKeysMax { try Terminal.confirm("Continue?") }
+        guard !yes, Terminal.isInteractive, needsConfirmation else { return }
+        if !isKnown { Terminal.error("The member did not count the credentials that stop working. There may be many.") }
+        try Terminal.confirm("Continue?")
     }
 
-    /// Lets a member rehearse the change. Nil if the member cannot count the affected credentials.
-    static func of(_ change: ChangeRequest, at remote: Remote) async -> LossPreview? {
+    // MARK: Asking a member
+
+    /// Lets a member rehearse the change.
+    static func of(_ change: ChangeRequest, at remote: Remote) async -> LossPreview {
         await rehearsed(Body { $0.steps = [change.rehearsalStep] }, at: remote)
     }
 
-    static func ofRevokingEverything(before: Int64?, keepsAPIKeys: Bool = false, at remote: Remote) async
-        -> LossPreview?
+    static func ofRevokingEverything(before: Int64?, keepsAPIKeys: Bool = false, at remote: Remote) async -> LossPreview
     {
         var request = Body<RehearsalRequestFields>()
         request.steps = []
@@ -47,10 +82,22 @@ package struct LossPreview {
         return await rehearsed(request, at: remote)
     }
 
-    /// Nil if the member does not count them. An older or busy member must not prevent an urgent revocation.
-    private static func rehearsed(_ request: Body<RehearsalRequestFields>, at remote: Remote) async -> LossPreview? {
-        let result: Body<RehearsalFields>? = try? await remote.postLong(PlanRehearsal.path, request.object).decoded(
-            as: RehearsalFields.self)
-        return result?.ends.map(LossPreview.init)
+    /// For the older commands, each of which revokes at most what this plan does.
+    static func atMost(_ request: Body<RevokeRequestFields>, at remote: Remote) async -> LossPreview {
+        var preview = LossPreview((try? await remote.plan(request))?.ends)
+        preview.isUpperBound = true
+        return preview
+    }
+
+    private static func rehearsed(_ request: Body<RehearsalRequestFields>, at remote: Remote) async -> LossPreview {
+        LossPreview((try? await remote.rehearse(request))?.ends)
+    }
+}
+
+extension CommandFailure {
+    /// For the failure of a preview, whether the change itself could still succeed, for example on a busy member.
+    var mayAffectOnlyPreview: Bool {
+        guard let code else { return status == .unreachable }
+        return code != .missingScope && code != .roleForbids
     }
 }

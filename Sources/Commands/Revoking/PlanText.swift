@@ -4,6 +4,8 @@ import Bodies
 enum PlanText {
     /// A revocation can stop very many credentials. What still works needs action, so all of it is shown.
     private static let stopsShownMax: Int = 20
+    /// More revocations than this are undone in a loop.
+    private static let undoCommandsMax: Int = 5
 
     /// - Parameter count: The total number, which can be larger than the number of `entries`.
     static func stops(_ entries: [Body<PlanEntryFields>]?, count: Int64?) -> [String] {
@@ -16,11 +18,32 @@ enum PlanText {
             + (warnings ?? []).map { "WARNING: \(Table.printable($0))" }
     }
 
-    static func undoing(_ ids: [String]) -> [String] {
-        guard ids.count <= stopsShownMax else {
-            return ["To undo this, find the revocations with `credence revoke list`."]
+    /// One command line that undoes all of the revocations. Nil if there are none.
+    static func undoing(_ ids: [String]) -> String? {
+        guard !ids.isEmpty else { return nil }
+        let words: [String] = ids.map(Table.printable)
+        guard ids.count <= undoCommandsMax else {
+            return "To undo this: for id in \(words.joined(separator: " ")); do credence revoke undo $id; done"
         }
-        return ids.map { "To undo this: credence revoke undo \(Table.printable($0))" }
+        return "To undo this: " + words.map { "credence revoke undo \($0)" }.joined(separator: " && ")
+    }
+
+    /// What to print after a revocation: which part of it is permanent, and how to undo the rest.
+    ///
+    /// - Parameter loss: Nil if the member runs a version before 0.6.0.
+    static func reversal(of loss: Body<CredentialLossFields>?, undoIDs: [String], withDescendants: Bool) -> [String] {
+        var permanence: String? = LossPreview(loss).permanence
+        if loss == nil, withDescendants { permanence = "The revocation of the descendants CANNOT be undone." }
+        return [permanence, undoing(undoIDs)].compactMap(\.self)
+    }
+
+    static func administrators(in gain: Body<CredentialGainFields>) -> [String] {
+        section("Administrators among them:", gain.administrators, count: gain.administratorsCount, max: .max)
+    }
+
+    /// For example: `2 API keys, 1 stored token and 0 certificates`.
+    static func counts(keys: Int64, tokens: Int64, certificates: Int64) -> String {
+        "\(counted(keys, "API key")), \(counted(tokens, "stored token")) and \(counted(certificates, "certificate"))"
     }
 
     /// For example: `1 API key` or `2 API keys`.

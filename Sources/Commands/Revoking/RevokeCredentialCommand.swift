@@ -19,7 +19,7 @@ struct RevokeCredentialCommand: Verb {
 
     @Argument(
         help:
-            "A secret, a subject, a certificate file, or the name, ID, hash or fingerprint of a credential, key or issuer. Use - to revoke every secret in up to 4 MiB of standard input.",
+            "A secret, a subject, a certificate file, or the name, ID, hash or fingerprint of a credential, key or issuer. Use - to search up to 4 MiB of standard input for secrets.",
         completion: Completion.names("tokens"))
     var text: String
     @Flag(help: "Show the plan and change nothing.") var dryRun: Bool = false
@@ -42,17 +42,11 @@ struct RevokeCredentialCommand: Verb {
     @Option(help: "Reason to store with the revocation.") var reason: String?
     /// Only `everywhere` is accepted, because the command always waits for every member.
     @Option(help: .hidden) var wait: String?
+    @OptionGroup var confirmation: ConfirmationOptions
     @OptionGroup var connection: ConnectionOptions
 
     private typealias Request = Body<RevokeRequestFields>
     private typealias Plan = Body<RevokeResultFields>
-
-    /// What all requests of one revocation achieved.
-    private struct Revocation {
-        var lastResponse: Plan
-        /// The IDs to pass to `credence revoke undo`.
-        var undoIDs: [String]
-    }
 
     func perform() async throws(CommandFailure) {
         guard since == nil || withDescendants else { throw .usage("--since requires --with-descendants") }
@@ -70,32 +64,83 @@ struct RevokeCredentialCommand: Verb {
             $0.reason = reason
         }
         request.since = try await Moment.since(since, at: connection)
-        request = try await RevocationInput(remote: remote, base: request).request(for: text)
-        let result: Plan = try await send(request, remote)
-        show(
-            result.matches.map { "Matched: " + PlanText.description(of: $0) }
-                + PlanText.stops(result.stops, count: result.stopsCount))
-        guard !dryRun else { return finish(result, "This was a dry run, so nothing was revoked.") }
-        try conclude(try await complete(request, after: result, remote))
+        let requests: RevocationInput.Requests = try await RevocationInput(remote: remote, base: request)
+            .requests(for: text)
+        for warning in requests.warnings { Terminal.error("WARNING: \(Table.printable(warning))") }
+        defer { if requests.isLeak { Terminal.error(Self.limitOfSearch) } }
+        guard !dryRun else {
+            let plan: Plan = try await plan(requests, remote)
+            showStops(of: plan)
+            if let text: String = LossPreview(plan.ends).text ?? LossPreview(plan.ends).permanence {
+                Terminal.error(text)
+            }
+            return finish(plan, "This was a dry run, so nothing was revoked.")
+        }
+        let hasShownPlan: Bool = try await confirm(requests, remote)
+        var results: [Plan] = []
+        for request in requests.all {
+            let first: Plan = try await send(request, remote)
+            if !hasShownPlan { showStops(of: first) }
+            results.append(try await complete(request, after: first, remote))
+        }
+        try conclude(Self.merged(results))
+    }
+
+    private static let limitOfSearch: String =
+        "The search can miss a secret, for example one that is encrypted, compressed or split."
+
+    private func plan(_ requests: RevocationInput.Requests, _ remote: Remote) async throws(CommandFailure) -> Plan {
+        var plans: [Plan] = []
+        for var request in requests.all {
+            request.dryRun = true
+            plans.append(try await send(request, remote))
+        }
+        return Self.merged(plans)
+    }
+
+    /// - Parameter results: At least one.
+    private static func merged(_ results: [Plan]) -> Plan { results.dropFirst().reduce(results[0]) { $0.merging($1) } }
+
+    /// On a terminal, prompts if the plan ends many keys. Returns whether it has shown the plan.
+    private func confirm(_ requests: RevocationInput.Requests, _ remote: Remote) async throws(CommandFailure) -> Bool {
+        guard confirmation.mayAsk else { return false }
+        let plan: Plan
+        do throws(CommandFailure) {
+            plan = try await self.plan(requests, remote)
+        } catch {
+            guard error.mayAffectOnlyPreview else { throw error }
+            try LossPreview.unknown.confirm(yes: false)
+            return false
+        }
+        let preview = LossPreview(plan.ends)
+        // A member before 0.6.0 counts only the entries of the plan.
+        let isSmall: Bool = (plan.stopsCount ?? 0) <= LossPreview.unconfirmedKeysMax
+        guard preview.needsConfirmation, !isSmall else { return false }
+        showStops(of: plan)
+        try preview.confirm(yes: false)
+        return true
     }
 
     /// One request may revoke only part of a plan. This repeats the request for each match until that match is revoked.
-    private func complete(_ request: Request, after first: Plan, _ remote: Remote) async throws(CommandFailure)
-        -> Revocation
+    ///
+    /// - Returns: The last response, with the first one's counts and the IDs for an undo from all responses.
+    private func complete(_ request: Request, after first: Plan, _ remote: Remote) async throws(CommandFailure) -> Plan
     {
-        var revocation = Revocation(lastResponse: first, undoIDs: first.undoIDs ?? [])
-        guard first.outcome == .incomplete else { return revocation }
+        guard first.outcome == .incomplete else { return first }
+        var last: Plan = first
+        var undoIDs: [String] = first.undoIDs ?? []
         for match in first.matches {
             let next = Self.narrowed(request, to: match)
             for _ in 0..<AccessRemoval.requestsMax {
-                let response = try await remote.revoke(next)
-                revocation.lastResponse = response
-                revocation.undoIDs += response.undoIDs ?? []
-                if response.outcome == .revoked { break }
+                last = try await remote.revoke(next)
+                undoIDs += last.undoIDs ?? []
+                if last.outcome == .revoked { break }
             }
-            if revocation.lastResponse.outcome != .revoked { break }
+            if last.outcome != .revoked { break }
         }
-        return revocation
+        if !undoIDs.isEmpty { last.undoIDs = undoIDs }
+        last.ends = first.ends
+        return last
     }
 
     /// The text could match something else by now, so the match is named by its ID. Secrets of tokens are sent again,
@@ -113,11 +158,12 @@ struct RevokeCredentialCommand: Verb {
     }
 
     /// Prints the result, also when it throws because some access may still work.
-    private func conclude(_ revocation: Revocation) throws(CommandFailure) {
-        let result = revocation.lastResponse
+    private func conclude(_ result: Plan) throws(CommandFailure) {
         var conclusion: String?
         defer { finish(result, conclusion) }
-        for line in PlanText.undoing(revocation.undoIDs) where connection.format == .table { Terminal.error(line) }
+        let reversal: [String] = PlanText.reversal(
+            of: result.ends, undoIDs: result.undoIDs ?? [], withDescendants: withDescendants)
+        for line in reversal where connection.format == .table { Terminal.error(line) }
         guard result.outcome == .revoked else {
             throw .refused("some credentials in the plan still work; run this command again")
         }
@@ -144,6 +190,12 @@ struct RevokeCredentialCommand: Verb {
         }
         guard plan.outcome == .noMatch || plan.outcome == .ambiguous else { return plan }
         showChoices(in: plan)
+        if plan.outcome == .noMatch, !StreamArgument.isStandardInput(text), PrivateFile.exists(text) {
+            let command: String = "credence revoke - < \(Table.printable(ShellWord.quoted(text)))"
+            throw .refused(
+                "No credential has this name, so nothing was revoked. To revoke the secrets in this file, run `\(command)`."
+            )
+        }
         throw .refused(Table.cell(plan[\.message]))
     }
 
@@ -162,6 +214,11 @@ struct RevokeCredentialCommand: Verb {
             Terminal.error("\(PlanText.description(of: match))\n    \(Table.printable(choice.command))")
         }
         for name in plan.nearMatches ?? [] { Terminal.error("Did you mean \(Table.printable(name))?") }
+    }
+
+    private func showStops(of plan: Plan) {
+        let matches: [String] = plan.matches.map { "Matched: " + PlanText.description(of: $0) }
+        show(matches + PlanText.stops(plan.stops, count: plan.stopsCount))
     }
 
     private func show(_ lines: [String]) {

@@ -16,7 +16,17 @@ package struct AccessRevocation: Sendable {
         package let change: any Change
         /// The stored items that this change revokes by their ids.
         package var items: [AccessItem] = []
-        package var canBeUndone: Bool = false
+        var undoing: Undoing = .impossible
+
+        /// Whether the caller must report the ID of the committed change for an undo.
+        package var hasUndoID: Bool { undoing == .byOwnID }
+    }
+
+    /// How an action is undone.
+    enum Undoing: Sendable {
+        case impossible, byOwnID
+        /// The undo of an earlier action includes this one.
+        case withEarlierAction
     }
 
     package let holder: Match
@@ -25,13 +35,22 @@ package struct AccessRevocation: Sendable {
     /// The caller's roles, or nil for an administrator.
     let roles: [RoleRecord]?
     private let reason: String?
+    private let groupID: String?
+    /// What the first round ends permanently, in words.
+    private var permanentLoss: String?
     private var isFirstRound = true
     /// The sources of the previous round's graph.
     private var sources: [String: RevokeDescendants.Source] = [:]
 
-    /// - Parameter since: descendants that the holder issued before this second stay valid.
-    package init(of holder: Match, extent: Extent, since: Int64 = 0, reason: String? = nil, roles: [RoleRecord]? = nil)
-    {
+    /// - Parameters:
+    ///   - since: descendants that the holder issued before this second stay valid.
+    ///   - groupID: a random ID for the changes. Without it, the revocation of descendants is permanent. Pass it only
+    ///     if the cluster supports `Feature.reversibleRevocations`.
+    package init(
+        of holder: Match, extent: Extent, since: Int64 = 0, reason: String? = nil, roles: [RoleRecord]? = nil,
+        groupID: String? = nil
+    ) {
+        self.groupID = groupID
         self.roles = roles
         self.holder = holder
         self.extent = extent
@@ -60,49 +79,74 @@ package struct AccessRevocation: Sendable {
     /// - Parameter plan: the plan for the same view, if the caller has it.
     package mutating func nextRound(in view: TokenView, at now: Int64, plan: RevocationPlan? = nil) -> [Action] {
         let graph: AccessGraph = plan?.graph ?? graph(in: view, at: now)
-        let remaining: [AccessItem] = graph.items.filter {
-            !$0.standing.hasEnded && includes($0) && Resolver.isVisible($0, to: roles, in: view.state)
-        }
-        guard isFirstRound || !remaining.isEmpty else { return [] }
-
-        let revokesByTrace = extent != .own && view.state.supports(.issuanceTraces)
-        let traceActions: [Action] = revokesByTrace ? revocations(ofDescendants: graph.sources) : []
-        let laterActions: [Action] = actionsAfterTraces(for: remaining, revokesByTrace: revokesByTrace)
-
-        let ownCertificates: [AccessItem] = remaining.filter { $0.kind == .certificate && !$0.isMade }
-        var actions: [Action] = ownCertificates.map(revocation(ofCertificate:))
-        if isFirstRound, extent != .descendants { actions += revocations(ofHolderIn: graph, view) }
-        actions += traceActions
-        if !laterActions.isEmpty {
-            actions += laterActions
-            // The credentials in `laterActions` could issue others until they were revoked.
-            actions += traceActions
-        }
-
+        if isFirstRound { permanentLoss = plan?.stops.permanentLoss }
+        let actions: [Action] = actions(for: graph, in: view)
+        guard !actions.isEmpty || isFirstRound else { return [] }
         isFirstRound = false
         sources = graph.sources
         return actions
     }
 
-    /// Revokes or removes single items, except for the holder's own certificates, which are revoked first.
-    private func actionsAfterTraces(for remaining: [AccessItem], revokesByTrace: Bool) -> [Action] {
-        let tokens: [AccessItem] = remaining.filter {
-            $0.kind == .token && needsRevocationByID(token: $0, revokesByTrace: revokesByTrace)
+    var canUndoDescendants: Bool { groupID != nil }
+
+    /// The changes of the current round.
+    func actions(for graph: AccessGraph, in view: TokenView) -> [Action] {
+        let included: [AccessItem] = graph.items.filter {
+            includes($0) && Resolver.isVisible($0, to: roles, in: view.state)
         }
-        let descendantCertificates: [AccessItem] = remaining.filter { $0.kind == .certificate && $0.isMade }
+        let remaining: [AccessItem] = included.filter { !$0.standing.hasEnded }
+        guard isFirstRound || !remaining.isEmpty else { return [] }
+
+        let revokesByTrace = extent != .own && view.state.supports(.issuanceTraces)
+        let traceActions: [Action] = revokesByTrace ? revocations(ofDescendantsIn: graph) : []
+        let untraced: [AccessItem] = included.filter { couldBeRevived($0, graph: graph, in: view.state) }
+        let laterActions: [Action] = actionsAfterTraces(for: remaining + untraced) { token in
+            revokesByTrace && graph.covers(token.trace)
+        }
+
+        let ownCertificates: [AccessItem] = remaining.filter { $0.kind == .certificate && !$0.isMade }
+        var actions: [Action] = ownCertificates.map(revocation(ofCertificate:))
+        if isFirstRound, extent != .descendants { actions += revocations(ofHolderIn: graph, view) }
+        let firstTracePosition: Int = actions.count
+        actions += traceActions
+        if isFirstRound, canUndoDescendants, !traceActions.isEmpty { actions[firstTracePosition].undoing = .byOwnID }
+        if !laterActions.isEmpty {
+            actions += laterActions
+            // The credentials in `laterActions` could issue others until they were revoked.
+            actions += traceActions
+        }
+        return actions
+    }
+
+    /// Whether a descendant is revoked already, but would work after an undo because its trace does not name the holder.
+    private func couldBeRevived(_ item: AccessItem, graph: AccessGraph, in state: TrustState) -> Bool {
+        guard isFirstRound, canUndoDescendants, item.isMade, item.standing == .revoked else { return false }
+        guard !graph.covers(item.trace) else { return false }
+        if item.kind == .certificate { return true }
+        return item.kind == .token && !item.isDeleted && !state.revokedTokens.contains(item.id)
+    }
+
+    /// Revokes or removes single items, except for the holder's own certificates, which are revoked first.
+    private func actionsAfterTraces(for items: [AccessItem], isReachedByTrace: (AccessItem) -> Bool) -> [Action] {
+        let tokens: [AccessItem] = items.filter { item in
+            guard item.kind == .token else { return false }
+            // In the first round, tokens are revoked by subject or by trace where possible, and not one by one.
+            return !isFirstRound || (item.isMade && !isReachedByTrace(item))
+        }
+        let descendantCertificates: [AccessItem] = items.filter { $0.kind == .certificate && $0.isMade }
 
         var actions: [Action] = revocations(ofTokens: tokens)
         actions += descendantCertificates.map(revocation(ofCertificate:))
         // Removals come last, so that an interrupted run can still find the descendants of what it removes.
-        actions += remaining.reversed().compactMap(removal)
+        actions += items.reversed().compactMap(removal)
         return actions
     }
 
-    /// In the first round, tokens are revoked by subject or by trace where possible, and not one by one.
-    private func needsRevocationByID(token: AccessItem, revokesByTrace: Bool) -> Bool {
-        guard isFirstRound else { return true }
-        let isReachedByTrace = revokesByTrace && !token.trace.isEmpty
-        return token.isMade && !isReachedByTrace
+    private var holderGroup: RevocationGroup? { groupID.map { RevocationGroup(id: $0, permanentLoss: permanentLoss) } }
+
+    /// Descendants have their own group, so that undoing the holder's revocation does not bring them back.
+    private var descendantsGroup: RevocationGroup? {
+        groupID.map { RevocationGroup(id: $0 + "-descendants", permanentLoss: permanentLoss) }
     }
 
     /// Revokes the holder itself. That also reaches the holder's tokens that are not stored.
@@ -131,12 +175,23 @@ package struct AccessRevocation: Sendable {
             if !isRevokedAsItem { targets.append(.certificate(fingerprint: fingerprint)) }
         }
         let canBeUndone = holder.kind == .owner || holder.kind == .certificate
-        return targets.map { Action(change: Revoke($0, reason: reason), canBeUndone: canBeUndone) }
+        return targets.map { target in
+            var change = Revoke(target, reason: reason)
+            if canBeUndone { change.group = holderGroup }
+            return Action(change: change, undoing: canBeUndone ? .byOwnID : .impossible)
+        }
     }
 
-    private func revocations(ofDescendants sources: [String: RevokeDescendants.Source]) -> [Action] {
-        Self.parts(of: sources.values.sorted { $0.principal < $1.principal }, max: RevokeDescendants.sourcesMax)
-            .map { Action(change: RevokeDescendants($0, reason: reason)) }
+    /// The holder comes first, because the ID for an undo belongs to the first source.
+    private func revocations(ofDescendantsIn graph: AccessGraph) -> [Action] {
+        let all: [RevokeDescendants.Source] = graph.sources.values.sorted { $0.principal < $1.principal }
+        let sources =
+            all.filter { graph.spellings.contains($0.name) } + all.filter { !graph.spellings.contains($0.name) }
+        return Self.parts(of: sources, max: RevokeDescendants.sourcesMax).map { part in
+            Action(
+                change: RevokeDescendants(part, reason: reason, group: descendantsGroup),
+                undoing: canUndoDescendants ? .withEarlierAction : .impossible)
+        }
     }
 
     private func revocations(ofTokens tokens: [AccessItem]) -> [Action] {
@@ -147,7 +202,13 @@ package struct AccessRevocation: Sendable {
     }
 
     private func revocation(ofCertificate item: AccessItem) -> Action {
-        Action(change: Revoke(.certificate(fingerprint: item.id), reason: reason), items: [item], canBeUndone: true)
+        var change = Revoke(.certificate(fingerprint: item.id), reason: reason)
+        if item.isMade, let descendantsGroup {
+            change.group = descendantsGroup.part
+            return Action(change: change, items: [item], undoing: .withEarlierAction)
+        }
+        change.group = holderGroup
+        return Action(change: change, items: [item], undoing: .byOwnID)
     }
 
     private func removal(of item: AccessItem) -> Action? {
@@ -161,21 +222,5 @@ package struct AccessRevocation: Sendable {
 
     private static func parts<Element>(of all: [Element], max: Int) -> [[Element]] {
         stride(from: 0, to: all.count, by: max).map { Array(all[$0..<min($0 + max, all.count)]) }
-    }
-}
-
-extension TokenView {
-    /// The last second in which a token without a trace can have been issued. Nil if no such token can still be valid.
-    /// It is `Int64.max` while the cluster is below the feature level of traces.
-    package func untracedTokensIssuedUntil(at now: Int64) -> Int64? {
-        guard let until = state.untracedUntil else { return nil }
-        guard until != .max else { return until }
-
-        // The value -1 is earlier than any time, and stands for no revocation of all tokens.
-        let allRevokedUntil: Int64 = state.broadRevocations[RevocationTarget.nameOfEverything]?.target.before ?? -1
-        guard allRevokedUntil < until else { return nil }
-        let longestLifetime: Int64 = state.signingKeys.values.map(\.tokenSecondsMax)
-            .reduce(state.settings.tokenSecondsMax, max)
-        return now < until + longestLifetime ? until : nil
     }
 }

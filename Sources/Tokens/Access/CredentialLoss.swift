@@ -13,9 +13,16 @@ package struct CredentialLoss: Sendable, Equatable {
     package private(set) var blockedCount: Int = 0
     /// False if reversing the change makes the credentials work again.
     package let isPermanent: Bool
+    /// What stays lost, in words, if the rest of the change can be reversed.
+    package private(set) var permanentPart: String?
+
+    /// What the deletion of the cluster's own imported key ends.
+    package static let clusterKeyTokens: String = "the tokens from `credence auth create-token`"
 
     package init(from before: TokenView, to after: TokenView, at now: Int64) {
         isPermanent = Self.isPermanent(from: before.state, to: after.state)
+        let removesClusterKey: Bool = before.state.clusterImportedKey != nil && after.state.clusterImportedKey == nil
+        if removesClusterKey, !isPermanent { permanentPart = Self.clusterKeyTokens }
         for record in before.state.certificates.values where Self.isLost(record, from: before, to: after, at: now) {
             certificateCount += 1
             if before.standing(of: record, at: now) != .works { blockedCount += 1 }
@@ -28,8 +35,36 @@ package struct CredentialLoss: Sendable, Equatable {
         }
     }
 
+    /// Counts the items that a plan stops. An item may appear more than once.
+    init(of items: [AccessItem], in state: TrustState, isPermanent: Bool) {
+        self.isPermanent = isPermanent
+        var seenIDs: Set<String> = []
+        for item in items where (item.kind == .token || item.kind == .certificate) && seenIDs.insert(item.id).inserted {
+            if item.kind == .certificate {
+                certificateCount += item.count
+            } else if state.namedTokens[item.id]?.apiKey == nil {
+                tokenCount += item.count
+            } else {
+                apiKeyCount += item.count
+            }
+            if item.standing != .works { blockedCount += item.count }
+        }
+    }
+
+    /// The sum of the plans of one request.
+    package init(of plans: [RevocationPlan]) {
+        isPermanent = plans.allSatisfy(\.loss.isPermanent)
+        if !isPermanent { permanentPart = plans.flatMap(\.stops).distinct.permanentLoss }
+        for loss in plans.map(\.loss) {
+            apiKeyCount += loss.apiKeyCount
+            tokenCount += loss.tokenCount
+            certificateCount += loss.certificateCount
+            blockedCount += loss.blockedCount
+        }
+    }
+
     private static func isPermanent(from old: TrustState, to new: TrustState) -> Bool {
-        if old.revocationOfEverything(forAPIKey: false) != new.revocationOfEverything(forAPIKey: false) { return true }
+        if old.permanentRevocationOfEverything?.id != new.permanentRevocationOfEverything?.id { return true }
         if old.revokedTokens.count < new.revokedTokens.count { return true }
 
         // A role, client or issuer that is created again has another identity.

@@ -46,8 +46,15 @@ extension RuleWords {
                 .subjectSuspended, "its subject was suspended", view.state.suspension(of: token.subject)?.hold,
                 remedy: .resume(subject: token.subject))
         // The only remaining fault of this check is `everythingRevoked`.
-        case .some: failBroadly(.tokenRevoked, revocations[RevocationTarget.nameOfEverything])
+        case .some: failBroadly(.tokenRevoked, revocationOfEverything)
         }
+    }
+
+    /// Of several revocations of all tokens, the newest one whose own cutoff covers the token.
+    private var revocationOfEverything: BroadRevocationRecord? {
+        let records = view.state.revocationsOfEverything.compactMap { $0.applying(toAPIKey: token.isAPIKey) }
+        let covering: BroadRevocationRecord? = records.last { (token.issuedAt ?? 0) <= ($0.target.before ?? 0) }
+        return covering ?? view.state.revocationOfEverything(forAPIKey: token.isAPIKey)
     }
 
     /// The token itself is revoked by its ID, or one of its parents is.
@@ -65,7 +72,7 @@ extension RuleWords {
         let opening =
             "the token descends from \(ExplainerWalk.shown(record.name)), and everything that this credential issued was"
         let cause: String = walk.cause(at: record.createdAt, by: record.createdBy, reason: record.reason)
-        failRevoked(.tokenRevoked, opening, entry: record.id, cause: cause)
+        failRevoked(.tokenRevoked, opening, entry: record.id, cause: cause, canBeUndone: record.group != nil)
     }
 
     /// Reports a disabled key or a suspended subject, with the command that lifts the hold.
@@ -88,7 +95,7 @@ extension RuleWords {
                 "the cutoff is \(IssuerClock.allowanceSeconds(in: view.state)) s later for external issuers, whose clocks may be ahead; \(opening)"
         }
         let cause: String = walk.cause(at: record.createdAt, by: record.createdBy, reason: record.reason)
-        failRevoked(reason, opening, entry: record.id, cause: cause)
+        failRevoked(reason, opening, entry: record.id, cause: cause, canBeUndone: record.isReversible)
     }
 
     /// Says when the token and its oldest parent were issued.
@@ -102,11 +109,15 @@ extension RuleWords {
     }
 
     /// - Parameter opening: the words before "revoked", such as "the token was".
-    private mutating func failRevoked(_ reason: RejectionReason, _ opening: String, entry id: String, cause: String) {
+    private mutating func failRevoked(
+        _ reason: RejectionReason, _ opening: String, entry id: String, cause: String, canBeUndone: Bool = false
+    ) {
         let hint: String =
             switch reason {
             case .certificateRevoked:
                 "use another certificate, or undo the revocation with `credence revoke undo \(id)`"
+            case .tokenRevoked where canBeUndone:
+                "request a new token, or undo the whole revocation with `credence revoke undo \(id)`"
             case .tokenRevoked: "request a new token; a revoked token cannot be restored"
             default: "request a new token"
             }

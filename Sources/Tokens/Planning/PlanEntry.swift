@@ -7,6 +7,8 @@ package struct PlanEntry: Sendable, Equatable {
     package var remedy: Remedy?
     /// More than 1 for an API key that also stands for similar keys, which were too many to list.
     package private(set) var count: Int = 1
+    /// Whether a revocation stops this entry in a way that no undo reverses.
+    package internal(set) var isPermanent: Bool = false
 
     package init(kind: String, id: String = "", summary: String, remedy: Remedy? = nil) {
         self.kind = kind
@@ -57,4 +59,25 @@ extension [PlanEntry] {
         var seen: Set<[String]> = []
         return filter { seen.insert([$0.kind, $0.id]).inserted }
     }
+
+    /// The permanent entries in words, such as `1 OAuth client and 2 join tokens`. Nil if there are none.
+    package var permanentLoss: String? {
+        var counts: [String: Int] = [:]
+        for entry in self where entry.isPermanent { counts[entry.kind, default: 0] += entry.count }
+        var phrases: [String] = Self.nouns.compactMap { kind, noun in
+            counts[kind].map { $0 == 1 ? "1 \(noun)" : "\($0) \(noun)s" }
+        }
+        phrases += Self.classes.filter { counts[$0.key] != nil }.map(\.value)
+        guard let last: String = phrases.popLast() else { return nil }
+        return phrases.isEmpty ? last : phrases.joined(separator: ", ") + " and " + last
+    }
+
+    private static let nouns: KeyValuePairs<String, String> = [
+        "token": "token", "client": "OAuth client", "add_token": "enrollment token", "join_token": "join token",
+    ]
+    /// The other classes of unnamed tokens depend on an entry that is counted.
+    private static let classes: KeyValuePairs<String, String> = [
+        "key_tokens": "the tokens of the key", "issuer_tokens": "the tokens of the issuer",
+        "descendant_tokens": "the unnamed tokens that the owner issued",
+    ]
 }

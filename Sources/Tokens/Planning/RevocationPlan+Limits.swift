@@ -4,10 +4,19 @@ internal import TrustStore
 
 /// What a revocation cannot reach, and what else the operator should know before applying it.
 extension RevocationPlan {
-    /// Stands for the credentials that the caller's roles may not see.
-    static let outsideRole: PlanEntry = PlanEntry(
-        kind: "outside_role",
-        summary: "Related credentials that your role cannot revoke. Ask an administrator to repeat this revocation")
+    /// At most one entry, which stands for the credentials that the caller's roles may not see. It names only the
+    /// holder's own OAuth clients, because their name is within the role's limits.
+    static func outsideRole(_ items: [AccessItem]) -> [PlanEntry] {
+        guard !items.isEmpty else { return [] }
+        let ownClients: [AccessItem] = items.filter { $0.kind == .oauthClient && !$0.isMade }
+        var subject: String = "Related credentials that"
+        if let client: AccessItem = ownClients.first {
+            let clients: String = ownClients.count == 1 ? "The OAuth client" : "The \(ownClients.count) OAuth clients"
+            let others: String = ownClients.count < items.count ? " and related credentials" : ""
+            subject = "\(clients) \"\(client.name)\"\(others), which"
+        }
+        return [PlanEntry(kind: "outside_role", summary: "\(subject) your role cannot revoke. Ask an administrator")]
+    }
 
     /// What this kind of revocation cannot reach.
     static func limits(of revocation: AccessRevocation, in view: TokenView, at now: Int64) -> [PlanEntry] {

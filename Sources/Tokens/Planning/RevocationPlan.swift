@@ -8,6 +8,10 @@ package struct RevocationPlan: Sendable {
     package let stops: [PlanEntry]
     package let stillWorks: [PlanEntry]
     package let warnings: [String]
+    /// The warnings about the holder's identities that the cluster cannot find. They are among `warnings`.
+    let identityWarnings: [String]
+    /// The stored credentials in `stops`.
+    package let loss: CredentialLoss
     /// Whether this view already rejects everything that the revocation is meant to stop.
     package let isEnforced: Bool
     package let graph: AccessGraph
@@ -24,11 +28,14 @@ package struct RevocationPlan: Sendable {
         isEnforced = included.isEmpty && Self.isRevoked(holder, in: view, at: now)
 
         var stopping: [AccessItem] = []
+        var permanence: Permanence?
         if !isApplied {
             stopping = included + Self.dependents(of: included, holder, in: view, at: now).filter(isVisible)
+            permanence = Permanence(of: revocation, graph: graph, in: view, at: now)
         }
         let unnamedTokens: [PlanEntry] = Self.unnamedTokens(of: revocation, graph, stopping, in: view.state)
-        stops = Self.withoutRemedies(unnamedTokens + stopping.map { PlanEntry($0) })
+        stops = Self.stops(classes: unnamedTokens, items: stopping, permanence: permanence)
+        loss = CredentialLoss(of: stopping, in: view.state, isPermanent: permanence?.isTotal ?? false)
 
         var working: [PlanEntry] = []
         // `roles` is nil for an administrator.
@@ -36,7 +43,7 @@ package struct RevocationPlan: Sendable {
             working += Self.limits(of: revocation, in: view, at: now)
             working += Exposure(of: revocation, graph: graph, in: view, at: now).entries
         }
-        if graph.items.contains(where: { !$0.standing.hasEnded && !isVisible($0) }) { working.append(Self.outsideRole) }
+        working += Self.outsideRole(graph.items.filter { !$0.standing.hasEnded && !isVisible($0) })
         let otherIdentities = OtherIdentities(of: revocation, in: view, at: now)
         working += otherIdentities.entries
         // Tokens come last, because there can be very many. Blocked ones follow those that work.
@@ -46,6 +53,7 @@ package struct RevocationPlan: Sendable {
         working += tokens.filter { $0.standing != .works }.map { PlanEntry($0) }
         stillWorks = Self.entries(working, except: stopping)
 
+        identityWarnings = otherIdentities.warnings
         warnings =
             Self.warnings(about: holder, in: view, at: now) + otherIdentities.warnings
             + Self.crlWarnings(for: revocation, graph, in: view, at: now)
@@ -53,10 +61,16 @@ package struct RevocationPlan: Sendable {
     }
 
     /// Keeps one entry for each resource. What the revocation stops needs no further action.
-    private static func withoutRemedies(_ entries: [PlanEntry]) -> [PlanEntry] {
-        var distinct: [PlanEntry] = entries.distinct
-        for position in distinct.indices { distinct[position].remedy = nil }
-        return distinct
+    private static func stops(classes: [PlanEntry], items: [AccessItem], permanence: Permanence?) -> [PlanEntry] {
+        func stopped(_ entry: PlanEntry, isPermanent: Bool?) -> PlanEntry {
+            var stopped: PlanEntry = entry
+            stopped.remedy = nil
+            stopped.isPermanent = isPermanent ?? false
+            return stopped
+        }
+        var entries: [PlanEntry] = classes.map { stopped($0, isPermanent: permanence?.applies(toClass: $0.kind)) }
+        entries += items.map { stopped(PlanEntry($0), isPermanent: permanence?.applies(to: $0)) }
+        return entries.distinct
     }
 
     /// Keeps one entry for each resource that is not among the items.

@@ -60,3 +60,13 @@ extension TokenView {
         return hadEntry || path.strangers.contains { revocations[RevocationTarget.name(ofFormerAuthority: $0)] != nil }
     }
 }
+
+extension TokenView {
+    /// For a token that is rejected as `tokenRevoked`, whether an undo could make it valid again.
+    package func mayUndoRevocation(of token: VerifiedToken) -> Bool {
+        let ids: [String] = [token.tokenID] + token.lineage.tokenIDs
+        if ids.contains(where: { state.revokedTokens.contains($0) }) { return false }
+        if state.revocation(covering: token.trace)?.group != nil { return true }
+        return state.revocationsOfEverything.contains(where: \.isReversible)
+    }
+}

@@ -159,7 +159,10 @@ enum ModelOperations {
             "POST /1.0/cluster/successor", "POST /1.0/cluster/declare-gone",
         ],
         "It gives the caller no new secret. TrustChangeTests checks that it is recorded for review.": [
-            "PUT /1.0/cluster/certificate", "PATCH /1.0/authorities/{fingerprint}", "DELETE /1.0/revocations/{id}",
+            "PUT /1.0/cluster/certificate", "PATCH /1.0/authorities/{fingerprint}",
+        ],
+        "UndoModelTests covers it, and TrustChangeTests checks that it is recorded for review.": [
+            "DELETE /1.0/revocations/{id}"
         ],
     ]
 }

@@ -36,11 +36,15 @@ enum RehearsalEndpoint {
         let routes: [EndpointTable.Route] = try steps.map(route)
         try await exchange.member.readBarrier(timeout: exchange.conditions.timeout)
         let rehearsal = Rehearsal(startingFrom: exchange.member.view)
+        var restores: Body<CredentialGainFields>?
+        if let id: String = request.undo { restores = try await undo(id, in: rehearsal, as: exchange) }
         let before: TokenView = rehearsal.view.tokens
         var result = await run(steps, at: routes, in: rehearsal, as: exchange)
+        result.restores = restores
         let now: Int64 = exchange.member.time.roughSeconds
         if request.revokeEverything {
-            let revocation = Revoke(.everything(before: request.before), reason: nil, keepsAPIKeys: request.keepAPIKeys)
+            var revocation = Revoke(.everything(before: request.before), reason: nil, keepsAPIKeys: request.keepAPIKeys)
+            revocation.isReversible = before.state.supports(.reversibleRevocations)
             _ = try rehearsal.apply(revocation, by: exchange.actor, at: now)
         }
         // Counting reads every stored token, so it is skipped if all steps are creations, which invalidate none.
@@ -49,6 +53,17 @@ enum RehearsalEndpoint {
                 try await exchange.offLoop { CredentialLoss(from: before, to: rehearsal.view.tokens, at: now) })
         }
         return result
+    }
+
+    private static func undo(_ id: String, in rehearsal: Rehearsal, as exchange: Exchange) async throws
+        -> Body<CredentialGainFields>
+    {
+        let before: TokenView = rehearsal.view.tokens
+        let now: Int64 = exchange.member.time.roughSeconds
+        _ = try rehearsal.apply(WithdrawRevocation(id: id), by: exchange.actor, at: now)
+        return PlanReport.describe(
+            try await exchange.offLoop { CredentialGain(undoing: id, from: before, to: rehearsal.view.tokens, at: now) }
+        )
     }
 
     /// Continues after a step that fails. Stops at a step after which the caller would no longer be an administrator.

@@ -47,7 +47,7 @@ enum RevocationEndpoints {
 
     private static let withdrawal = EndpointDocument(
         id: "deleteRevocation", tag: .revocations, access: .admin, result: WithdrawalResultFields.schema,
-        summary: "Withdraw the revocation of a subject or a certificate. Token revocations cannot be withdrawn",
+        summary: "Undo the revocation of a subject, a certificate, descendants or all tokens. What another revocation covers stays revoked",
         statuses: [200, 409],
         exceptions: [.ifMatch: "A revocation never changes."])
 
@@ -94,7 +94,8 @@ enum RevocationDescription: Sendable {
             if let since = record.periods.last?.since, since > 0 { body.since = since }
             body.before = record.createdAt
             (body.reason, body.createdAt, body.createdBy) = (record.reason, record.createdAt, record.createdBy)
-        case .broad(let record):
+        case .broad(let stored):
+            let record: BroadRevocationRecord = stored.alone
             (body.id, body.kind) = (record.id, record.target.kind.rawValue)
             switch record.target {
             case .subject(let subject, _): body.subject = subject
@@ -110,7 +111,16 @@ enum RevocationDescription: Sendable {
         }
         body.index = Int64(clamping: place.index.rawValue)
         body.label = Body(ofToken: body.tokenID, in: state)
+        if canBeUndone { body.canBeUndone = true }
         return body
+    }
+
+    private var canBeUndone: Bool {
+        switch self {
+        case .token: false
+        case .descendants(let record): record.group != nil
+        case .broad(let record): record.canBeWithdrawn
+        }
     }
 }
 

@@ -22,6 +22,10 @@ struct ImportPlan: Sendable {
     private(set) var corrections: [EditAPIKeys] = []
     /// How stored keys differ from their entries in the request. They are applied only if `updates` is set.
     private var edits: [APIKeyEdit] = []
+    /// The descriptions of the first edits that give access, and of the first other ones.
+    private var gains: [String] = []
+    private var otherDifferences: [String] = []
+    private var gainsCount: Int64 = 0
     /// The number of keys with each outcome, in the order of `ImportAPIKeys.Outcome`.
     private var counts = [Int](repeating: 0, count: ImportAPIKeys.Outcome.allCases.count)
 
@@ -70,7 +74,8 @@ struct ImportPlan: Sendable {
         } else if !edits.isEmpty {
             result.different = Int64(edits.count)
         }
-        result.differences = edits.prefix(Self.differencesMax).map(Self.describe).unlessEmpty
+        result.differences = Array((gains + otherDifferences).prefix(Self.differencesMax)).unlessEmpty
+        if gainsCount > 0 { result.gainingAccess = gainsCount }
         return result
     }
 
@@ -103,5 +108,18 @@ struct ImportPlan: Sendable {
             if edit.isReversibleByRole(in: state) { isReversibleByRole = true }
         }
         edits.append(edit)
+        note(edit, in: state)
+    }
+
+    private mutating func note(_ edit: APIKeyEdit, in state: TrustState) {
+        guard edit.givesAccess(in: state) else {
+            if otherDifferences.count < Self.differencesMax { otherDifferences.append(Self.describe(edit)) }
+            return
+        }
+        gainsCount += 1
+        guard gains.count < Self.differencesMax else { return }
+        let leavesSuspension: Bool =
+            state.suspension(of: edit.subject) != nil && state.suspension(of: edit.newSubject ?? edit.subject) == nil
+        gains.append(Self.describe(edit) + (leavesSuspension ? " (leaves a suspension)" : " (gains access)"))
     }
 }

@@ -54,7 +54,8 @@ struct RoleTokenAccess {
             let freshness: Freshness = exchange.member.freshness(of: exchange.view)
             return found.judged(
                 byMemberFresh: freshness.isFresh, vouching: freshness.vouches,
-                ageMilliseconds: freshness.ageMilliseconds, isRejectionFinal: found.reason == .tokenRevoked)
+                ageMilliseconds: freshness.ageMilliseconds,
+                isRejectionFinal: found.reason == .tokenRevoked && exchange.state.revokedTokens.contains(id))
         }
         try requireMayExplain(text)
         return exchange.member.explain(Array(text.utf8), in: exchange.view, expecting: expectation)

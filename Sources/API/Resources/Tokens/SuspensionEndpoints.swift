@@ -81,7 +81,22 @@ enum SuspensionEndpoints {
                 "The subject was also revoked, so its older tokens stay rejected. See `credence revoke list`.")
         }
         result.effect = await exchange.effect(wait: body.wait, default: .everywhere)
+        if isSuspended { await addRemainder(to: &result, exchange) }
         return .sync(result.json)
+    }
+
+    /// The suspension is committed, so a busy member must not turn the response into an error.
+    private static func addRemainder(to result: inout Body<SuspensionResultFields>, _ exchange: Exchange) async {
+        let subject: String = result.subject
+        let roles: [RoleRecord]? = RevokeEndpoint.roles(of: exchange)
+        let remainder: SuspensionRemainder? = try? await exchange.offLoop { [member = exchange.member] in
+            SuspensionRemainder(of: subject, roles: roles, in: member.view.tokens, at: member.time.roughSeconds)
+        }
+        guard let remainder else {
+            return result.warnings.append("The member was too busy to check what still works. Repeat the request.")
+        }
+        result.remainder = PlanReport.remainder(remainder.stillWorks)
+        result.warnings += remainder.warnings
     }
 
     /// Throws unless the newest state has the result that the request wanted.

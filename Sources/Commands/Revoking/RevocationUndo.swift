@@ -1,0 +1,84 @@
+import ArgumentParser
+import Bodies
+import HTTP
+import HTTPTypes
+import JOSE
+import Notation
+
+/// The arguments and the work that `revoke undo` and `revocation remove` share.
+struct RevocationUndo: ParsableArguments {
+    @Argument(help: "ID of the revocation, as shown by `credence revoke list`.") var id: String
+    @Flag(help: "Show how many stored credentials would work again, and change nothing.") var dryRun: Bool = false
+    @OptionGroup var confirmation: ConfirmationOptions
+    @OptionGroup var connection: ConnectionOptions
+
+    func perform() async throws(CommandFailure) {
+        let remote: Remote = try connection.remote()
+        guard !dryRun else { return try await rehearse(at: remote) }
+        let gain: Body<CredentialGainFields>? = try await gainIfAvailable(at: remote)
+        for line in gain.map(Self.lines) ?? [] { Terminal.error(line) }
+        try confirm(gain)
+
+        let result: Body<WithdrawalResultFields> = try await remote.call(
+            .delete, Remote.waitingEverywhere("/1.0/revocations/\(PercentEncoding.encode(id))"), body: nil,
+            timeout: Remote.uploadTimeout
+        ).decoded(as: WithdrawalResultFields.self)
+        if let text = connection.format.text(of: result.json) { Terminal.out(text) }
+        let reach: String =
+            result.effect.effectiveEverywhere == true ? " on every member" : ", but not every member has confirmed that"
+        Terminal.error("Revocation \(Table.printable(id))\(Self.target(of: result.undone)) is undone\(reach).")
+        for warning in result.warnings ?? [] { Terminal.error("WARNING: \(Table.printable(warning))") }
+    }
+
+    private func rehearse(at remote: Remote) async throws(CommandFailure) {
+        try await remote.requireVersion(minor: 6, alternative: "upgrade this one")
+        guard let gain: Body<CredentialGainFields> = try await gain(at: remote) else {
+            throw .refused("the member did not count the credentials that would work again")
+        }
+        if let text = connection.format.text(of: gain.json) { Terminal.out(text) }
+        for line in Self.lines(gain) { Terminal.error(line) }
+        Terminal.error("This was a dry run, so nothing was undone.")
+    }
+
+    private func gain(at remote: Remote) async throws(CommandFailure) -> Body<CredentialGainFields>? {
+        var request = Body<RehearsalRequestFields>()
+        request.steps = []
+        request.undo = id
+        return try await remote.rehearse(request).restores
+    }
+
+    /// Nil if the member is too old or too busy to count. Throws if it would reject the undo itself.
+    private func gainIfAvailable(at remote: Remote) async throws(CommandFailure) -> Body<CredentialGainFields>? {
+        guard try await remote.olderVersion(than: 6) == nil else { return nil }
+        do throws(CommandFailure) {
+            return try await gain(at: remote)
+        } catch {
+            guard error.mayAffectOnlyPreview else { throw error }
+            return nil
+        }
+    }
+
+    private func confirm(_ gain: Body<CredentialGainFields>?) throws(CommandFailure) {
+        guard confirmation.mayAsk else { return }
+        if let gain {
+            guard gain.administratorsCount > 0 || gain.apiKeys > LossPreview.unconfirmedKeysMax else { return }
+        } else {
+            Terminal.error("The member did not count the credentials that work again.")
+        }
+        try Terminal.confirm("Undo the revocation?")
+    }
+
+    private static func lines(_ gain: Body<CredentialGainFields>) -> [String] {
+        let counts: String = PlanText.counts(keys: gain.apiKeys, tokens: gain.tokens, certificates: gain.certificates)
+        var text: String = "This undo brings back \(counts). "
+        if gain.blocked > 0 { text += "Of these, \(gain.blocked) stay disabled, suspended or expired. " }
+        return [text + "Unnamed tokens are not counted."] + PlanText.administrators(in: gain)
+    }
+
+    private static func target(of revocation: Body<RevocationFields>?) -> String {
+        guard let revocation else { return "" }
+        guard revocation.kind != "everything" else { return " of all tokens" }
+        guard let name: String = revocation.subject ?? revocation.certificate else { return "" }
+        return (revocation.kind == "descendants" ? " of the descendants of " : " of ") + Table.printable(name)
+    }
+}

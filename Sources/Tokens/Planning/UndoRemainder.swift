@@ -1,0 +1,72 @@
+internal import HashTreeCollections
+internal import Notation
+package import TrustStore
+
+/// What stays revoked after an undo, in one sentence for each reason.
+package struct UndoRemainder {
+    package private(set) var warnings: [String] = []
+    private let view: TokenView
+    private let now: Int64
+
+    /// - Parameter view: The view after the undo.
+    package init(after undone: BroadRevocationRecord, in view: TokenView, at now: Int64) {
+        self.view = view
+        self.now = now
+        addPermanentLoss(undone.hasRemovedClusterKey ? CredentialLoss.clusterKeyTokens : undone.group?.permanentLoss)
+        if let other: BroadRevocationRecord = view.state.broadRevocations[undone.target.name] {
+            let undoID: String? = other.canBeWithdrawn ? view.state.undoID(of: other) : nil
+            warnings.append("Another revocation still applies. " + Self.advice(undoID: undoID))
+        }
+        switch undone.target {
+        case .subject(let subject, _):
+            if view.state.suspension(of: subject) != nil {
+                let command: String = Remedy.resume(subject: subject).command
+                warnings.append("The subject is suspended. To resume it, run `\(command)`.")
+            }
+            addRevokedItems(of: .holder(subject))
+            addRevocationOfDescendants(of: subject)
+        case .certificate(let fingerprint), .formerCertificate(let fingerprint, _):
+            addRevokedItems(of: .known(.certificate, id: fingerprint))
+            addRevocationOfDescendants(of: fingerprint)
+        case .key, .everything, .issuer, .session, .formerAuthority: break
+        }
+    }
+
+    /// - Parameter view: The view after the undo.
+    package init(after undone: DescendantRevocationRecord, in view: TokenView, at now: Int64) {
+        self.view = view
+        self.now = now
+        addPermanentLoss(undone.group?.permanentLoss)
+        addRevocationOfDescendants(of: undone.name)
+        let graph = AccessGraph(of: .holder(undone.name), since: undone.periods.first?.since ?? 0, in: view, at: now)
+        addRevoked(among: graph.items.filter(\.isMade), "the stored credentials that it issued")
+    }
+
+    private static func advice(undoID: String?) -> String {
+        guard let undoID else { return "It is permanent." }
+        return "To undo it too, run `credence revoke undo \(undoID)`."
+    }
+
+    private mutating func addPermanentLoss(_ loss: String?) {
+        guard let loss else { return }
+        warnings.append("The same command permanently ended \(loss). The undo does not change that.")
+    }
+
+    private mutating func addRevocationOfDescendants(of name: String) {
+        guard let record = view.state.descendantRevocations(of: Principal.digest(of: name)).last else { return }
+        let advice: String = Self.advice(undoID: record.group == nil ? nil : record.id)
+        warnings.append("A revocation of the credentials that it issued still applies. " + advice)
+    }
+
+    private mutating func addRevokedItems(of holder: Match) {
+        let items: [AccessItem] = AccessGraph(of: holder, in: view, at: now).items
+        addRevoked(among: items.filter { !$0.isMade }, "its stored credentials")
+    }
+
+    /// Deleted certificates are not counted.
+    private mutating func addRevoked(among items: [AccessItem], _ description: String) {
+        let count: Int64 = items.filter { !$0.isDeleted && $0.standing == .revoked }.total
+        guard count != 0 else { return }
+        warnings.append("Other revocations still cover \(count) of \(description). See `credence revoke list`.")
+    }
+}

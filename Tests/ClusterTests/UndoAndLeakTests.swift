@@ -1,0 +1,74 @@
+import Testing
+
+extension ClusterTests {
+    @Suite("Undoing mass revocations, and revoking from leaked text")
+    struct UndoAndLeakTests {
+        private static let newKey = "credence token create --api-key --scope orders --audience api --subject"
+
+        @Test("the printed commands undo a revocation of descendants and of everything, also after a restore")
+        func undo() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
+                try await shell.run(
+                    """
+                    backend=$(credence token create --subject backend --scope admin)
+                    as() { CREDENCE_TOKEN=$backend "$@" --ca ca.crt --address \(await cluster[0].address); }
+                    for n in 1 2 3 4; do as \(Self.newKey) customer/$n > key; done
+                    as credence trust issue --name deputy --out deputy
+                    as credence client create portal --scope read
+                    credence snapshot save backup --key-in-clear
+                    works() { credence token verify - --audience api < key; }
+                    undo() { bash -ec "$(sed -n 's/^To undo this: //p' said)" 2> undone; }
+
+                    credence revoke backend --with-descendants --accept-remaining 2> said
+                    grep 'permanently ends 1 OAuth client' said
+                    works && exit 1
+                    id=$(grep -oE '[0-9]+$' said | tail -n 1)
+                    echo no | script -qec "credence revoke undo $id" /dev/null > declined && exit 1
+                    grep 'Certificate "deputy"' declined
+                    credence revoke undo "$id" --dry-run --format json | jq -e '.api_keys == 4 and .administrators_count == 1'
+                    works && exit 1
+                    undo
+                    grep 'permanently ended 1 OAuth client' undone
+                    works
+                    credence trust explain deputy.crt
+
+                    credence revoke everything --before now 2> said
+                    works && exit 1
+                    undo
+                    works
+                    credence audit export later.audit
+                    """)
+                try await cluster.kill(cluster[0])
+                let restored = try await cluster.newMember("r1")
+                try await shell.run(
+                    "credence snapshot restore backup --audit-export later.audit --yes --data \(restored.data) --name r1 --advertise \(restored.address) --encrypt-keystore false"
+                )
+                try await cluster.start(restored)
+                try await shell.run("credence token verify - --audience api --data \(restored.data) < key")
+            }
+        }
+
+        @Test("a long log is sent in batches, and binary input or a file name gets advice")
+        func leak() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
+                try await shell.run(
+                    """
+                    \(Self.newKey) a --prefix aaa > first; \(Self.newKey) b --prefix zzz > last
+                    credence trust issue --name device --out device --restricted
+                    { cat first; seq -f 'm-request-%012g' 25000; base64 < device.key; echo; base64 < last; } > app.log
+                    credence revoke app.log 2> said && exit 1
+                    grep -F 'credence revoke - < app.log' said
+                    grep -e --unseen said && exit 1
+                    gzip < app.log | credence revoke - 2> said && exit 1
+                    grep 'compressed with gzip' said
+                    credence revoke - --format json < app.log | jq -e '.outcome == "revoked" and (.matches | length) == 3'
+                    for key in first last; do credence token verify - --audience api < $key && exit 1; done
+                    credence trust explain device.crt && exit 1
+                    true
+                    """)
+            }
+        }
+    }
+}
