@@ -94,6 +94,21 @@ def descendants(desk, cluster):
     page.sees("revoked everything issued by ivan")
 
 
+@flow("undoing a revocation of descendants first lists the administrators that come back")
+def undo_descendants(desk, cluster):
+    own = mint(cluster, subject="judy", scopes=["admin"])
+    stored = post_as(cluster, own, "/1.0/tokens", {"subject": "deputy", "scopes": ["admin"], "name": "deputy key"})["token"]
+    cluster.members[0].post("/1.0/clients", {"name": "judy", "scopes": ["read"]})
+    revoked = cluster.members[0].post("/1.0/revoke", {"text": "judy", "kind": "owner", "with_descendants": True})
+    page = desk.admin(f"revocations/{revoked['undo_ids'][-1]}")
+    page.open_dialog("Undo")
+    page.sees("This brings back 0 API keys, 1 stored token and 0 certificates")
+    page.sees('Token "deputy key" of deputy')
+    page.submit("Undo")
+    page.sees("permanently ended 1 OAuth client")
+    assert [cluster.members[0].post("/1.0/tokens/verify", {"token": token})["valid"] for token in (own, stored)] == [False, True]
+
+
 @flow("the debugger shows who revoked a token and why, and never its signature", long=True)
 def explain_revocation(desk, cluster):
     token = mint(cluster, subject="ci-runner")

@@ -2,13 +2,13 @@
 
 import { post } from './api.js';
 import { openDialog, presentResult } from './dialog.js';
-import { h } from './dom.js';
 import { reasonField } from './fields.js';
 import { optional, seconds } from './input.js';
+import { entryList, lossText, permanence, remainder } from './plan.js';
 import { propagation } from './propagation.js';
 import { hasScope } from './session.js';
 import { cli } from './shell.js';
-import { kindLabel, list, now, number, shortId } from './text.js';
+import { kindLabel, list, now, shortId } from './text.js';
 import { notice } from './widgets.js';
 
 const stopsListedMax = 10;
@@ -18,16 +18,6 @@ const roundsMax = 50;
 const matchName = match => match.name || shortId(match.id);
 const plan = body => post('/revoke', { ...body, dry_run: true });
 const couldBeSecret = text => /eyJ|[0-9a-z]{32}/i.test(text);
-
-function entryList(title, entries, total) {
-  return total > 0 && h('section', h('h3', title), h('ul.bullets',
-    entries.map(entry => h('li', entry.summary, entry.command && h('div.small', h('code', entry.command)))),
-    total > entries.length && h('li', `and ${number(total - entries.length)} more`)));
-}
-
-const remainder = result => [
-  entryList('Still works', result.still_works, result.still_works_count), ...result.warnings.map(warning => notice('warn', warning)),
-];
 
 /**
  * @param {string} [text] fills in the identifier
@@ -92,6 +82,7 @@ function confirm(body, found, options) {
       found.near_matches?.length > 0 && notice('warn', `Did you mean ${list(found.near_matches, 'or')}?`),
       entryList('Stops working', found.stops.slice(0, stopsListedMax), found.stops_count),
       ...remainder(found),
+      found.ends.api_keys > 1 ? lossText(found.ends) : permanence(found.ends),
     ],
     fields: [reasonField],
     confirmation: () => (match.kind === 'key' ? match.id : null),

@@ -7,6 +7,7 @@ import { h } from './dom.js';
 import { reasonField } from './fields.js';
 import { durationText, optional, seconds, words } from './input.js';
 import { lifetimeMax } from './permissions.js';
+import { remainder } from './plan.js';
 import { presentSecret } from './secret.js';
 import { hasScope } from './session.js';
 import { cleared, cli } from './shell.js';
@@ -28,7 +29,9 @@ function parseMetadata(text) {
 const unconfirmed = 'The change is stored, but not every member has confirmed it. Check the Members page.';
 
 async function everywhere(change) {
-  if (!(await change).effective_everywhere) throw new Error(unconfirmed);
+  const result = await change;
+  if (!result.effective_everywhere) throw new Error(unconfirmed);
+  return result;
 }
 
 /** Edits a key, and returns whether its role can reverse the edit. That is the only notice of this route. */
@@ -125,5 +128,7 @@ export function toggleSuspension(subject, isSuspended) {
     command: ({ reason }) => cli(`subject ${verb}`, { reason }, subject),
     button, isDestructive: !isSuspended,
     submit: ({ reason }, key) => everywhere(post(`/subjects/${verb}`, { subject, reason: optional(reason) }, key)),
+    then: result => (result.still_works_count || result.warnings.length
+      ? presentResult(isSuspended ? 'Resumed' : 'Suspended', remainder(result)) : closeDialog()),
   });
 }

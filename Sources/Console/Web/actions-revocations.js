@@ -1,25 +1,35 @@
-// The dialogs that create and withdraw revocations.
+// The dialogs that create and undo revocations.
 
 import { path, post, remove } from './api.js';
-import { openDialog, returnTo } from './dialog.js';
+import { openDialog, presentResult, returnTo } from './dialog.js';
 import { reasonField } from './fields.js';
 import { optional } from './input.js';
+import { credentialCounts, entryList, lossText, warnings } from './plan.js';
 import { presentPropagation } from './propagation.js';
 import { hasScope } from './session.js';
 import { cli } from './shell.js';
-import { now, shortId } from './text.js';
+import { now } from './text.js';
 
-export const revokeEverything = () => openDialog({
-  title: 'Revoke all tokens?',
-  description: 'Every member will reject all tokens and API keys that were issued so far, including yours. This cannot be undone.',
-  fields: [reasonField],
-  confirmation: () => 'everything',
-  command: ({ reason }) => cli('revoke everything', { before: 'now', reason }),
-  button: 'Revoke', isDestructive: true,
-  // This is the member's time. With a slow browser clock, the newest tokens would stay valid.
-  submit: ({ reason }, key) => post('/revocations', { before: Math.ceil(now() / 1000), reason: optional(reason) }, key),
-  then: presentPropagation,
-});
+/** Resolves to null if the member cannot count, which must not prevent the change. */
+const rehearse = body => post('/rehearsals', { steps: [], ...body }).catch(() => null);
+
+export async function revokeEverything() {
+  const loss = (await rehearse({ revoke_everything: true }))?.ends;
+  openDialog({
+    title: 'Revoke all tokens?',
+    description: [
+      'Every member will reject all tokens and API keys that were issued so far, including yours.',
+      loss ? lossText(loss) : 'The member could not count them, or tell whether this can be undone.',
+    ],
+    fields: [reasonField],
+    confirmation: () => 'everything',
+    command: ({ reason }) => cli('revoke everything', { before: 'now', reason }),
+    button: 'Revoke', isDestructive: true,
+    // This is the member's time. With a slow browser clock, the newest tokens would stay valid.
+    submit: ({ reason }, key) => post('/revocations', { before: Math.ceil(now() / 1000), reason: optional(reason) }, key),
+    then: presentPropagation,
+  });
+}
 
 /** Pass `token` if it is available: an external issuer's token cannot be revoked by its `jti` claim. */
 export const revokeToken = ({ token, id, subject }) => openDialog({
@@ -32,11 +42,21 @@ export const revokeToken = ({ token, id, subject }) => openDialog({
   then: presentPropagation,
 });
 
-export const withdrawRevocation = ({ id, subject, certificate }) => openDialog({
-  title: 'Withdraw this revocation?',
-  description: `The credentials of ${subject ?? shortId(certificate)} become valid again, unless another revocation covers them.`,
-  command: () => cli('revoke undo', {}, id),
-  button: 'Withdraw', isDestructive: true,
-  submit: (_, key) => remove(path`/revocations/${id}`, key),
-  then: returnTo('#/revocations'),
-});
+export async function undoRevocation({ id }) {
+  const gain = (await rehearse({ undo: id }))?.restores;
+  openDialog({
+    title: 'Undo this revocation?',
+    description: [
+      gain ? `This brings back ${credentialCounts(gain)}. Unnamed tokens are not counted.` : 'The member could not count the credentials that work again.',
+      gain && entryList('Administrators among them', gain.administrators, gain.administrators_count),
+      'What another revocation covers stays revoked.',
+    ],
+    command: () => cli('revoke undo', {}, id),
+    button: 'Undo', isDestructive: true,
+    submit: (_, key) => remove(path`/revocations/${id}`, key),
+    then: result => {
+      returnTo('#/revocations')();
+      if (result.warnings?.length) addEventListener('hashchange', () => presentResult('Undone', warnings(result)), { once: true });
+    },
+  });
+}

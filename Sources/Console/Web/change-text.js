@@ -49,7 +49,7 @@ const sentences = {
   revoke_token: 'revoked token {token_id}',
   revoke_tokens: 'revoked {count} tokens',
   revoke_descendants: 'revoked everything issued by {of}',
-  withdraw_revocation: 'withdrew revocation {id}',
+  withdraw_revocation: 'undid revocation {id}',
   forget_broad_revocations: 'cleaned up obsolete revocations',
   forget_revocations: 'cleaned up the revocations of expired tokens',
 

@@ -1,7 +1,7 @@
 // The revocations, and whether every member enforces them.
 
 import { revokeAccess } from './actions-access.js';
-import { revokeEverything, withdrawRevocation } from './actions-revocations.js';
+import { revokeEverything, undoRevocation } from './actions-revocations.js';
 import { get, path } from './api.js';
 import { changeButton, changeButtonIf } from './dialog.js';
 import { h, link } from './dom.js';
@@ -52,7 +52,7 @@ async function details(view) {
   if (!revocation.effective_everywhere) setTimeout(view.refresh, propagationPollMs);
   return [
     detailsHeader(view, `Revocation ${view.id}`, null,
-      ['subject', 'certificate'].includes(revocation.kind) && changeButton('Withdraw', () => withdrawRevocation(revocation), 'danger')),
+      revocation.can_be_undone && changeButton('Undo', () => undoRevocation(revocation), 'danger')),
     revocation.kind && panel(null, null, facts({
       Type: kind(revocation),
       Target: target(revocation),
