@@ -61,6 +61,9 @@ extension ClusterTests {
                     credence revoke app.log 2> said && exit 1
                     grep -F 'credence revoke - < app.log' said
                     grep -e --unseen said && exit 1
+                    cat first ca.crt > prod.env
+                    credence revoke prod.env --dry-run 2> said && exit 1
+                    grep -F 'credence revoke - --dry-run < prod.env' said
                     gzip < app.log | credence revoke - 2> said && exit 1
                     grep 'compressed with gzip' said
                     credence revoke - --format json < app.log | jq -e '.outcome == "revoked" and (.matches | length) == 3'

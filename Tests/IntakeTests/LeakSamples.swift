@@ -20,7 +20,7 @@ enum LeakSamples {
 
 /// The ways in which ordinary programs write a text into a log, a file or a message.
 enum LeakEncoding: CaseIterable {
-    case json, phpJSON, url, shellQuotes, shellBackslashes, nginx, rsyslog, html, color
+    case json, phpJSON, url, form, shellQuotes, shellBackslashes, nginx, rsyslog, html, color
     case base64, base64URL, wrappedBase64, folded, quotedMail, continuedLines
 
     func encode(_ text: String, using random: inout SplitMix64) -> String {
@@ -38,6 +38,7 @@ enum LeakEncoding: CaseIterable {
         case .phpJSON:
             return JSON.string(text).encodedString.replacing("/", with: "\\/").replacing("=", with: "\\u003d")
         case .url: return "/a?b=" + escaping(" \n\t\"#$%&'+,/:;<=>?@[\\]{|}\u{1B}") { "%" + Hex.encode([$0]) } + "&c=1"
+        case .form: return Self.url.encode(text, using: &random).replacing("%20", with: "+")
         case .shellQuotes: return "'" + text.replacing("'", with: "'\\''") + "'"
         case .shellBackslashes: return "$'" + escaping("\n'\\\u{1B}") { "\\" + octal($0) } + "'"
         case .nginx: return "\"" + escaping("\n\"\\\u{1B}") { "\\x" + Hex.encode([$0]).uppercased() } + "\""

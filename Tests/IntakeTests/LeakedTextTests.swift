@@ -99,13 +99,30 @@ struct LeakedTextTests {
         #expect(LeakedText("seen: " + certificates.joined()).certificates == [])
         let logged = bundle.split(separator: "\n").map { "2030-01-01 INFO msg=\"\($0)\" pid=7" }.joined(separator: "\n")
         let secretPart = LeakSamples.pem(keys[1]).split(separator: "\n")[2].prefix(12)
-        for text in ["x\n" + bundle, logged, "tls.key: " + Base64.encode(Array(bundle.utf8))] {
+        let diff = bundle.split(separator: "\n").map { "+" + $0 }.joined(separator: "\n")
+        let page = bundle.replacing("\n", with: "<br>")
+        for text in [bundle, logged, diff, page, "tls.key: " + Base64.encode(Array(bundle.utf8))] {
             let leak = LeakedText(text)
             #expect(leak.certificates == [certificates[1]] && leak.publicKeys.count == 1)
             #expect(!leak.candidates.contains { $0.contains(secretPart) })
         }
-        let encrypted = LeakedText("x\n" + certificates[0] + PEM.encode(label: "ENCRYPTED PRIVATE KEY", [1, 2, 3]))
-        #expect(encrypted.hasUnreadableKey && encrypted.certificates == [certificates[0]])
+        let withEncryptedKey = certificates[0] + PEM.encode(label: "ENCRYPTED PRIVATE KEY", [1, 2, 3])
+        #expect(LeakedText(withEncryptedKey).certificates == [certificates[0]])
+        let inLog = LeakedText("x\n" + withEncryptedKey)
+        #expect(inLog.hasUnreadableKey && inLog.certificates == [])
+    }
+
+    @Test(
+        "a wrapped secret is found if each line has a prefix", arguments: ["+", "0040: ", "2030-01-01 INFO [build] "])
+    func prefixes(prefix: String) {
+        var random = SplitMix64(seed: 1)
+        for secret in [LeakSamples.apiKey(using: &random), Self.jwt, LeakSamples.hex(64, using: &random)] {
+            for encoding in [LeakEncoding.wrappedBase64, .folded] {
+                let text = encoding.encode(String(repeating: "x", count: 99) + "=\(secret)", using: &random)
+                let lines = text.split(separator: "\n").map { prefix + $0 }
+                #expect(LeakedText(lines.joined(separator: "\n")).candidates.contains(secret))
+            }
+        }
     }
 
     @Test("a search that stops at the limit of nested encodings says so")

@@ -33,7 +33,7 @@ struct RevokeResolution: Sendable {
                 )
             }
         }
-        warnings = [resolver.unmatchedKeysWarning(among: request.candidates)].compactMap(\.self)
+        warnings = resolver.warnings(aboutKeysAmong: request.candidates)
         response.outcome = .planned
         let listedMax = matches.isAmbiguous ? Self.choicesMax : PlanEntryFields.listedMax
         response.matches = matches.prefix(listedMax).map(PlanReport.describe)

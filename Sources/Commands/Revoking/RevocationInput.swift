@@ -2,6 +2,7 @@ import Bodies
 import EventLoop
 import Intake
 import JOSE
+import Notation
 
 /// Turns the argument of `credence revoke` into the text or the secrets of requests.
 struct RevocationInput {
@@ -41,6 +42,10 @@ struct RevocationInput {
             )
         }
         let isOldMember = try await remote.olderVersion(than: 5) != nil
+        if !isOldMember, try await hasSecrets(file: argument) {
+            throw .refused(
+                "this file has secrets besides a certificate, so nothing was revoked. " + advice(forFile: argument))
+        }
         var request = with(text: pem)
         // The fingerprint is sent instead of the PEM if the member is older than 0.5.0, or if the PEM is too long.
         if isOldMember || pem.utf8.count > JWSCompact.bytesMax { request.text = try FileArgument.fingerprint(argument) }
@@ -50,11 +55,32 @@ struct RevocationInput {
         return request
     }
 
+    /// How to revoke the secrets in a file. The command keeps the options that decide what is revoked.
+    func advice(forFile path: String) -> String {
+        var words: [String] = ["credence revoke -"]
+        if base.dryRun { words.append("--dry-run") }
+        if base.withDescendants { words.append("--with-descendants") }
+        if let since: Int64 = base.since { words.append("--since \(RFC3339.text(since))") }
+        words.append("< " + Table.printable(ShellWord.quoted(path)))
+        return "To revoke the secrets in this file, run `\(words.joined(separator: " "))`."
+    }
+
+    /// A log or a configuration file can contain a certificate, which is then not what the user wants to revoke.
+    private func hasSecrets(file path: String) async throws(CommandFailure) -> Bool {
+        guard let text: String = try? TextFile.read(path, bytesMax: LeakedText.bytesMax) else { return false }
+        for batch in LeakBatches.batches(of: LeakedText(text).candidates) {
+            let request = Request { $0.secrets = batch }
+            if try await remote.plan(request).outcome != .noMatch { return true }
+        }
+        return false
+    }
+
     private func fromStandardInput() async throws(CommandFailure) -> Requests {
         let text: String = try Self.readText()
         let leak = LeakedText(text)
         let candidates: [String] = leak.all
-        let mayBeName: Bool = text.utf8.count <= Self.nameBytesMax && !text.contains(where: \.isNewline)
+        let isOneShortLine: Bool = text.utf8.count <= Self.nameBytesMax && !text.contains(where: \.isNewline)
+        let mayBeName: Bool = isOneShortLine && !leak.hasPEM && !leak.hasUnreadableKey
         let asText = Requests(all: [with(text: text)])
         let isOneValue = candidates == [text] || (mayBeName && candidates.isEmpty)
         if isOneValue { return asText }
@@ -68,7 +94,7 @@ struct RevocationInput {
         try await remote.requireVersion(minor: 5, alternative: "pass one secret at a time, without other text")
         let requests: Requests = try await LeakBatches(remote: remote, base: base).requests(for: leak)
         // If none of the candidates is a secret, the whole text is tried as a name.
-        if mayBeName, !leak.hasPEM, try await remote.plan(requests.all[0]).outcome == .noMatch { return asText }
+        if mayBeName, try await remote.plan(requests.all[0]).outcome == .noMatch { return asText }
         return requests
     }
 

@@ -191,10 +191,10 @@ struct RevokeCredentialCommand: Verb {
         guard plan.outcome == .noMatch || plan.outcome == .ambiguous else { return plan }
         showChoices(in: plan)
         if plan.outcome == .noMatch, !StreamArgument.isStandardInput(text), PrivateFile.exists(text) {
-            let command: String = "credence revoke - < \(Table.printable(ShellWord.quoted(text)))"
-            throw .refused(
-                "No credential has this name, so nothing was revoked. To revoke the secrets in this file, run `\(command)`."
-            )
+            var options: Request = request
+            options.dryRun = dryRun
+            let advice: String = RevocationInput(remote: remote, base: options).advice(forFile: text)
+            throw .refused("No credential has this name, so nothing was revoked. " + advice)
         }
         throw .refused(Table.cell(plan[\.message]))
     }

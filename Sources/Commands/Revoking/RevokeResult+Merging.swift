@@ -8,8 +8,10 @@ extension Body<RevokeResultFields> {
         if self.outcome == .incomplete { merged.outcome = .incomplete }
         merged.matches = Self.distinct(self.matches + later.matches)
         merged.warnings = Self.distinct((self.warnings ?? []) + (later.warnings ?? []))
-        merged.stops = Self.distinct((self.stops ?? []) + (later.stops ?? []))
-        merged.stopsCount = (self.stopsCount ?? 0) + (later.stopsCount ?? 0)
+        let stops: [Body<PlanEntryFields>] = (self.stops ?? []) + (later.stops ?? [])
+        let distinctStops: [Body<PlanEntryFields>] = Self.distinct(stops)
+        merged.stops = distinctStops
+        merged.stopsCount = (self.stopsCount ?? 0) + (later.stopsCount ?? 0) - Int64(stops.count - distinctStops.count)
         let undoIDs: [String] = (self.undoIDs ?? []) + (later.undoIDs ?? [])
         if !undoIDs.isEmpty { merged.undoIDs = undoIDs }
         merged.remainder = Body<StillWorksFields> {

@@ -6,12 +6,12 @@ package struct BinaryInput: Sendable, Equatable {
     package let reader: String
 
     private static let gzip = BinaryInput(description: "compressed with gzip", reader: "zcat -f")
+    private static let bzip2 = BinaryInput(description: "compressed with bzip2", reader: "bzcat")
     private static let gzipMagic: [UInt8] = [0x1F, 0x8B, 0x08]
     private static let formats: [(magic: [UInt8], input: BinaryInput)] = [
         ([0x28, 0xB5, 0x2F, 0xFD], BinaryInput(description: "compressed with zstd", reader: "zstdcat")),
         ([0xFD, 0x37, 0x7A, 0x58, 0x5A], BinaryInput(description: "compressed with xz", reader: "xzcat")),
         ([0x04, 0x22, 0x4D, 0x18], BinaryInput(description: "compressed with lz4", reader: "lz4cat")),
-        (Array("BZh91AY&SY".utf8), BinaryInput(description: "compressed with bzip2", reader: "bzcat")),
         ([0x50, 0x4B, 0x03, 0x04], BinaryInput(description: "a zip archive", reader: "unzip -p")),
         (Array("LPKSHHRH".utf8), BinaryInput(description: "a systemd journal", reader: "journalctl --file")),
         (Array("%PDF-".utf8), BinaryInput(description: "a PDF document", reader: "pdftotext")),
@@ -27,6 +27,8 @@ package struct BinaryInput: Sendable, Equatable {
     /// Returns nil for text in any encoding.
     package static func detected(in bytes: [UInt8]) -> BinaryInput? {
         if let format = formats.first(where: { bytes.starts(with: $0.magic) }) { return format.input }
+        // The fourth byte is the compression level.
+        if bytes.starts(with: "BZh".utf8), bytes.dropFirst(4).starts(with: "1AY&SY".utf8) { return bzip2 }
         guard PlainText.Encoding.marked(in: bytes) == nil else { return nil }
         // `cat app.log*` puts the rotated logs after the current one.
         let hasGzip: Bool = bytes.indices.contains { bytes[$0] == gzipMagic[0] && bytes[$0...].starts(with: gzipMagic) }

@@ -45,11 +45,24 @@ struct LeakSearch {
         // The lines were searched as they are, because a secret can contain what looks like an escape.
         for passage in Self.unescapedPassages(of: wrapped.lines) { add(passage, depth: layer.depth + 1) }
 
+        for line in wrapped.lines { addAsForm(line, depth: layer.depth + 1) }
+
+        for word in wrapped.wordsJoinedPastPrefixes where !seenWords.contains(word) {
+            searchFormats(in: word, depth: layer.depth)
+        }
         for line in wrapped.joinedWords + wrapped.unfoldedLines where seenLines.insert(line).inserted {
             pem.read(line)
             searchWords(of: line, depth: layer.depth)
             if let plain: [UInt8] = TextEscapes.reversed(in: line) { add(plain[...], depth: layer.depth + 1) }
+            addAsForm(line, depth: layer.depth + 1)
         }
+    }
+
+    /// An HTML form encodes a space as `+`, which elsewhere is a digit of base64.
+    private mutating func addAsForm(_ line: ArraySlice<UInt8>, depth: Int) {
+        guard line.contains(UInt8(ascii: "%")), line.contains(UInt8(ascii: "+")) else { return }
+        let spaced: [UInt8] = line.map { $0 == UInt8(ascii: "+") ? UInt8(ascii: " ") : $0 }
+        if let plain: [UInt8] = TextEscapes.reversed(in: spaced[...]) { add(plain[...], depth: depth) }
     }
 
     /// Each run of lines with escapes, decoded. It has the lines before and after it, because a word may be wrapped.
@@ -65,16 +78,17 @@ struct LeakSearch {
 
     private mutating func searchWords(of line: ArraySlice<UInt8>, depth: Int) {
         for word in ByteClass.visible.runs(in: line, lengthMin: Self.wordBytesMin) {
-            if seenWords.insert(word).inserted { search(word: word, depth: depth) }
+            guard seenWords.insert(word).inserted else { continue }
+            searchFormats(in: word, depth: depth)
+            LeakedWords.collect(from: word, into: &words)
         }
     }
 
-    private mutating func search(word: ArraySlice<UInt8>, depth: Int) {
+    private mutating func searchFormats(in word: ArraySlice<UInt8>, depth: Int) {
         let tokens: [ArraySlice<UInt8>] = SecretFormats.jwts(in: word)
         secrets.formUnion(tokens)
         secrets.formUnion(APIKeyText.embedded(in: word))
         secrets.formUnion(SecretFormats.randomSecrets(in: word))
-        LeakedWords.collect(from: word, into: &words)
 
         // The parts of a JWT are not secrets.
         let periods = Set<Int>(tokens.flatMap { $0.positions(of: ".") })

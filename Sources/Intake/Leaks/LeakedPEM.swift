@@ -39,15 +39,17 @@ struct LeakedPEM {
         return unreadBodies.contains { !Self.overlaps($0, distinctiveFragments) }
     }
 
-    /// The certificates of the private keys. An unreadable key could belong to any certificate.
-    func compromisedCertificates(includingAll: Bool) -> [String] {
-        let isBundle: Bool = includingAll || hasUnreadableKey
-        let leakedKeys = Set<[UInt8]>(keys.map(\.spki))
-        return certificates.filter { certificate in
-            // A self-signed client certificate is often marked as a CA.
-            guard !certificate.isAuthority || certificates.count == 1 else { return false }
-            return isBundle || leakedKeys.contains(certificate.subjectPublicKeyInfo)
-        }.map(\.pem)
+    /// The certificates of the private keys.
+    ///
+    /// - Parameter isPEMFile: Whether the text begins with a block. If it has no readable key, it then stands for all of
+    ///   its client certificates.
+    func compromisedCertificates(isPEMFile: Bool) -> [String] {
+        guard isPEMFile, keys.isEmpty else {
+            let leakedKeys = Set<[UInt8]>(keys.map(\.spki))
+            return certificates.filter { leakedKeys.contains($0.subjectPublicKeyInfo) }.map(\.pem)
+        }
+        // A self-signed client certificate is often marked as a CA.
+        return certificates.filter { !$0.isAuthority || certificates.count == 1 }.map(\.pem)
     }
 
     /// Whether the word has a part of a private key, either as it is or in base64.
@@ -86,15 +88,20 @@ struct LeakedPEM {
         if isPlain { secretFragments.formUnion(Self.fragments(of: ArraySlice(lines.joined()))) }
     }
 
-    /// The base64 of a body: all of its digits, or from each line only the run at the place where the lines have theirs.
+    /// What the base64 of a body may be: all of its digits, those after the prefix that the line of the END marker has
+    /// too, or from each line only the run at the place where the first line has its longest one.
     private static func readings(of body: ArraySlice<UInt8>) -> [ArraySlice<UInt8>] {
         let all = ArraySlice<UInt8>(body.filter(ByteClass.standardBase64.contains))
-        // The first and the last line are those of the markers.
-        let lines = body.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).dropFirst().dropLast()
+        let withMarkerLines = body.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+        let lines: ArraySlice<ArraySlice<UInt8>> = withMarkerLines.dropFirst().dropLast()
         let runsOfLines: [[ArraySlice<UInt8>]] = lines.map { ByteClass.standardBase64.runs(in: $0) }
         guard let first = runsOfLines.first, let place = first.indices.max(by: { first[$0].count < first[$1].count })
         else { return [all] }
-        return [all, ArraySlice(runsOfLines.compactMap { $0.dropFirst(place).first }.joined())]
+
+        let prefixLength: Int = withMarkerLines.last?.count ?? 0
+        let afterPrefix: [UInt8] = lines.flatMap { $0.dropFirst(prefixLength) }.filter(
+            ByteClass.standardBase64.contains)
+        return [all, afterPrefix[...], ArraySlice(runsOfLines.compactMap { $0.dropFirst(place).first }.joined())]
     }
 
     /// Returns false if the digits are not what the label says.

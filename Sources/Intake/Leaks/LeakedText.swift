@@ -9,7 +9,7 @@ package struct LeakedText: Sendable {
     /// The possible secrets, sorted and without duplicates. None of them is a part of a private key.
     package let candidates: [String]
     /// The client certificates that the text compromises, in PEM. A certificate without its key is not a secret, so it
-    /// is listed only if the text begins with a PEM block.
+    /// is listed only if the text is a PEM file that has no readable key.
     package let certificates: [String]
     /// The public keys of the private keys in the text, in PEM.
     package let publicKeys: [String]
@@ -23,7 +23,7 @@ package struct LeakedText: Sendable {
         search.run()
         let words: [ArraySlice<UInt8>] = search.words.filter { !search.pem.isPartOfPrivateKey($0) }
         candidates = search.secrets.union(words).map { String(decoding: $0, as: UTF8.self) }.sorted()
-        certificates = search.pem.compromisedCertificates(includingAll: text.hasPrefix("-----BEGIN"))
+        certificates = search.pem.compromisedCertificates(isPEMFile: text.hasPrefix("-----BEGIN"))
         publicKeys = search.pem.publicKeys
         hasUnreadableKey = search.pem.hasUnreadableKey
         isComplete = search.isComplete

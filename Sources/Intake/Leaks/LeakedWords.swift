@@ -35,7 +35,9 @@ enum LeakedWords {
         }
         // The value of an assignment can contain further separators.
         let value: ArraySlice<UInt8> = trimmed.drop { !assignment.contains($0) }.dropFirst()
-        for candidate in [trimmed, value] {
+        // `grep -n` puts a file name and a line number before each line.
+        let lastField: ArraySlice<UInt8> = trimmed.lastIndex(of: UInt8(ascii: ":")).map { trimmed[($0 + 1)...] } ?? []
+        for candidate in [trimmed, value, lastField] {
             add(candidate, to: &found)
             if let first = candidate.first, signs.contains(first) { add(candidate.dropFirst(), to: &found) }
         }

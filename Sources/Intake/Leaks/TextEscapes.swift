@@ -11,7 +11,7 @@ enum TextEscapes {
 
     private static let asciiEscape: UInt8 = 0x1B
     private static let space = UInt8(ascii: " ")
-    private static let openers = ByteClass("\0\u{1B}%\\&#=")
+    private static let openers = ByteClass("\0\u{1B}%\\&#=<")
     private static let colorParameters = ByteClass("0123456789;?")
     private static let punctuation = ByteClass(" !\"#$%&'()*+,-./:;<=>?@[\\]^_`{|}~")
     private static let controlLetters: [UInt8: UInt8] = [
@@ -20,6 +20,7 @@ enum TextEscapes {
     ]
     private static let entities: KeyValuePairs<String, Unicode.Scalar> = [
         "&quot;": "\"", "&apos;": "'", "&amp;": "&", "&lt;": "<", "&gt;": ">", "&nbsp;": " ",
+        "<br>": "\n", "<br/>": "\n", "<br />": "\n",
     ]
     /// Enough for the number of any character.
     private static let entityDigitsMax: Int = 7
@@ -45,7 +46,7 @@ enum TextEscapes {
         case asciiEscape: color(startOf: text)
         case UInt8(ascii: "%"): number(in: text, after: 1, digitCount: 2, radix: 16)
         case UInt8(ascii: "\\"): backslashEscape(startOf: text)
-        case UInt8(ascii: "&"): entity(startOf: text)
+        case UInt8(ascii: "&"), UInt8(ascii: "<"): entity(startOf: text)
         // rsyslog writes a control character as `#` and three octal digits.
         case UInt8(ascii: "#") where text.starts(with: "#0".utf8): number(in: text, after: 1, digitCount: 3, radix: 8)
         // Other quoted-printable escapes are ignored, because `=` and two digits are mostly an assignment.

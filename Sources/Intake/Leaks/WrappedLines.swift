@@ -7,6 +7,8 @@ struct WrappedLines {
     /// Indentation, and the marks of quoted mail and of tables.
     private static let leadingMarks = ByteClass(" \t>|")
 
+    private static let signs = ByteClass("+-")
+
     let lines: [ArraySlice<UInt8>]
     /// A shell continues a line with a backslash. Quoted-printable mail uses `=`, and encodes that character as `=3D`.
     private let trailingMarks: ByteClass
@@ -23,7 +25,21 @@ struct WrappedLines {
     }
 
     /// Each word that would span line breaks if they were removed. It may have a foreign beginning or end.
-    var joinedWords: [ArraySlice<UInt8>] {
+    var joinedWords: [ArraySlice<UInt8>] { joinedWords(of: lines) }
+
+    /// The same, for lines that each have a prefix: the sign of a diff, the offset of a dump, or the fields of a log.
+    var wordsJoinedPastPrefixes: [ArraySlice<UInt8>] {
+        guard lines.count > 1 else { return [] }
+        let isVisible: (UInt8) -> Bool = ByteClass.visible.contains
+        let withoutSigns: [ArraySlice<UInt8>] = lines.map {
+            $0.first.map(Self.signs.contains) == true ? $0.dropFirst() : []
+        }
+        let withoutFirstWords: [ArraySlice<UInt8>] = lines.map { withoutMarks($0).drop(while: isVisible) }
+        let lastWords: [ArraySlice<UInt8>] = lines.map { $0.suffix($0.reversed().prefix(while: isVisible).count) }
+        return [withoutSigns, withoutFirstWords, lastWords].flatMap(joinedWords(of:))
+    }
+
+    private func joinedWords(of lines: [ArraySlice<UInt8>]) -> [ArraySlice<UInt8>] {
         var words: [ArraySlice<UInt8>] = []
         var word: [UInt8] = []
         var pieceCount: Int = 0

@@ -31,11 +31,23 @@ struct LeakedKeys {
         return state.signingKeys.values.filter { $0.publicKey.map(keys.contains) ?? false }.sorted { $0.kid < $1.kid }
     }
 
+    func authorities(in state: TrustState) -> [AuthorityRecord] {
+        guard !keys.isEmpty else { return [] }
+        return state.authorities.values.filter { Self.key(of: $0).map(keys.contains) ?? false }.sorted {
+            $0.name < $1.name
+        }
+    }
+
+    private static func key(of authority: AuthorityRecord) -> [UInt8]? {
+        try? Certificate(der: authority.certificate).subjectPublicKeyInfo
+    }
+
     func unmatchedCount(in state: TrustState) -> Int {
         let lengths = Set<Int>(keys.map(\.count))
         var unmatched: Set<[UInt8]> = keys
         unmatched.subtract(entries(in: state).flatMap { leakedKeys(of: $0, lengths: lengths) })
         unmatched.subtract(state.signingKeys.values.compactMap(\.publicKey))
+        unmatched.subtract(authorities(in: state).compactMap(Self.key))
         unmatched.subtract(certificates.compactMap { try? Certificate(pem: $0).subjectPublicKeyInfo })
         return unmatched.count
     }
