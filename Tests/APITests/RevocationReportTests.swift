@@ -33,6 +33,18 @@ struct RevocationReportTests {
         }
     }
 
+    @Test("revoking a name mentions an earlier key of that name that an undo would bring back")
+    func namesake() async throws {
+        try await ServedMember.with { served async throws in
+            let keys = KeyKit(served: served)
+            let earlier = try await keys.create(by: served.mint("backend", ["admin"]))
+            _ = try await served.operate("POST", "/1.0/revoke", ["text": "backend", "with_descendants": true])
+            _ = try await keys.create()
+            let result = try await served.operate("POST", "/1.0/revoke", ["text": "production"])
+            #expect(result["warnings"]?.encodedString.contains(earlier.id) == true, "\(result.encodedString)")
+        }
+    }
+
     @Test("a stale member does not call a token revoked if that can be undone")
     func staleRejection() async throws {
         try await ServedMember.with { served async throws in

@@ -171,6 +171,36 @@ struct ReversibleRevocationTests {
         #expect(log.state.broadRevocations.isEmpty)
     }
 
+    @Test("an undo keeps a certificate that a permanent revocation of descendants has skipped")
+    func skippedByEarlierVersion() throws {
+        var log = Self.log(level: 5)
+        log.apply(
+            Fixtures.certificate(), by: Actor(id: "laptop", method: "token", address: nil, trace: Self.trace(at: 1)))
+        let id = try Self.id(Self.revoke(.certificate(fingerprint: Self.fingerprint), nil), in: &log)
+        log.apply(Self.descendants(nil))
+        log.apply(RaiseFeatureLevel(6))
+        #expect(log.apply(WithdrawRevocation(id: id)).result != nil)
+        #expect(log.state.broadRevocations[RevocationTarget.name(ofCertificate: Self.fingerprint)] != nil)
+    }
+
+    @Test("an owner's revocation covers a certificate that it has skipped, but not one that is revoked later")
+    func skippedByOwner() throws {
+        var log = Self.log()
+        log.apply(Fixtures.certificate())
+        let certificate = Self.revoke(.certificate(fingerprint: Self.fingerprint), nil)
+        let name = RevocationTarget.name(ofCertificate: Self.fingerprint)
+        let earlier = try Self.id(certificate, in: &log)
+        let owner = try Self.id(Self.revoke(.subject("ci", before: 1), RevocationGroup(id: "g")), in: &log)
+        log.apply(WithdrawRevocation(id: earlier))
+        #expect(log.state.broadRevocations[name].map(log.state.undoID) == owner)
+        log.apply(WithdrawRevocation(id: owner))
+        #expect(log.state.broadRevocations.isEmpty)
+
+        log.apply(Self.revoke(.subject("ci", before: 1), RevocationGroup(id: "h")))
+        log.apply(WithdrawRevocation(id: try Self.id(certificate, in: &log)))
+        #expect(log.state.broadRevocations[name] == nil)
+    }
+
     @Test("setting the time back replaces all revocations of all tokens with a permanent one")
     func setTime() throws {
         var log = Self.log()

@@ -207,7 +207,7 @@ package struct AccessRevocation: Sendable {
             change.group = descendantsGroup.part
             return Action(change: change, items: [item], undoing: .withEarlierAction)
         }
-        change.group = holderGroup
+        change.group = groupID.map { RevocationGroup(id: $0) }
         return Action(change: change, items: [item], undoing: .byOwnID)
     }
 

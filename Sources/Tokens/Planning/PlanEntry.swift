@@ -65,15 +65,16 @@ extension [PlanEntry] {
         var counts: [String: Int] = [:]
         for entry in self where entry.isPermanent { counts[entry.kind, default: 0] += entry.count }
         var phrases: [String] = Self.nouns.compactMap { kind, noun in
-            counts[kind].map { $0 == 1 ? "1 \(noun)" : "\($0) \(noun)s" }
+            counts[kind].map { "\($0) \($0 == 1 ? noun.one : noun.many)" }
         }
         phrases += Self.classes.filter { counts[$0.key] != nil }.map(\.value)
         guard let last: String = phrases.popLast() else { return nil }
         return phrases.isEmpty ? last : phrases.joined(separator: ", ") + " and " + last
     }
 
-    private static let nouns: KeyValuePairs<String, String> = [
-        "token": "token", "client": "OAuth client", "add_token": "enrollment token", "join_token": "join token",
+    private static let nouns: KeyValuePairs<String, (one: String, many: String)> = [
+        "token": ("token or API key", "tokens or API keys"), "client": ("OAuth client", "OAuth clients"),
+        "add_token": ("enrollment token", "enrollment tokens"), "join_token": ("join token", "join tokens"),
     ]
     /// The other classes of unnamed tokens depend on an entry that is counted.
     private static let classes: KeyValuePairs<String, String> = [

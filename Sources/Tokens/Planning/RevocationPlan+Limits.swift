@@ -70,19 +70,31 @@ extension RevocationPlan {
         return holder.standing.hasEnded ? ["This credential was already revoked or expired."] : []
     }
 
-    /// A name identifies the current token, so the revocation leaves expired API keys of that name alone.
-    static func expiredNamesakeWarnings(for revocation: AccessRevocation, in view: TokenView, at now: Int64) -> [String]
-    {
+    /// A name identifies the current token, so the revocation leaves earlier tokens of that name alone. Some of them can
+    /// work again.
+    static func namesakeWarnings(for revocation: AccessRevocation, in view: TokenView, at now: Int64) -> [String] {
         let holder: Match = revocation.holder
         guard holder.kind == .token, holder.way == .name else { return [] }
-        let namesakes = view.state.tokens(withNameOrID: holder.name).prefix(Resolver.namesakesMax)
-        let expired: [NamedTokenRecord] = namesakes.filter { record in
-            guard record.id != holder.id, view.standing(of: record, at: now) == .blocked(.expired) else { return false }
-            return Resolver.isVisible(view.item(of: record), to: revocation.roles, in: view.state)
+        let namesakes = view.state.tokens(withNameOrID: holder.name).prefix(Resolver.namesakesMax).filter { record in
+            record.id != holder.id && Resolver.isVisible(view.item(of: record), to: revocation.roles, in: view.state)
         }
-        return expired.prefix(Resolver.suggestionsMax).map { record in
-            "An expired API key of \(QuotedText.quoted(record.subject)) has the same name, and an edit can extend it. "
-                + "To revoke it too, run `\(Remedy.revoke(record.id, kind: .token).command)`."
+        let warnings: [String] = namesakes.compactMap { record in
+            guard let warning: String = warning(aboutNamesake: record, in: view, at: now) else { return nil }
+            return warning + " To revoke it too, run `\(Remedy.revoke(record.id, kind: .token).command)`."
+        }
+        return Array(warnings.prefix(Resolver.suggestionsMax))
+    }
+
+    private static func warning(aboutNamesake record: NamedTokenRecord, in view: TokenView, at now: Int64) -> String? {
+        let subject: String = QuotedText.quoted(record.subject)
+        switch view.standing(of: record, at: now) {
+        case .blocked(.expired):
+            return "An expired API key of \(subject) has the same name, and an edit can extend it."
+        case .revoked:
+            guard let token = StoredTokenRules.token(of: record, in: view, at: now), view.mayUndoRevocation(of: token)
+            else { return nil }
+            return "A revoked token of \(subject) has the same name, and an undo may bring it back."
+        case .works, .blocked, .expired: return nil
         }
     }
 

@@ -57,7 +57,7 @@ package struct RevocationPlan: Sendable {
         warnings =
             Self.warnings(about: holder, in: view, at: now) + otherIdentities.warnings
             + Self.crlWarnings(for: revocation, graph, in: view, at: now)
-            + Self.expiredNamesakeWarnings(for: revocation, in: view, at: now)
+            + Self.namesakeWarnings(for: revocation, in: view, at: now)
     }
 
     /// Keeps one entry for each resource. What the revocation stops needs no further action.

@@ -1,5 +1,6 @@
 internal import HashTreeCollections
 internal import Notation
+internal import Raft
 package import TrustStore
 
 /// What stays revoked after an undo, in one sentence for each reason.
@@ -28,6 +29,7 @@ package struct UndoRemainder {
         case .certificate(let fingerprint), .formerCertificate(let fingerprint, _):
             addRevokedItems(of: .known(.certificate, id: fingerprint))
             addRevocationOfDescendants(of: fingerprint)
+            addEarlierRevocation(ofOwnerOf: fingerprint, after: undone)
         case .key, .everything, .issuer, .session, .formerAuthority: break
         }
     }
@@ -54,8 +56,19 @@ package struct UndoRemainder {
 
     private mutating func addRevocationOfDescendants(of name: String) {
         guard let record = view.state.descendantRevocations(of: Principal.digest(of: name)).last else { return }
-        let advice: String = Self.advice(undoID: record.group == nil ? nil : record.id)
+        let undoID: String? = record.group.flatMap { view.state.descendantRevocations(inGroup: $0.id).first?.id }
+        let advice: String = Self.advice(undoID: undoID)
         warnings.append("A revocation of the credentials that it issued still applies. " + advice)
+    }
+
+    /// Below feature level 6, the revocation of an owner did not record that it covers the owner's certificates.
+    private mutating func addEarlierRevocation(ofOwnerOf fingerprint: String, after undone: BroadRevocationRecord) {
+        guard let entry = view.state.certificateEntry(everNamed: fingerprint), !view.isRevoked(entry) else { return }
+        let later = view.state.revocations(named: RevocationTarget.name(ofSubject: entry.name)).last {
+            $0.group == nil && $0.index > undone.index
+        }
+        guard let later else { return }
+        warnings.append("The certificate works again, although revocation \(later.id) covers the subject of its name.")
     }
 
     private mutating func addRevokedItems(of holder: Match) {

@@ -201,7 +201,7 @@ extension RefusalWording {
         ),
         RefusalWording(
             stored: "no subject or certificate is revoked under this id; a revoked token stays revoked",
-            displayed: "no revocation that can be undone has this id; the revocation of a single token is permanent"),
+            displayed: "no revocation that can be undone has this id; it is mistyped, already undone or permanent"),
         RefusalWording(
             stored: "only revocations of subjects and certificates can be withdrawn",
             displayed: "this revocation is permanent, and cannot be undone"),

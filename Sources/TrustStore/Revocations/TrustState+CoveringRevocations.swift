@@ -17,18 +17,26 @@ extension TrustState {
         }
     }
 
+    /// Stands for all permanent revocations of descendants. Their certificates could always be undone one by one, so a
+    /// part of this group can be undone by its own ID.
+    private static let permanentGroup = RevocationGroup(id: "permanent")
+
     /// The group of another revocation that covers the same certificate as `record`. Nil if there is none.
     func group(covering record: BroadRevocationRecord) -> RevocationGroup? {
-        guard case .certificate(let fingerprint) = record.target, let origin = origin(ofCertificate: fingerprint) else {
-            return nil
-        }
+        guard supports(.reversibleRevocations), case .certificate(let fingerprint) = record.target,
+            let origin: CertificateOrigin = origin(ofCertificate: fingerprint)
+        else { return nil }
         let ofDescendants: [DescendantRevocationRecord] = origin.trace.steps.flatMap { step in
             descendantRevocations(of: step.principal).filter { $0.covers(step) }
         }
         let ofOwners: [BroadRevocationRecord] = origin.names.flatMap { name in
-            revocations(named: RevocationTarget.name(ofSubject: name)).filter(origin.precedes)
+            revocations(named: RevocationTarget.name(ofSubject: name)).filter { owner in
+                // A part may have got its ID from an undo, so its index says nothing about its age.
+                record.group?.isPart == true ? origin.precedes(owner) : record.index < owner.index
+            }
         }
-        let groups: [RevocationGroup] = ofDescendants.compactMap(\.group) + ofOwners.compactMap(\.group)
+        let groups: [RevocationGroup] =
+            ofDescendants.map { $0.group ?? Self.permanentGroup } + ofOwners.compactMap(\.group)
         return groups.first { $0.id != record.group?.id }
     }
 
