@@ -176,6 +176,16 @@ package enum Terminal {
 
     package static var isInteractive: Bool { isatty(STDIN_FILENO) == 1 && isatty(STDERR_FILENO) == 1 }
 
+    /// After a command has read its data from standard input, lets it prompt on the terminal that shows its messages.
+    static func switchInputToTerminal() {
+        guard !isInputTerminal, isErrorTerminal else { return }
+        let descriptor: Int32 = unsafe open("/dev/tty", O_RDONLY | O_CLOEXEC)
+        guard descriptor >= 0 else { return }
+        // A background job would be stopped when it reads.
+        if tcgetpgrp(descriptor) == getpgrp() { dup2(descriptor, STDIN_FILENO) }
+        close(descriptor)
+    }
+
     /// All of standard input.
     package static func readInput(bytesMax: Int) throws(CommandFailure) -> [UInt8] {
         var input: [UInt8] = []

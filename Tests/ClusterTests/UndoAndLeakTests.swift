@@ -18,12 +18,15 @@ extension ClusterTests {
                     as credence client create portal --scope read
                     credence snapshot save backup --key-in-clear
                     works() { credence token verify - --audience api < key; }
-                    undo() { bash -ec "$(sed -n 's/^To undo this: //p' said)" 2> undone; }
+                    undo() { bash -ec "$(sed -n 's/^To undo this as an administrator: //p' said)" 2> undone; }
 
+                    echo "$backend" > leaked
+                    echo no | script -qec 'credence revoke - --with-descendants < leaked' /dev/null > declined && exit 1
+                    grep '4 API keys' declined
                     credence revoke backend --with-descendants --accept-remaining 2> said
                     grep 'permanently ends 1 OAuth client' said
                     works && exit 1
-                    id=$(grep -oE '[0-9]+$' said | tail -n 1)
+                    id=$(grep -oP 'administrator: credence revoke undo \\K[0-9]+' said)
                     echo no | script -qec "credence revoke undo $id" /dev/null > declined && exit 1
                     grep 'Certificate "deputy"' declined
                     credence revoke undo "$id" --dry-run --format json | jq -e '.api_keys == 4 and .administrators_count == 1'

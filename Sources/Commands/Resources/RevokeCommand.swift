@@ -125,6 +125,7 @@ struct RevokeCommand: Noun {
             let preview = await LossPreview.ofRevokingEverything(
                 before: try await Moment.issuedUntil(before, at: options.connection), keepsAPIKeys: keepsAPIKeys, at: remote)
             try preview.confirm(yes: confirmation.yes || dryRun)
+            if preview.text == nil, let permanence = preview.permanence { Terminal.error(permanence) }
             guard !dryRun else {
                 guard preview.isKnown else { throw .refused("the member cannot preview this revocation; it needs the admin scope, a quorum and a time in the past") }
                 return Terminal.error("This was a dry run, so nothing was revoked.")
@@ -182,7 +183,10 @@ struct RevocationOptions: ParsableArguments {
     /// - Parameter token: what is known of it: its subject, name and end.
     func revoke(_ what: Body<RevocationRequestFields>, of token: JSON? = nil) async throws(CommandFailure) {
         let revocation = try await revokeAndShow(what, of: token)
-        if revocation.canBeUndone == true { showReversal(of: nil, undoIDs: [revocation.effect.id]) }
+        if revocation.canBeUndone == true, connection.format == .table {
+            showReversal(of: nil, undoIDs: [revocation.effect.id])
+            Terminal.error("Run that through the Unix socket, with a client certificate, or with a token that is newer than the cutoff.")
+        }
         for line in PlanText.remainder(revocation.remainder, warnings: revocation.warnings) { Terminal.error(line) }
         try checkEffect(revocation.effect)
     }

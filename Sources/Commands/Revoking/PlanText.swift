@@ -21,11 +21,14 @@ enum PlanText {
     /// One command line that undoes all of the revocations. Nil if there are none.
     static func undoing(_ ids: [String]) -> String? {
         guard !ids.isEmpty else { return nil }
-        let words: [String] = ids.map(Table.printable)
+        // The descendants are revoked last. Their undo comes first, so that its preview can stop the others.
+        let words: [String] = ids.reversed().map(Table.printable)
         guard ids.count <= undoCommandsMax else {
-            return "To undo this: for id in \(words.joined(separator: " ")); do credence revoke undo $id; done"
+            return
+                "To undo this as an administrator: for id in \(words.joined(separator: " ")); do credence revoke undo $id; done"
         }
-        return "To undo this: " + words.map { "credence revoke undo \($0)" }.joined(separator: " && ")
+        return "To undo this as an administrator: "
+            + words.map { "credence revoke undo \($0)" }.joined(separator: " && ")
     }
 
     /// What to print after a revocation: which part of it is permanent, and how to undo the rest.

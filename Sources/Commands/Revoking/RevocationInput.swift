@@ -105,9 +105,10 @@ struct RevocationInput {
             bytes = try Terminal.readInput(bytesMax: LeakedText.bytesMax)
         } catch {
             throw .usage(
-                "\(error.message), so nothing was revoked; for a larger log, run `split -C 4M --filter='credence revoke -' FILE`"
+                "\(error.message), so nothing was revoked; for a larger log, run `split -C 4M --filter='credence revoke - || true' FILE`"
             )
         }
+        Terminal.switchInputToTerminal()
         if let binary: BinaryInput = BinaryInput.detected(in: bytes) {
             throw .usage(
                 "the input is \(binary.description), so it was not searched and nothing was revoked; convert it to text, for example with `\(binary.reader)`"
