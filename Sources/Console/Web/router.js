@@ -50,7 +50,8 @@ export function showStartupError(error, retry) {
 export function noteChange() {
   if (!current) return;
   current.changedAt = now();
-  refresh();
+  // A dialog that removes an item leaves its page, which must not load the item again.
+  if (parseAddress(location.hash).id === current.id) refresh();
 }
 
 export function refreshIfDue() {
