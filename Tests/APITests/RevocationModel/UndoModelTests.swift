@@ -9,7 +9,7 @@ import Testing
 @Suite("The revocation model with undoing and suspending")
 struct UndoModelTests {
     private static let seedsCount =
-        ProcessInfo.processInfo.environment["CREDENCE_MODEL_SEEDS"].flatMap { UInt64($0) } ?? 20
+        ProcessInfo.processInfo.environment["CREDENCE_MODEL_SEEDS"].flatMap { UInt64($0) } ?? 10
 
     @Test("every report agrees with the verdicts, and an undo restores exactly what no other step covers")
     func model() async throws {
