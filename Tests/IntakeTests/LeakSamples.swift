@@ -13,6 +13,12 @@ enum LeakSamples {
         return APIKeyText.make(prefix: ["crd", "acme_live"].randomElement(using: &random) ?? "") { _ in bytes }
     }
 
+    /// A P-256 key in PKCS #8. It comes from the seed, because its escapes decide where lines are wrapped.
+    static func privateKey(using random: inout SplitMix64) throws -> PrivateKey {
+        let header = "3041020100301306072a8648ce3d020106082a8648ce3d030107042730250201010420"
+        return try PrivateKey(pkcs8: SecretBytes(Hex.decode(header + "01" + hex(62, using: &random)) ?? []))
+    }
+
     static func pem(_ key: PrivateKey) -> String {
         PEM.encode(label: "PRIVATE KEY", key.pkcs8().withSpan { span in span.indices.map { span[$0] } })
     }

@@ -66,7 +66,7 @@ struct LeakedTextTests {
         let joinSecret = LeakSamples.hex(64, using: &random)
         let joinToken = JoinToken(
             serverName: "m2", fingerprint: "ab", addresses: ["a:1"], secret: joinSecret, expiresAt: 9)
-        let key = try PrivateKey.generate(.p256)
+        let key = try LeakSamples.privateKey(using: &random)
         let plain = [
             LeakSamples.apiKey(using: &random), Self.jwt, LeakSamples.hex(64, using: &random),
             "sk_live_" + LeakSamples.hex(32, using: &random),
