@@ -72,6 +72,12 @@ extension ClusterTests {
                     credence revoke - --format json < app.log | jq -e '.outcome == "revoked" and (.matches | length) == 3'
                     for key in first last; do credence token verify - --audience api < $key && exit 1; done
                     credence trust explain device.crt && exit 1
+
+                    for n in 1 2 3 4; do \(Self.newKey) c$n; done > four
+                    echo no | script -qec 'credence revoke - < four' /dev/null
+                    head -n 1 four | credence token verify - --audience api && exit 1
+                    seq -f '%022g' 4 > ids
+                    echo no | script -qec 'credence revoke tokens - --any-format < ids' /dev/null
                     true
                     """)
             }

@@ -34,7 +34,6 @@ extension RevokeCommand {
         func perform() async throws(CommandFailure) {
             try options.checkWait()
             let ids = try readIDs()
-            if StreamArgument.isStandardInput(file) { Terminal.switchInputToTerminal() }
             let now = try await Moment.now(for: expiresAt, at: options.connection)
             var expiry: Int64?
             if let expiresAt { expiry = try Moment.end(of: expiresAt, option: "--expires-at", .future, now: now) }

@@ -77,6 +77,8 @@ struct RevocationInput {
 
     private func fromStandardInput() async throws(CommandFailure) -> Requests {
         let text: String = try Self.readText()
+        // A job that pipes in a leak may have a terminal that no one watches. Only descendants go beyond its input.
+        if base.withDescendants { Terminal.switchInputToTerminal() }
         let leak = LeakedText(text)
         let candidates: [String] = leak.all
         let isOneShortLine: Bool = text.utf8.count <= Self.nameBytesMax && !text.contains(where: \.isNewline)
@@ -108,7 +110,6 @@ struct RevocationInput {
                 "\(error.message), so nothing was revoked; for a larger log, run `split -C 4M --filter='credence revoke - || true' FILE`"
             )
         }
-        Terminal.switchInputToTerminal()
         if let binary: BinaryInput = BinaryInput.detected(in: bytes) {
             throw .usage(
                 "the input is \(binary.description), so it was not searched and nothing was revoked; convert it to text, for example with `\(binary.reader)`"
