@@ -231,9 +231,7 @@ struct ConsoleSignInTests {
             var before = Browser(served: served)
             #expect(try await before.ask("POST", token: served.adminToken).status == 200)
             for position in [1, 2] { await members.end(position) }
-            while served.member.freshness(of: served.member.view).isFresh {
-                _ = try? await served.member.readBarrier(timeout: .milliseconds(100))
-            }
+            try await served.untilStale()
             var browser = Browser(served: served)
             let answer = try await browser.ask("POST", token: served.adminToken)
             #expect(

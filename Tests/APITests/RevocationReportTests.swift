@@ -67,9 +67,7 @@ struct RevocationReportTests {
             _ = try await served.operate("PATCH", "/1.0/cluster/settings", ["max_staleness_milliseconds": 2_000])
             await members.end(1)
             await members.end(2)
-            while served.member.freshness(of: served.member.view).isFresh {
-                try await Task.sleep(for: .milliseconds(50))
-            }
+            try await served.untilStale()
             let key = "sk_live_" + String(repeating: "7", count: 32)
             let hash = Hex.encode(SHA256.hash(Array(key.utf8)))
             for body in [["token": .string(key)], ["token_id": .string(hash)]] as [JSON] {

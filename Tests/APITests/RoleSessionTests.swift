@@ -126,9 +126,7 @@ struct RoleSessionTests {
             let served: ServedMember = members.served[0]
             let holder: String = try await RoleKit(served: served).holder(of: RoleKit.shop)
             for position in [1, 2] { await members.end(position) }
-            while served.member.freshness(of: served.member.view).isFresh {
-                _ = try? await served.member.readBarrier(timeout: .milliseconds(100))
-            }
+            try await served.untilStale()
             #expect(try await Session(holder, served).grant["scopes"] == ["role:shop"])
         }
     }

@@ -89,6 +89,11 @@ final class ServedMember: Sendable {
         while !member.freshness(of: member.view).isFresh { try await betweenQuestions() }
     }
 
+    /// For a member that has lost its quorum.
+    func untilStale() async throws {
+        while member.freshness(of: member.view).isFresh { _ = try? await member.readBarrier(timeout: .milliseconds(100)) }
+    }
+
     /// For whoever asks again and again. Without the pause he would take a processor for as long as he waits.
     func betweenQuestions() async throws {
         try await member.readBarrier()

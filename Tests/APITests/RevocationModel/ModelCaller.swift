@@ -1,6 +1,7 @@
 import Cluster
 import Crypto
 import EventLoop
+import FoundationEssentials
 import HashTreeCollections
 import JOSE
 import Notation
@@ -23,6 +24,10 @@ final class ModelCaller {
         self.served = served
         random = SplitMix64(seed: seed)
         issuer = try MockTokenIssuer()
+    }
+
+    static func seedsCount(default usual: UInt64) -> UInt64 {
+        ProcessInfo.processInfo.environment["CREDENCE_MODEL_SEEDS"].flatMap { UInt64($0) } ?? usual
     }
 
     func pick<Element>(_ elements: [Element]) -> Element { elements[Int.random(in: elements.indices, using: &random)] }

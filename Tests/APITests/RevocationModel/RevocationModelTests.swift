@@ -1,5 +1,4 @@
 import Cluster
-import FoundationEssentials
 import HTTPTypes
 import HashTreeCollections
 import JOSE
@@ -12,8 +11,7 @@ import TrustStore
 /// Set `CREDENCE_MODEL_SEEDS` to run more seeds.
 @Suite("The revocation model")
 struct RevocationModelTests {
-    private static let seedsCount =
-        ProcessInfo.processInfo.environment["CREDENCE_MODEL_SEEDS"].flatMap { UInt64($0) } ?? 60
+    private static let seedsCount = ModelCaller.seedsCount(default: 60)
 
     @Test("every route that can change something is in the model, or is excluded with a reason")
     func routes() {

@@ -1,5 +1,4 @@
 import EventLoop
-import FoundationEssentials
 import JOSE
 import Testing
 
@@ -8,8 +7,7 @@ import Testing
 /// Revokes, undoes, suspends and resumes at random, and presents every credential after each step.
 @Suite("The revocation model with undoing and suspending")
 struct UndoModelTests {
-    private static let seedsCount =
-        ProcessInfo.processInfo.environment["CREDENCE_MODEL_SEEDS"].flatMap { UInt64($0) } ?? 10
+    private static let seedsCount = ModelCaller.seedsCount(default: 10)
 
     @Test("every report agrees with the verdicts, and an undo restores exactly what no other step covers")
     func model() async throws {
