@@ -76,6 +76,10 @@ package enum Feature: Sendable {
     case clusterListRevisions
     /// Revocations of descendants and of all tokens can be undone, and no revocation is lost as redundant.
     case reversibleRevocations
+    /// A verifier that a rebuild left behind keeps its trace, and can be removed before it follows.
+    case previousVerifiers
+    /// The state says whether the cluster is a test copy.
+    case testCopies
 
     package var level: Int64 {
         switch self {
@@ -90,7 +94,7 @@ package enum Feature: Sendable {
         case .administratorTokenReserve, .backupReminders, .changeSubjects, .deletedRoleClients,
             .revokedImportOutcomes, .severalPreviousSecrets, .verifierTraces:
             5
-        case .clusterListRevisions, .reversibleRevocations:
+        case .clusterListRevisions, .reversibleRevocations, .previousVerifiers, .testCopies:
             6
         }
     }

@@ -23,7 +23,8 @@ enum Registry {
         Thing(
             MemberRecord.self, RemovedMemberRecord.self, changes: JoinMember.self, ChangeMemberAddresses.self,
             ChangeMember.self, RemoveMember.self, RenewMemberCertificate.self),
-        Thing(changes: SettlePreviousMembers.self),
+        Thing(changes: SettlePreviousMembers.self, RemovePreviousVerifier.self),
+        Thing(changes: MarkTestCopy.self),
         Thing(changes: ForgetVerifiers.self),
         Thing(JoinTokenRecord.self, changes: AddJoinToken.self, RemoveJoinToken.self),
         Thing(

@@ -13,6 +13,7 @@ struct RestoredStateTests {
     static let changes: [any Change] = [
         SettlePreviousMembers([Fixtures.memberID(2)], haveStopped: true, discardThrough: LogIndex(9)),
         Revoke(.everything(before: 7), reason: nil, keepsAPIKeys: true),
+        RemovePreviousVerifier(named: "v1"), MarkTestCopy(id: "copy"),
     ]
 
     /// A log, with the state and the hash after each entry.

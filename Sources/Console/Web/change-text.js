@@ -10,6 +10,8 @@ const sentences = {
   rebuild_cluster: 'restored the cluster from a backup',
   forget_verifiers: 'removed ephemeral verifiers',
   settle_previous_members: 'updated the status of members from before a restore',
+  remove_previous_verifier: 'removed the verifier {name} from before a restore',
+  mark_test_copy: 'marked the cluster as a test copy',
   record_backup: 'downloaded a backup',
   record_key_export: 'exported the hashes of API keys',
   leader_began: 'A new leader was elected',

@@ -51,7 +51,7 @@ package final class MemberCore {
         context = MemberContext(
             setup, raft: RaftSummary(&raft), state: state.forReaders, appliedIndex: applied.index, at: clocks)
         self.raft = raft
-        machine = StateMachine(state: state, applied: applied, digests: digests)
+        machine = StateMachine(state: state, applied: applied, digests: digests, judgesEdits: setup.isVerifier)
         propagation = Propagation(context, saved: lineage.removals)
         reports = PeerReports(seed: random.next())
         discovery = Discovery(setup, seed: random.next())

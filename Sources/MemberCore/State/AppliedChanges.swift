@@ -6,6 +6,8 @@ package struct AppliedCommand: Sendable {
     package let index: LogIndex
     package let command: Command
     package let outcome: CommandOutcome
+    /// True for an edit that took no access away. Only a verifier determines this.
+    package var isHarmlessEdit: Bool = false
 }
 
 /// What one step of the log changed, told when this member's view has it.

@@ -20,8 +20,11 @@ package struct StateMachine {
     package private(set) var state: TrustState
     package private(set) var applied: AppliedPosition
     private let digests: any DigestFunction
+    /// Whether to compare the states before and after each edit, for `AppliedCommand.isHarmlessEdit`.
+    private let judgesEdits: Bool
 
-    package init(state: TrustState, applied: AppliedPosition, digests: any DigestFunction) {
+    package init(state: TrustState, applied: AppliedPosition, digests: any DigestFunction, judgesEdits: Bool = false) {
+        self.judgesEdits = judgesEdits
         self.state = state
         self.applied = applied
         self.digests = digests
@@ -54,10 +57,13 @@ package struct StateMachine {
             if let level = command.proposal.change(RaiseFeatureLevel.self)?.level, level > TrustState.featureLevel {
                 throw .featureLevel(level)
             }
+            let beforeEdit: TrustState? = judgesEdits && command.isEdit ? state.forReaders : nil
             let transition = state.apply(command, at: entry.index)
             if command.proposal.change(SetTime.self) != nil, case .done = transition.outcome { batch.timeResets += 1 }
             changes = transition.changes
-            batch.commands.append(AppliedCommand(index: entry.index, command: command, outcome: transition.outcome))
+            var result = AppliedCommand(index: entry.index, command: command, outcome: transition.outcome)
+            if let beforeEdit { result.isHarmlessEdit = command.keepsVerdicts(from: beforeEdit, to: state) }
+            batch.commands.append(result)
         }
         applied.digest = digests.digest(after: applied.digest, entry: entry, changes: changes)
         applied.position = entry.position

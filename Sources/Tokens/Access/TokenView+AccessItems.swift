@@ -92,11 +92,18 @@ extension TokenView {
     }
 
     private var memberItems: [AccessItem] {
-        state.members.values.filter { !$0.trace.isEmpty }.map { record in
+        let members: [AccessItem] = state.members.values.filter { !$0.trace.isEmpty }.map { record in
             AccessItem(
                 kind: .member, id: record.id.description, name: record.name, standing: .works,
                 createdAt: record.joinedAt, createdBy: "", trace: record.trace, isVerifier: record.isVerifier)
         }
+        // These can still join again automatically.
+        let previousVerifiers: [AccessItem] = state.previousMembers.filter { $0.isOpen && !$0.trace.isEmpty }.map {
+            AccessItem(
+                kind: .member, id: $0.id.description, name: $0.name, standing: .works, createdAt: $0.removedAt,
+                createdBy: "", trace: $0.trace, isVerifier: true)
+        }
+        return members + previousVerifiers
     }
 
     private var roleItems: [AccessItem] {

@@ -41,6 +41,8 @@ package struct ClusterRecord: Sendable, Equatable {
     package var foundingIssuer: String?
     /// Nil until the cluster is restored or recovered.
     package var rebuild: RebuildRecord?
+    /// Nil unless the cluster is a test copy.
+    package var testCopyID: String?
 }
 
 extension ClusterRecord {
@@ -78,5 +80,6 @@ extension ClusterRecord: Row {
         visit("rebuild", &rebuild)
         visit("endorsements", &endorsements, absent: [], max: 2 * RotateAuthority.endorsementsMax)
         visit("backup_needed_from", &backupNeededFrom)
+        visit("test_copy_id", &testCopyID)
     }
 }

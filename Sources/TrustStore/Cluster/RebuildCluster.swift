@@ -96,6 +96,7 @@ package struct RebuildCluster: AppliedChange {
             other, at: step.now, keepUntil: step.now + Self.leftBehindSeconds, index: step.index, isLeftBehind: true)
         // Only `SettlePreviousMembers` clears this flag, so it is set only if the cluster supports that change.
         record.mayBeRunning = step.state.featureLevel >= SettlePreviousMembers.kind.featureLevel
+        if other.isVerifier, step.state.supports(.previousVerifiers) { record.trace = other.trace }
         step.put(record)
     }
 }

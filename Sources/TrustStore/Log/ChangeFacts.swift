@@ -64,11 +64,25 @@ extension Command {
         }
     }
 
+    /// Whether only the states before and after the command show if it removed access.
+    package var isEdit: Bool {
+        guard case .edited = change.applied.facts.access else { return false }
+        return true
+    }
+
     /// Whether the command removed access, given the states before and after it.
     package func removesAccess(from before: TrustState, to after: TrustState) -> Bool {
         guard mayRemoveAccess else { return false }
         guard case .edited(let narrows) = change.applied.facts.access else { return true }
         return narrows(before, after)
+    }
+
+    /// Whether the cluster accepts everything after the command that it accepted before.
+    ///
+    /// Unlike `removesAccess`, this ignores the metadata of API keys, which only services interpret.
+    package func keepsVerdicts(from before: TrustState, to after: TrustState) -> Bool {
+        guard let edit = change as? EditAPIKeys else { return !removesAccess(from: before, to: after) }
+        return !edit.narrows(from: before, to: after, ignoringMetadata: true)
     }
 
     /// Whether it adds or edits an administrator or a source of trust. Its actor could be forged, and is ignored.

@@ -112,6 +112,10 @@ package struct JoinMember: AppliedChange {
         // trace, because it is removed with its token.
         let supportsTrace = !record.isVerifier || step.state.supports(.verifierTraces)
         if supportsTrace, !record.isEphemeral { record.trace = token.trace }
+        if step.state.supports(.previousVerifiers) {
+            let previous: RemovedMemberRecord? = step.closePreviousMembers(named: member.name)
+            if let previous, token.isForFollowing { record.trace = previous.trace }
+        }
         if !record.isVerifier, step.state.supports(.trustChangeRecords) {
             step.store(
                 TrustChangeRecord(kind: .member, id: member.id.description, name: member.name, trace: token.trace))

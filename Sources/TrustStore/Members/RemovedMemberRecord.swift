@@ -28,6 +28,11 @@ package struct RemovedMemberRecord: Sendable, Equatable {
     package var isEphemeral: Bool = false
     /// For an ephemeral verifier, the entry that added it. It has applied all earlier settings.
     package var joinedIndex: LogIndex = .zero
+    /// For a verifier that was left behind, the trace that it keeps when it follows.
+    package var trace: IssuanceTrace = IssuanceTrace()
+    /// For a member that was left behind, the entry that removed it or gave its name to a new member. Its key admits
+    /// no verifier after that.
+    package var closedIndex: LogIndex = .zero
 
     init() {}
 
@@ -65,6 +70,8 @@ extension RemovedMemberRecord: TableRow {
         visit("discard_through", &discardThrough, absent: .zero)
         visit("joined_index", &joinedIndex, absent: .zero)
         visit("is_ephemeral", &isEphemeral, absent: false)
+        visit("trace", &trace, absent: IssuanceTrace())
+        visit("closed_index", &closedIndex, absent: .zero)
     }
 }
 

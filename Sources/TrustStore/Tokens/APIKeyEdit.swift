@@ -44,7 +44,7 @@ package struct APIKeyEdit: Sendable, Equatable, Record {
     }
 
     /// Whether the key could do something as `new` that it could not do as `old`.
-    static func widens(_ old: NamedTokenRecord, to new: NamedTokenRecord) -> Bool {
+    static func widens(_ old: NamedTokenRecord, to new: NamedTokenRecord, ignoringMetadata: Bool = false) -> Bool {
         let becomesEnabled: Bool = old.apiKey?.disabled != nil && new.apiKey?.disabled == nil
         let livesLonger: Bool = new.expiresAt > old.expiresAt
         let gainsScope: Bool = old.scopes.lacksAny(of: new.scopes)
@@ -53,7 +53,7 @@ package struct APIKeyEdit: Sendable, Equatable, Record {
             !oldAudiences.contains { $0.hasSameBytes(as: audience) }
         }
         // Services can base decisions on the metadata, so any change to it counts.
-        let changesMetadata: Bool = new.apiKey?.metadata != old.apiKey?.metadata
+        let changesMetadata: Bool = !ignoringMetadata && new.apiKey?.metadata != old.apiKey?.metadata
         let changesOwner: Bool = new.roleID != old.roleID || !new.subject.hasSameBytes(as: old.subject)
         let gainsSecret: Bool = (new.apiKey?.previousSecrets.count ?? 0) > (old.apiKey?.previousSecrets.count ?? 0)
         return becomesEnabled || livesLonger || gainsScope || gainsAudience || changesMetadata || changesOwner

@@ -43,10 +43,14 @@ package struct EditAPIKeys: AppliedChange, ConditionalTokenChange {
     }
 
     private func narrows(from before: TrustState, to after: TrustState) -> Bool {
+        narrows(from: before, to: after, ignoringMetadata: false)
+    }
+
+    func narrows(from before: TrustState, to after: TrustState, ignoringMetadata: Bool) -> Bool {
         edits.contains { edit in
             guard let old = before.namedTokens[edit.id], let new = after.namedTokens[edit.id] else { return false }
             // The arguments are reversed: the key lost access if undoing the edit would widen it.
-            let lostAccess: Bool = APIKeyEdit.widens(new, to: old)
+            let lostAccess: Bool = APIKeyEdit.widens(new, to: old, ignoringMetadata: ignoringMetadata)
             // A key that was widened may since have been revoked as a descendant of its editor.
             return lostAccess || after.revocation(covering: new.trace) != nil
         }
