@@ -4300,6 +4300,12 @@ paths:
           schema:
             type: string
         -
+          name: test_copy
+          in: query
+          description: "The ID of the test copy that the member belongs to."
+          schema:
+            type: string
+        -
           name: consistency
           in: query
           description: "With linearizable, the response reflects every acknowledged change."
@@ -4579,6 +4585,40 @@ paths:
                     - boolean
                     - "null"
                   description: "Whether a verifier has revocations that this cluster lacks. False requests a join token."
+                rebuilds:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                  description: "The caller's recent rebuilds, as SECONDS.INDEX."
+                test_copy:
+                  type:
+                    - string
+                    - "null"
+                  description: "The ID of the caller's test copy."
+                join_token_id:
+                  type:
+                    - string
+                    - "null"
+                  description: "The join token of an ephemeral verifier."
+                predecessors:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                  description: "Signatures that link a verifier's previous keys to its current one."
+                kept_export:
+                  type:
+                    - string
+                    - "null"
+                  description: "A file with changes that this cluster lacks."
+                kept_through:
+                  type:
+                    - integer
+                    - "null"
+                  description: "The index of the last change in that file."
               additionalProperties: true
               required:
                 - member_id
@@ -4677,7 +4717,7 @@ paths:
                     - "null"
                   items:
                     type: string
-                  description: "Default: all previous members."
+                  description: "Default: all previous members, except verifiers that may accept tokens without a cluster."
                 discard_revocations:
                   type:
                     - boolean
@@ -16056,6 +16096,9 @@ components:
           type: array
           items:
             "$ref": "#/components/schemas/MemberStatus"
+        test_copy:
+          type: boolean
+          description: "True in a test copy. Absent in other clusters."
       description: "The status of the cluster as one member sees it. Unknown values are null."
     ClusterStatusResponse:
       type: object
@@ -18252,7 +18295,15 @@ components:
           description: "Certificates that link previous cluster CAs to the current one."
         is_member:
           type: boolean
-      description: "What an ephemeral verifier needs to decide whether to join. Internal to Credence."
+        rebuilds:
+          type: array
+          items:
+            type: string
+          description: "The time and log index of each recent restore or recovery, as SECONDS.INDEX."
+        test_copy:
+          type: string
+          description: "The ID of this test copy. Absent in other clusters."
+      description: "What a verifier needs to decide whether to join. Internal to Credence."
     MembershipResponse:
       type: object
       required:
@@ -18876,6 +18927,11 @@ components:
           type: array
           items:
             type: string
+        remaining:
+          type: array
+          items:
+            type: string
+          description: "Verifiers that may accept tokens without a cluster, and must be declared by name."
       description: "The previous members that were declared gone."
     PreviousMembersResponse:
       type: object
@@ -20389,6 +20445,12 @@ components:
         join_token:
           type: string
           description: "The token with which the verifier joins again."
+        test_copy:
+          type: string
+          description: "The ID of this test copy."
+        needs_new_token:
+          type: boolean
+          description: "True if the verifier cannot join this cluster without an operator."
       description: "Whether this cluster has replaced the caller's. Internal to Credence."
     SuccessorResultResponse:
       type: object

@@ -3,6 +3,7 @@ import EventLoop
 import Storage
 package import JOSE
 import Raft
+import TrustStore
 
 /// A backup file, looked at without a member.
 package struct Backup: Sendable {
@@ -12,6 +13,7 @@ package struct Backup: Sendable {
     package let clusterName: String
     package let memberName: String
     package let index: UInt64
+    package let term: UInt64
     /// The hash of the audit log at `index`.
     package let chain: [UInt8]
     /// Unix seconds.
@@ -28,6 +30,7 @@ package struct Backup: Sendable {
         clusterName = manifest.clusterName
         memberName = manifest.memberName
         index = manifest.position.index.rawValue
+        term = manifest.position.term.rawValue
         chain = manifest.chain
         madeAt = manifest.madeAt
         isCurrent = manifest.isCurrent
@@ -56,6 +59,20 @@ package struct Backup: Sendable {
             let (store, _) = try BackupFile.openState(scratch, manifest, file: path)
             try? store.close()
             return Backup(manifest)
+        } catch {
+            throw BackupFault(description: error.description)
+        }
+    }
+
+    /// Reads from the state which restores and recoveries led to it, and whether it belongs to a test copy.
+    ///
+    /// - Parameter scratch: a path for a copy of the state, which is removed again.
+    package static func origin(of path: String, scratch: String) throws(BackupFault) -> (history: RebuildHistory, testCopyID: String?) {
+        defer { removeScratch(scratch) }
+        do throws(BackupError) {
+            let (store, state) = try BackupFile.openState(scratch, BackupFile.extractState(path, to: scratch), file: path)
+            try? store.close()
+            return (RebuildHistory(of: state), state.cluster?.testCopyID)
         } catch {
             throw BackupFault(description: error.description)
         }

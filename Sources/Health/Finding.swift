@@ -74,8 +74,10 @@ package enum StateCheck {
     package static let memory: String = "memory"
     package static let clusterList: String = "entries of the cluster's CRL"
     package static let administrators: String = "administrators"
+    package static let testCopy: String = "test copy"
+    package static let keptChanges: String = "kept changes"
     package static let all: [String] = [
         issuerURL, capacity, issuerName, renewal, expiry, previousMember, peerList, serviceNames, libraries, backup,
-        memory, clusterList, administrators,
+        memory, clusterList, administrators, testCopy, keptChanges,
     ]
 }

@@ -18,8 +18,8 @@ struct DeploymentFindingsTests {
 
     @Test("a previous member that may still accept tokens is a failure")
     func previous() {
-        #expect(DeploymentFindings.previous(PreviousMember(name: "p1", isSuperseded: false)).outcome == .failure)
-        #expect(DeploymentFindings.previous(PreviousMember(name: "p1", isSuperseded: true)).outcome == .warning)
+        #expect(RecoveryFindings.previous(PreviousMember(name: "p1", isSuperseded: false)).outcome == .failure)
+        #expect(RecoveryFindings.previous(PreviousMember(name: "p1", isSuperseded: true)).outcome == .warning)
     }
 
     @Test(

@@ -15,7 +15,7 @@ enum DeploymentFindings {
         let ownAddresses: [String] = status.members.first { $0.id == member.id }?.addresses ?? []
         let isProtected: Bool =
             !member.serviceAddresses.isEmpty && ownAddresses.contains { member.listedPeers.contains($0) }
-        var findings: [Finding?] = member.previousMembers.map { previous($0) } + [unconfirmed(in: member.view.state)]
+        var findings: [Finding?] = RecoveryFindings.all(of: member)
         if mayCreateFromPeers, !isProtected {
             findings.append(peerList(member.listedPeers, voters: voters.map { ($0.name, $0.addresses) }))
         }
@@ -26,35 +26,6 @@ enum DeploymentFindings {
             findings.append(serviceNames(member.serviceAddresses, in: certificate))
         }
         return findings.compactMap { $0 }
-    }
-
-    /// Reports a member from before a restore or a recovery that is still running.
-    static func previous(_ member: PreviousMember) -> Finding {
-        guard !member.hasLostRevocations else {
-            return Finding(
-                check: StateCheck.previousMember, outcome: .warning,
-                detail: "the verifier \(member.name) has revocations that this cluster lacks, and rejects all tokens",
-                advice:
-                    "find them with credence audit list on the verifier, repeat them here, and run credence cluster declare-gone --all --discard-revocations",
-                alarm: "a-verifier-has-lost-revocations")
-        }
-        return Finding(
-            check: StateCheck.previousMember, outcome: member.isSuperseded ? .warning : .failure,
-            detail: "\(member.name) from before the restore or recovery is running, and "
-                + (member.isSuperseded ? "has stopped verifying tokens" : "may accept tokens that are revoked here"),
-            advice: "stop it, run credence member wipe on it, and join it again", alarm: "a-previous-member-is-running")
-    }
-
-    /// Warns about members from before a restore or a recovery that are not known to have stopped.
-    static func unconfirmed(in state: TrustState) -> Finding? {
-        let names: [String] = state.previousMembers.filter(\.mayBeRunning).map(\.name)
-        guard !names.isEmpty else { return nil }
-        return Finding(
-            check: StateCheck.previousMember, outcome: .warning,
-            detail:
-                "no revocation is confirmed everywhere, because these previous members may be running: \(names.joined(separator: ", "))",
-            advice: "make sure that they are stopped, and run credence cluster declare-gone --all",
-            alarm: "a-previous-member-is-running")
     }
 
     /// Warns if the voters that the list lacks have a quorum. The listed members would create a second cluster beside them

@@ -149,7 +149,6 @@ package final class CredenceServer: Sendable {
             // A change between the two lines above reached no listener.
             await http.replaceTLSContext { member.serverTLS.context }
             var tasks: [Task<Void, Never>] = [Task { await search.run() }]
-            tasks.append(Task { if await member.waitUntilForgotten(options.member, on: loops[0]) { endNotice.end(.rejoin) } })
             if let voters = options.member.voters { tasks.append(Task { await member.raiseVoters(to: voters) }) }
             return CredenceServer(member, address, loops, http, logger, endNotice, settings.shutdown, tasks)
         } catch {

@@ -31,6 +31,7 @@ package struct ClusterStatusFields: Fields {
     package let snapshot = NullableField("snapshot", .object(SnapshotProgressFields.self))
     package let storageTrouble = NullableField("storage_trouble", .string)
     package let members = Field("members", .objects(MemberStatusFields.self))
+    package let testCopy = OptionalField("test_copy", .boolean, "True in a test copy. Absent in other clusters.")
 
     package init() {}
 }

@@ -77,12 +77,15 @@ package struct JoinTokenRequestFields: Fields {
 
 package struct MembershipFields: Fields {
     package static let summary: String =
-        "What an ephemeral verifier needs to decide whether to join. Internal to Credence."
+        "What a verifier needs to decide whether to join. Internal to Credence."
 
     package let endorsements = Field(
         "endorsements", .strings, "Certificates that link previous cluster CAs to the current one.")
     /// Whether the member that the query names is in this cluster's member list.
     package let isMember = OptionalField("is_member", .boolean)
+    package let rebuilds = OptionalField(
+        "rebuilds", .strings, "The time and log index of each recent restore or recovery, as SECONDS.INDEX.")
+    package let testCopy = OptionalField("test_copy", .string, "The ID of this test copy. Absent in other clusters.")
 
     package init() {}
 }

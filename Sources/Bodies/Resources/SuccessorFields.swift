@@ -14,6 +14,13 @@ package struct SuccessorRequestFields: Fields {
     package let lostRevocations = OptionalField(
         "lost_revocations", .boolean,
         "Whether a verifier has revocations that this cluster lacks. False requests a join token.")
+    package let rebuilds = OptionalField("rebuilds", .strings, "The caller's recent rebuilds, as SECONDS.INDEX.")
+    package let testCopy = OptionalField("test_copy", .string, "The ID of the caller's test copy.")
+    package let joinTokenID = OptionalField("join_token_id", .string, "The join token of an ephemeral verifier.")
+    package let predecessors = OptionalField(
+        "predecessors", .strings, "Signatures that link a verifier's previous keys to its current one.")
+    package let keptExport = OptionalField("kept_export", .string, "A file with changes that this cluster lacks.")
+    package let keptThrough = OptionalField("kept_through", .integer, "The index of the last change in that file.")
 
     package init() {}
 }
@@ -29,6 +36,9 @@ package struct SuccessorResultFields: Fields {
     package let discardThrough = OptionalField(
         "discard_through", .integer, "The last entry that the verifier may discard.")
     package let joinToken = OptionalField("join_token", .string, "The token with which the verifier joins again.")
+    package let testCopy = OptionalField("test_copy", .string, "The ID of this test copy.")
+    package let needsNewToken = OptionalField(
+        "needs_new_token", .boolean, "True if the verifier cannot join this cluster without an operator.")
 
     package init() {}
 }

@@ -26,7 +26,11 @@ package enum AuditFiles {
     package static func settle(directory path: String) throws(StartError) {
         let directory = try DataDirectory(existing: path)
         defer { directory.release() }
-        guard let file = try directory.readMemberFile(), let clusterID = file.clusterID else { throw .noMember(path: path) }
+        _ = try settle(directory)
+    }
+
+    static func settle(_ directory: DataDirectory) throws(StartError) -> MemberFile {
+        guard let file = try directory.readMemberFile(), let clusterID = file.clusterID else { throw .noMember(path: directory.path) }
         do throws(StorageError) {
             let (stores, _) = try MemberStores.open(
                 logPath: directory.logPath, statePath: directory.statePath, archivePath: directory.archivePath,
@@ -37,6 +41,7 @@ package enum AuditFiles {
         } catch {
             throw .storage(error)
         }
+        return file
     }
 
     private static let names = ["audit.db", "log.db", "state.db"]

@@ -2,6 +2,7 @@ import EventLoop
 import Logging
 import Raft
 import Storage
+import Synchronization
 import TLS
 import Tokens
 import TrustStore
@@ -254,7 +255,9 @@ actor MemberDriver {
             transport.closeDialedConnections()
             shared.listeners.halted.call(reason)
         case .caughtUp: applier.logIfSecretsAreUnreadable()
-        case .notifyApplied(let changes): shared.listeners.applied.call(changes)
+        case .notifyApplied(let changes):
+            if shared.identity.isVerifier { shared.harmlessEdits.withLock { $0.note(changes) } }
+            shared.listeners.applied.call(changes)
         case .notify(let event): shared.listeners.clusterEvent.call(event)
         case .log(let line): logger.log(line)
         }

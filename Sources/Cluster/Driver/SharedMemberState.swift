@@ -1,4 +1,5 @@
 import EventLoop
+import Intake
 import Logging
 import Synchronization
 import Tokens
@@ -20,8 +21,10 @@ final class SharedMemberState: Sendable {
     let announcesAddresses: Bool
     /// The addresses from `--service-address`, which lead to any ready member.
     let serviceAddresses: [String]
-    /// True if the data directory was restored with `--test-copy`.
-    let isTestCopy: Bool
+    /// True if a version before 0.6.0 restored the data directory with `--test-copy`.
+    let hasTestCopyFile: Bool
+    /// The token in `--join`, if it is one for verifiers.
+    let verifierToken: JoinToken?
     /// The duration of one Raft tick.
     let tick: Duration
 
@@ -33,6 +36,8 @@ final class SharedMemberState: Sendable {
     let judged = JudgedSource()
     let uses = UseRecorder()
     let previousMembers = PreviousMembers()
+    let keptExports = KeptExports()
+    let harmlessEdits = Mutex(HarmlessEdits())
     /// The time from proposing a change on this member until this member has applied it.
     let commits = DurationCounts()
     /// The age of the state each time it was confirmed to be up to date.
@@ -43,7 +48,7 @@ final class SharedMemberState: Sendable {
 
     init(
         loop: EventLoop, identity: MemberIdentity, logger: Logger, bootstrapPeers: [Peer], options: MemberOptions,
-        view: MemberView, isTestCopy: Bool
+        view: MemberView, hasTestCopyFile: Bool
     ) {
         self.loop = loop
         self.identity = identity
@@ -53,7 +58,8 @@ final class SharedMemberState: Sendable {
         advertisedAddresses = options.advertise
         announcesAddresses = options.announcesAddresses
         serviceAddresses = options.serviceAddresses
-        self.isTestCopy = isTestCopy
+        self.hasTestCopyFile = hasTestCopyFile
+        verifierToken = options.verifierToken
         tick = options.timing.tick
         views = ViewBox(view)
     }

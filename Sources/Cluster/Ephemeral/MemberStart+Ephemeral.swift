@@ -14,21 +14,30 @@ extension MemberStart {
         if !wasEphemeral, let file = try directory.readMemberFile(), !file.isVerifier {
             throw .alreadyMember(cluster: file.clusterID ?? "", path: directory.path)
         }
+        let deadline: MonotonicInstant = .now() + Self.joinWaitMax
+        var isCleared: Bool = false
+        while true {
+            do throws(StartError) {
+                if !isCleared { try await clearForEphemeral(token) }
+                isCleared = true
+                return try await join(directory.readMemberFile(), token)
+            } catch {
+                guard case .joinUnreachable = error, .now() < deadline else { throw error }
+                try? await Task.sleep(for: Self.joinRetryDelay)
+            }
+        }
+    }
+
+    private func clearForEphemeral(_ token: JoinToken) async throws(StartError) {
+        if let file = try? directory.readMemberFile(), file.phase == .ready {
+            try await prepareToLeave(file, for: token)
+        }
         try directory.removeMember()
         try directory.removeMemberFile()
         do throws(FileError) {
             try PrivateFile.write([], to: directory.ephemeralPath)
         } catch {
             throw .dataDirectoryUnusable(path: directory.path, reason: "\(error)")
-        }
-        let deadline: MonotonicInstant = .now() + Self.joinWaitMax
-        while true {
-            do throws(StartError) {
-                return try await join(directory.readMemberFile(), token)
-            } catch {
-                guard case .joinUnreachable = error, .now() < deadline else { throw error }
-                try? await Task.sleep(for: Self.joinRetryDelay)
-            }
         }
     }
 }

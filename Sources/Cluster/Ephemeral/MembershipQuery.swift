@@ -11,12 +11,19 @@ import TrustStore
 
 /// The client of `GET /1.0/cluster/join`, which returns the CA endorsements and says whether an ID belongs to a member.
 struct MembershipQuery: Sendable {
-    private static let timeout: Duration = .seconds(3)
+    /// What a member of the token's cluster says about that cluster.
+    struct Description {
+        /// Nil if the member runs a version before 0.6.0.
+        let history: RebuildHistory?
+        let testCopyID: String?
+    }
+
     private static let responseBytesMax: Int = 64 * 1024
 
     let token: JoinToken
     let address: String
     let loop: EventLoop
+    var timeout: Duration = .seconds(3)
 
     /// Returns nil if the member does not respond. Any certificate is accepted, because endorsements need no trusted source.
     func endorsements() async -> AuthorityEndorsements? {
@@ -29,10 +36,23 @@ struct MembershipQuery: Sendable {
         return AuthorityEndorsements(of: token.fingerprint, certificates)
     }
 
-    /// True only if a member of the token's cluster confirms it.
-    func hasForgotten(_ member: MemberID) async -> Bool {
+    /// Nil unless a member of the token's cluster responds. A member confirms its quorum before it reports an ID as
+    /// unknown, so one that a restore has left behind does not count.
+    func describe() async -> Description? {
+        guard let trust: AuthorityEndorsements = await endorsements(),
+            let metadata: JSON = await get("?member=\(MemberStart.newMemberID())", trusting: trust.accepts)
+        else { return nil }
+        let texts: [String]? = metadata["rebuilds"]?.arrayValue?.compactMap(\.stringValue)
+        return Description(
+            history: texts.flatMap(RebuildHistory.init(texts:)),
+            testCopyID: metadata["test_copy"]?.stringValue)
+    }
+
+    /// True only if a member of the token's cluster confirms it. A test copy answers only its own verifiers.
+    func hasForgotten(_ member: MemberID, testCopyID: String?) async -> Bool {
         guard let trust: AuthorityEndorsements = await endorsements() else { return false }
-        let metadata: JSON? = await get("?member=\(member)", trusting: trust.accepts)
+        let copy: String = testCopyID.map { "&test_copy=\($0)" } ?? ""
+        let metadata: JSON? = await get("?member=\(member)\(copy)", trusting: trust.accepts)
         return metadata?["is_member"] == .bool(false)
     }
 
@@ -45,7 +65,7 @@ struct MembershipQuery: Sendable {
         let client = HTTPClient(loop: loop, bodyBytesMax: Self.responseBytesMax)
         let request = ClientRequest(method: .get, target: "/1.0/cluster/join" + query)
         let endpoint = HTTPEndpoint.tls(host: target.host, port: target.port, context, serverName: nil)
-        guard let response = try? await client.send(request, to: endpoint, timeout: Self.timeout),
+        guard let response = try? await client.send(request, to: endpoint, timeout: timeout),
             response.status == .ok
         else { return nil }
         return (try? JSON(parsing: response.body))?["metadata"]

@@ -19,6 +19,9 @@ package struct RebuildPlan: Sendable {
     package let undone: [LoggedChange]
     /// The credentials that work at the last entry, and that the rebuild invalidates.
     package let loss: CredentialLoss
+    /// The credentials that were created after `--until`, and that the restored cluster therefore lacks.
+    package let dropped: DroppedCredentials
+    package let isTestCopy: Bool
     /// The names of the previous members that may still be running.
     package let unconfirmedMembers: [String]
     /// The secrets that are replaced, because they cannot be decrypted or must not be used again.
@@ -41,6 +44,8 @@ package struct RebuildPlan: Sendable {
         loss = CredentialLoss(
             from: TokenView(state: before, keys: keys), to: TokenView(state: rebuilding.state, keys: keys),
             at: WallClock.nowSeconds())
+        dropped = DroppedCredentials(in: history.latest, notIn: before, at: WallClock.nowSeconds())
+        isTestCopy = rebuilding.state.cluster?.testCopyID != nil
         unconfirmedMembers = rebuilding.state.previousMembers.filter(\.mayBeRunning).map(\.name)
     }
 }

@@ -18,7 +18,7 @@ final class DataDirectory: Sendable {
     private var optionalFiles: [String] { [usesPath, addressesPath].flatMap { [$0, PrivateFile.temporary(of: $0)] } }
     /// Exists once the member has found its cluster's successor, and names it.
     var supersededPath: String { path + "/superseded" }
-    /// Exists if the member was restored as a test copy.
+    /// Exists if a version before 0.6.0 restored the member as a test copy.
     var testCopyPath: String { path + "/test-copy" }
     /// Exists if the data belongs to an ephemeral verifier, which discards it at every start.
     var ephemeralPath: String { path + "/ephemeral" }
@@ -125,6 +125,10 @@ final class DataDirectory: Sendable {
         } catch {
             throw .storage(error)
         }
+    }
+
+    func removeVerifierFile() throws(StartError) {
+        try remove([VerifierFile.path(in: path), PrivateFile.temporary(of: VerifierFile.path(in: path))])
     }
 
     /// The last step of a wipe.

@@ -12,6 +12,8 @@ import TLS
 struct Joining {
     static let attemptTimeout: Duration = .seconds(15)
     static let answerBytesMax = 4 << 20
+    /// Addresses are tried one at a time, so many outdated ones would delay the next attempt.
+    private static let rememberedMax = 16
 
     let token: JoinToken
     let memberID: MemberID
@@ -21,25 +23,42 @@ struct Joining {
     let peers: [String]
     let loop: EventLoop
     let logger: Logger
+    /// The addresses that a verifier remembers. The first one is tried before those in the token.
+    var remembered: [String] = []
+
+    /// Every address to try, once each.
+    static func addresses(of token: JoinToken, peers: [String], remembered: [String]) -> [String] {
+        var seen: Set<String> = []
+        let addresses: [String] = Array(remembered.prefix(1)) + token.addresses + peers + Array(remembered.prefix(rememberedMax))
+        return addresses.filter { seen.insert($0).inserted }
+    }
 
     /// A refusal by a member is final; only what could not be reached or had no leader is tried elsewhere.
     func run() async throws(StartError) -> JoinResponse {
         let client = HTTPClient(loop: loop, bodyBytesMax: Self.answerBytesMax)
         let body = try request().json.encoded()
         var failures: [String] = []
-        for address in token.addresses + peers.filter({ !token.addresses.contains($0) && !advertise.contains($0) }) {
+        for address in Self.addresses(of: token, peers: peers.filter { !advertise.contains($0) }, remembered: remembered) {
             logger.notice("joining: sending the join request to a member", metadata: ["address": "\(address)", "name": "\(token.serverName)"])
             switch await attempt(address, body: body, client: client) {
             case .admitted(let response):
                 logger.notice("joining: admitted, and the cluster CA matches the token", metadata: ["address": "\(address)", "members": "\(response.peers.count + 1)"])
                 return response
-            case .refused(let reason): throw .joinRefused(address: address, reason: reason)
+            case .refused(let reason):
+                guard await isTestCopy(address) else { throw .joinRefused(address: address, reason: reason) }
+                failures.append("\(address): it belongs to a test copy: \(reason)")
             case .unavailable(let reason):
                 logger.warning("joining: the attempt through this member failed; trying the next", metadata: ["address": "\(address)", "reason": "\(reason)"])
                 failures.append("\(address): \(reason)")
             }
         }
         throw .joinUnreachable(failures)
+    }
+
+    /// A test copy at a reused address knows no token of the original. An ephemeral verifier must keep looking.
+    private func isTestCopy(_ address: String) async -> Bool {
+        guard token.isEphemeral else { return false }
+        return await MembershipQuery(token: token, address: address, loop: loop).describe()?.testCopyID != nil
     }
 
     private enum Attempt {

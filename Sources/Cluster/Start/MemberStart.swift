@@ -4,6 +4,7 @@ import Intake
 import Logging
 import Raft
 import Storage
+import Synchronization
 import Tokens
 import TrustStore
 
@@ -20,6 +21,8 @@ struct MemberStart {
     private var adminToken: String?
     private var isFounder = false
     private var isJoiner = false
+    /// The key with which a verifier follows a successor. Its previous key has signed it.
+    var nextKey: PrivateKey?
 
     init(options: MemberOptions, directory: DataDirectory, loop: EventLoop, logger: Logger) {
         self.options = options
@@ -63,21 +66,6 @@ struct MemberStart {
             throw .unfinished(path: options.dataDirectory, command: file?.phase.command ?? "")
         }
         return try await reopen(keystore: made, onHalt: onHalt)
-    }
-
-    /// Returns nil if an earlier start has joined already. The token is kept until the successor has accepted or rejected it.
-    private mutating func joinSuccessor(_ rejoin: RejoinFile) async throws(StartError) -> Keystore? {
-        if try directory.readMemberFile()?.memberID == rejoin.previousID { try directory.clear() }
-        let file = try directory.readMemberFile()
-        let token = try JoinToken(text: rejoin.token)
-        var isFinal = true
-        defer { if isFinal { try? PrivateFile.remove(RejoinFile.path(in: directory.path)) } }
-        do throws(StartError) {
-            return file == nil || file?.phase == .joining ? try await join(file, token) : nil
-        } catch {
-            if case .joinRefused = error {} else { isFinal = token.expiresAt <= WallClock.nowSeconds() && PrivateFile.exists(directory.memberFilePath) }
-            throw error
-        }
     }
 
     /// Nothing outside this directory knows of the cluster before `ready` is on disk, so whatever an
@@ -157,7 +145,8 @@ struct MemberStart {
             guard keystore.memberID == file.memberID else { throw StartError.mixedDirectory(path: directory.path) }
             let key = try PrivateKey(pkcs8: keystore.memberKey)
             let answer = try await Joining(
-                token: token, memberID: file.memberID, key: key, advertise: options.advertise, peers: options.peers, loop: loop, logger: logger
+                token: token, memberID: file.memberID, key: key, advertise: options.advertise, peers: options.peers, loop: loop, logger: logger,
+                remembered: VerifierFile.read(in: directory.path).addresses
             ).run()
             settled = try settle(answer, into: keystore)
             file.clusterID = answer.clusterID
@@ -183,7 +172,7 @@ struct MemberStart {
             return try Keystore.open(path: directory.keystorePath, lock: keystoreLock())
         }
         return try Keystore.create(
-            path: directory.keystorePath, memberID: member, memberKey: PrivateKey.generate(.p256).pkcs8(),
+            path: directory.keystorePath, memberID: member, memberKey: (nextKey ?? PrivateKey.generate(.p256)).pkcs8(),
             membership: nil, lock: newKeystoreLock())
     }
 
@@ -303,7 +292,10 @@ struct MemberStart {
         let view = MemberView(tokens: TokenView(state: state, keys: keys), index: restored.applied, proven: FreshnessPoint(), member: identity.id)
         let shared = SharedMemberState(
             loop: loop, identity: identity, logger: logger, bootstrapPeers: peers, options: options, view: view,
-            isTestCopy: PrivateFile.exists(directory.testCopyPath))
+            hasTestCopyFile: PrivateFile.exists(directory.testCopyPath))
+        if let saved = VerifierFile.read(in: directory.path).membership, saved.id == identity.id {
+            shared.harmlessEdits.withLock { $0 = HarmlessEdits(saved.harmlessEdits) }
+        }
         shared.listeners.halted.set(onHalt)
         let memberCore = MemberCore(
             setup(of: identity, peers: peers), raft: core, state: state, applied: AppliedPosition(applied), lineage: lineage.record,
@@ -345,7 +337,7 @@ struct MemberStart {
     }
 
     /// For a keystore that exists: what it was made with decides, not today's options.
-    private func keystoreLock() throws -> KeystoreLock {
+    func keystoreLock() throws -> KeystoreLock {
         guard try Keystore.isEncrypted(path: directory.keystorePath) else {
             return .keyFile(path: directory.keyFilePath)
         }

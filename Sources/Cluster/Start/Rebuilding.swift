@@ -38,9 +38,6 @@ struct Rebuilding {
         return command.actor.method == operatorOfMachine.method
     }
 
-    /// The last entry that a previous member can have in common with the rebuilt cluster.
-    static func lastKeptIndex(for previous: RemovedMemberRecord) -> LogIndex { previous.index.previous.previous }
-
     mutating func add(_ change: any Change) throws(StartError) {
         if let refusal = attempt(change) { throw .internalFailure("cannot rebuild the cluster: \(refusal.message)") }
     }
@@ -64,6 +61,13 @@ struct Rebuilding {
     /// Does nothing below the feature level that tracks previous members.
     mutating func settle(_ change: SettlePreviousMembers) throws(StartError) {
         if change.isKnown(at: state.featureLevel), !change.members.isEmpty { try add(change) }
+    }
+
+    /// Raises the feature level if necessary. The original's ephemeral verifiers must not join the copy.
+    mutating func markAsTestCopy() throws(StartError) {
+        if !state.supports(.testCopies) { try add(RaiseFeatureLevel(Feature.testCopies.level)) }
+        try add(MarkTestCopy.withNewID)
+        for id in state.joinTokens.keys.sorted() { try add(RemoveJoinToken(id: id)) }
     }
 
     /// Raises the feature level if necessary, because no earlier level can keep API keys.

@@ -121,7 +121,6 @@ package struct Restoring: Sendable {
         _ = try Keystore.create(
             path: directory.keystorePath, memberID: id, memberKey: key.pkcs8(),
             membership: Keystore.Membership(clusterID: cluster.id, dataKey: secrets.custody.shared), lock: lock)
-        if isTestCopy { try PrivateFile.write([UInt8](), to: directory.testCopyPath) }
         file.certificate = certificate.der
         file.caCertificate = secrets.authority.der
         file.phase = .ready
@@ -140,9 +139,7 @@ package struct Restoring: Sendable {
         if let revokeBefore, keepsAPIKeys { try rebuilding.revokeJWTs(issuedUntil: revokeBefore) }
 
         let previous = history.kept.state.members.values.sorted { $0.id < $1.id }
-        // No client can reach a previous member whose addresses all lead to the new one.
-        let displaced = previous.filter { !$0.addresses.isEmpty && $0.addresses.allSatisfy(advertise.contains) }
-        try rebuilding.settle(SettlePreviousMembers(isTestCopy ? rebuilding.state.previousMembers.map(\.id) : displaced.map(\.id), haveStopped: true))
+        if isTestCopy { try rebuilding.markAsTestCopy() }
         if let reviewed = laterEntries.map({ LogIndex($0.lastIndex) }), reviewed > history.kept.applied.index {
             try rebuilding.settle(SettlePreviousMembers(previous.filter(\.isVerifier).map(\.id), discardThrough: reviewed))
         }

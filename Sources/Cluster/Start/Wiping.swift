@@ -13,6 +13,8 @@ package struct Wiping {
         package let others: [String]
         /// As far as its own state knows, it still is a member.
         package let isMember: Bool
+        /// The name of the export that the wipe leaves in the directory of a superseded member.
+        package var keptExport: String?
     }
 
     package var dataDirectory: String
@@ -29,10 +31,15 @@ package struct Wiping {
         let directory = try DataDirectory(existing: dataDirectory)
         defer { directory.release() }
         guard var file = try directory.readMemberFile() else { throw .noMember(path: directory.path) }
-        guard confirm(Self.plan(file, directory)) else { throw .declined }
+        var plan = Self.plan(file, directory)
+        let export: LogExport? = file.phase == .ready && directory.successor != nil ? try? LogExport(of: directory) : nil
+        plan.keptExport = export?.name
+        guard confirm(plan) else { throw .declined }
+        try export?.write(into: directory.path)
         file.phase = .wiping
         try directory.write(file)
         try directory.removeMember()
+        try directory.removeVerifierFile()
         try directory.removeMemberFile()
     }
 

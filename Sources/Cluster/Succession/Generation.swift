@@ -3,13 +3,17 @@ import Raft
 import TrustStore
 
 /// Orders the clusters that restores and recoveries have created from one original. The later one succeeds the earlier one.
-struct Generation: Comparable, Sendable {
+package struct Generation: Comparable, Hashable, Sendable {
     /// The time of the rebuild in Unix seconds.
     let rebuiltAt: Int64
     /// The index of the rebuild in the log.
     let index: Int64
 
-    static func < (left: Generation, right: Generation) -> Bool {
+    /// The last entry that the rebuilt cluster has in common with its predecessor. The entry that sets the voters lies
+    /// between it and the rebuild.
+    var lastKeptIndex: LogIndex { LogIndex(UInt64(max(0, index - 2))) }
+
+    package static func < (left: Generation, right: Generation) -> Bool {
         (left.rebuiltAt, left.index) < (right.rebuiltAt, right.index)
     }
 
@@ -17,10 +21,9 @@ struct Generation: Comparable, Sendable {
     ///
     /// Both values are maximums, so that a rebuild follows those in its own log even if the log's time was set back.
     static func recorded(in state: TrustState) -> Generation? {
-        // A rebuild marks each member that it removes as left behind, so those records give its time and index.
-        let records: [RemovedMemberRecord] = state.removedMembers.values.filter(\.isLeftBehind)
-        guard let time = records.map(\.removedAt).max(), let index = records.map(\.index).max() else { return nil }
-        return Generation(rebuiltAt: time, index: Int64(clamping: index.rawValue))
+        let rebuilds: [Generation] = RebuildHistory(of: state).rebuilds
+        guard let time = rebuilds.map(\.rebuiltAt).max(), let index = rebuilds.map(\.index).max() else { return nil }
+        return Generation(rebuiltAt: time, index: index)
     }
 
     /// The latest generation that the state may belong to.
@@ -45,4 +48,11 @@ struct Generation: Comparable, Sendable {
 
     /// How long `RebuildCluster` keeps its records.
     private static let recordSeconds: Int64 = 366 * 86_400
+}
+
+extension Generation {
+    /// The rebuild that left this member behind.
+    init(of previous: RemovedMemberRecord) {
+        self.init(rebuiltAt: previous.removedAt, index: Int64(clamping: previous.index.rawValue))
+    }
 }

@@ -13,6 +13,11 @@ extension Member {
 
     package var previousMembers: [PreviousMember] { shared.previousMembers.recent(in: view.state, now: .now()) }
 
+    /// By the name of the verifier that has the export.
+    package var keptExports: [String: KeptExport] { shared.keptExports.recent(in: view.state, now: .now()) }
+
+    package var isTestCopy: Bool { shared.isTestCopy }
+
     /// Tells the requester whether this member belongs to the successor of the requester's cluster.
     ///
     /// Returns nil if the request does not prove that it comes from a member of this cluster or of a copy of it.
@@ -20,30 +25,45 @@ extension Member {
         guard let proof = SuccessionProof(identity, view.state, channelBinding: channelBinding),
             let key = proof.authenticate(request)
         else { return nil }
+        if view.state.members[request.member]?.publicKey == key {
+            shared.keptExports.note(request.keptExport, of: request.member, now: .now())
+        }
         guard await succeeds(request) else { return SuccessorResponse(member: id, name: name, proofs: []) }
-        let requester = PreviousMember(
-            name: request.name, isSuperseded: request.isSuperseded,
-            hasLostRevocations: request.hasLostRevocations == true)
-        shared.previousMembers.note(requester, id: request.member, index: view.index, now: .now(), logger: logger)
+
+        let record: RemovedMemberRecord? = view.state.previousRecord(of: request, key: key)
+        let needsNewToken: Bool = request.verifierIndex != nil && !mayFollow(request, as: record)
+        noteContact(with: request, needsNewToken: needsNewToken)
 
         // A stale DNS record can lead a member to a copy that runs under other names. That copy has replaced nothing.
         let isAddressed: Bool = ownAddresses.contains { $0.lowercased() == request.address.lowercased() }
         var response = SuccessorResponse(member: id, name: name, proofs: isAddressed ? proof.ofSuccessor : [])
-        guard request.isSuperseded, let record = view.state.removedMembers[request.member], record.publicKey == key
-        else { return response }
+        response.testCopyID = view.state.cluster?.testCopyID
+        response.needsNewToken = needsNewToken
+        guard request.isSuperseded else { return response }
 
         // The requester has stopped. If recording that fails, its next request causes another attempt.
-        if record.mayBeRunning {
+        if let record, record.mayBeRunning {
             _ = try? await propose(SettlePreviousMembers([record.id], haveStopped: true), by: .system)
         }
-        if isAddressed { response.offer = await offer(for: request, from: record) }
+        if isAddressed, !needsNewToken { response.offer = await offer(for: request, from: record) }
         return response
+    }
+
+    private func noteContact(with request: SuccessorRequest, needsNewToken: Bool) {
+        // An ephemeral verifier is about to join under another name, so nothing would end the report.
+        let joinsAsEphemeral: Bool = request.joinTokenID != nil && !needsNewToken
+        guard !joinsAsEphemeral else { return }
+        var requester = PreviousMember(
+            name: request.name, isSuperseded: request.isSuperseded,
+            hasLostRevocations: request.hasLostRevocations == true && !needsNewToken)
+        requester.needsNewToken = needsNewToken
+        shared.previousMembers.note(requester, id: request.member, index: view.index, now: .now(), logger: logger)
     }
 
     /// Returns true if this cluster was rebuilt from the requester's cluster, without the requester.
     private func succeeds(_ request: SuccessorRequest) async -> Bool {
-        let maySupersede = !isVerifier && !shared.isTestCopy && shared.lifecycle.isRunning && !isBeforeItsJoin(view)
-        guard maySupersede else { return false }
+        let maySupersede = !isVerifier && shared.lifecycle.isRunning && !isBeforeItsJoin(view)
+        guard maySupersede, shared.isSameCopy(as: request.testCopyID) else { return false }
         guard let generation = Generation.recorded(in: view.state), generation >= request.generation else {
             return false
         }
@@ -52,9 +72,12 @@ extension Member {
             guard (try? await readBarrier()) != nil else { return false }
         }
         let state: TrustState = view.state
-        if let record = state.removedMembers[request.member] { return record.isLeftBehind }
-        // A member that joined after the backup is unknown to the restored cluster.
-        return state.members[request.member] == nil
+        guard state.members[request.member] == nil else { return false }
+        let record: RemovedMemberRecord? = state.removedMembers[request.member]
+        if let record, !record.isEphemeral { return record.isLeftBehind }
+        // The requester joined after the backup, or it is an ephemeral verifier. This cluster may just have forgotten it.
+        guard let history = request.history else { return record == nil }
+        return RebuildHistory(of: state).firstRebuild(notIn: history) != nil
     }
 
     /// The addresses that are meant to lead to this member. Without `--advertise`, they include the stored ones.

@@ -12,6 +12,8 @@ package struct PreviousMember: Equatable, Sendable {
     package let isSuperseded: Bool
     /// True for a verifier that has revocations which this cluster lacks.
     package let hasLostRevocations: Bool
+    /// True for a verifier that cannot join this cluster without an operator.
+    package var needsNewToken: Bool = false
 
     package init(name: String, isSuperseded: Bool, hasLostRevocations: Bool = false) {
         self.hasLostRevocations = hasLostRevocations

@@ -52,8 +52,10 @@ struct SuccessionProof {
     }
 
     /// Returns true if the responder holds the key of a trusted cluster CA, the current encryption key, or the key of a
-    /// member that has both. The key of a verifier, of a removed member or of a client proves nothing.
+    /// member that has both. The key of a verifier, of a removed member or of a client proves nothing. A test copy has such
+    /// keys too, so both sides must belong to the same copy or to none.
     func accepts(_ response: SuccessorResponse) -> Bool {
+        guard response.testCopyID == state.cluster?.testCopyID else { return false }
         var keys: [[UInt8]] = authorities.map(\.subjectPublicKeyInfo)
         if let member = state.members[response.member], !member.isVerifier { keys.append(member.publicKey) }
         return response.proofs.contains { proof in

@@ -7,6 +7,7 @@ import TrustStore
 /// its cluster. Unknown fields are ignored, so that later versions can add some.
 package struct SuccessorRequest: Equatable, Sendable {
     package static let path: String = "/1.0/cluster/successor"
+    static let idBytesMax: Int = 64
 
     let member: MemberID
     let name: String
@@ -24,6 +25,14 @@ package struct SuccessorRequest: Equatable, Sendable {
     var verifierIndex: LogIndex?
     /// Set once a verifier has compared its log with the successor's. False requests a join token.
     var hasLostRevocations: Bool?
+    /// Nil if the member runs a version before 0.6.0.
+    var history: RebuildHistory?
+    var testCopyID: String?
+    /// Set by an ephemeral verifier, which can follow only a successor that has this token.
+    var joinTokenID: String?
+    /// The earlier identities of a permanent verifier, with the newest first.
+    var predecessors: [Predecessor] = []
+    var keptExport: KeptExport?
 }
 
 extension SuccessorRequest {
@@ -39,6 +48,13 @@ extension SuccessorRequest {
         isSuperseded = try reader.bool("superseded")
         verifierIndex = try reader.logIndex("verifier_index")
         hasLostRevocations = try reader.optionalBool("lost_revocations")
+        history = try reader.rebuildHistory()
+        testCopyID = try reader.optionalString("test_copy", max: Self.idBytesMax)
+        joinTokenID = try reader.optionalString("join_token_id", max: Self.idBytesMax)
+        predecessors = try reader.predecessors()
+        if let path = try reader.optionalString("kept_export", max: KeptExport.pathBytesMax) {
+            keptExport = KeptExport(path: path, lastChangeIndex: try reader.logIndex("kept_through") ?? .zero)
+        }
         try reader.finish(unknown: .ignore)
     }
 
@@ -51,6 +67,12 @@ extension SuccessorRequest {
         ]
         object["verifier_index"] = verifierIndex.map { .integer(Int64(clamping: $0.rawValue)) }
         object["lost_revocations"] = hasLostRevocations.map(JSON.bool)
+        object["rebuilds"] = history.map { .strings($0.texts) }
+        object["test_copy"] = testCopyID.map(JSON.string)
+        object["join_token_id"] = joinTokenID.map(JSON.string)
+        if !predecessors.isEmpty { object["predecessors"] = .strings(predecessors.map(\.text)) }
+        object["kept_export"] = keptExport.map { .string($0.path) }
+        object["kept_through"] = keptExport.map { .integer(Int64(clamping: $0.lastChangeIndex.rawValue)) }
         return .object(object)
     }
 }
@@ -66,6 +88,9 @@ package struct SuccessorResponse: Equatable, Sendable {
     let proofs: [[UInt8]]
     /// Set for a verifier that may follow the successor.
     var offer: FollowOffer?
+    var testCopyID: String?
+    /// True if the requester is a verifier that cannot join the successor without an operator.
+    var needsNewToken: Bool = false
 }
 
 extension SuccessorResponse {
@@ -82,6 +107,8 @@ extension SuccessorResponse {
                 discardThrough: try reader.logIndex("discard_through") ?? .zero,
                 joinToken: try reader.optionalString("join_token", max: SuccessorSearch.responseBytesMax))
         }
+        testCopyID = try reader.optionalString("test_copy", max: SuccessorRequest.idBytesMax)
+        needsNewToken = try reader.optionalBool("needs_new_token") ?? false
         try reader.finish(unknown: .ignore)
     }
 
@@ -90,6 +117,8 @@ extension SuccessorResponse {
             "member_id": .string(member.description), "server_name": .string(name),
             "proofs": .strings(proofs.map { Base64URL.encode($0) }),
         ]
+        object["test_copy"] = testCopyID.map(JSON.string)
+        if needsNewToken { object["needs_new_token"] = true }
         guard let offer else { return .object(object) }
         object["common_index"] = .integer(Int64(clamping: offer.commonIndex.rawValue))
         object["common_chain"] = offer.commonChain.map { .string(Base64URL.encode($0)) }
@@ -100,6 +129,22 @@ extension SuccessorResponse {
 }
 
 extension JSONObjectReader {
+    fileprivate mutating func rebuildHistory() throws(JSONFieldError) -> RebuildHistory? {
+        guard
+            let texts = try optionalStrings("rebuilds", max: RebuildHistory.countMax, each: RebuildHistory.textBytesMax)
+        else { return nil }
+        guard let history = RebuildHistory(texts: texts) else { throw error("rebuilds", "must be SECONDS.INDEX") }
+        return history
+    }
+
+    fileprivate mutating func predecessors() throws(JSONFieldError) -> [Predecessor] {
+        let texts: [String] =
+            try optionalStrings("predecessors", max: Predecessor.countMax, each: Predecessor.textBytesMax) ?? []
+        let predecessors: [Predecessor] = texts.compactMap(Predecessor.init)
+        guard predecessors.count == texts.count else { throw error("predecessors", "must be ID.KEY.SIGNATURE") }
+        return predecessors
+    }
+
     fileprivate mutating func logIndex(_ name: String) throws(JSONFieldError) -> LogIndex? {
         try optionalInteger(name, in: 0...Int64.max).map { LogIndex(UInt64($0)) }
     }

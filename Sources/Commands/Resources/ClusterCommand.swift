@@ -72,7 +72,8 @@ extension ClusterCommand {
         static func headlines(_ status: Body<ClusterStatusFields>) -> [String] {
             let log = "leader \(Table.cell(status[\.leader])), term \(status.term), commit index \(status.commitIndex), applied index \(status.appliedIndex)"
             let troubles = [("halted", status.halted), ("out of service", status.outOfService), ("storage trouble", status.storageTrouble)]
-            return [log] + troubles.compactMap { name, trouble in trouble.map { "\(name): \(Table.printable($0))" } }
+            let copy = status.testCopy == true ? ["this cluster is a test copy"] : []
+            return [log] + copy + troubles.compactMap { name, trouble in trouble.map { "\(name): \(Table.printable($0))" } }
         }
 
         static var columns: [Table.Column<Body<MemberStatusFields>>] {
@@ -196,7 +197,7 @@ extension ClusterCommand {
             let remote = try connection.remote()
             let before = try await remote.status().members
             guard let member = before.first(where: { $0.name == name }) else {
-                throw .refused("Cluster member not found; see `credence cluster list`")
+                return try await removePreviousVerifier(remote)
             }
             if member.role != "verifier", let warning = try await auditWarning(remote) {
                 Terminal.error("WARNING: \(Table.printable(warning))")
@@ -211,6 +212,18 @@ extension ClusterCommand {
             if voters > 0, voters < 3, voters.isMultiple(of: 2) {
                 Terminal.error("\(voters) voters remain, so the cluster loses its quorum if one fails. Add a member: credence cluster add NAME")
             }
+        }
+
+        /// The member list lacks a verifier that has not followed a restore or a recovery.
+        private func removePreviousVerifier(_ remote: Remote) async throws(CommandFailure) {
+            if !yes, Terminal.isInteractive { try Terminal.confirm("\(Table.printable(name)) is not a member. If it is a verifier from before a restore or a recovery, remove it?") }
+            do throws(CommandFailure) {
+                _ = try await remote.delete(ClusterCommand.path(name))
+            } catch {
+                guard error.message.hasPrefix("Cluster member not found") else { throw error }
+                throw .refused("Cluster member not found; see `credence cluster list`")
+            }
+            Terminal.error("removed \(name). It was a verifier from before a restore or a recovery, and cannot join again automatically")
         }
 
         private func auditWarning(_ remote: Remote) async throws(CommandFailure) -> String? {

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Bodies
 import JOSE
+import Notation
 
 /// `credence cluster declare-gone`.
 struct DeclareGoneCommand: Verb {
@@ -15,7 +16,8 @@ struct DeclareGoneCommand: Verb {
             """)
 
     @Argument(help: "Names of previous members, as shown by `credence doctor`.") var names: [String] = []
-    @Flag(help: "Declare all previous members gone.") var all: Bool = false
+    @Flag(help: "Declare all previous members gone, except verifiers that may use staleness_policy=serve.") var all:
+        Bool = false
     @Flag(help: "Let verifiers join again even if they have revocations that this cluster lacks.")
     var discardRevocations: Bool = false
     @OptionGroup var connection: ConnectionOptions
@@ -30,9 +32,19 @@ struct DeclareGoneCommand: Verb {
             $0.discardRevocations = discardRevocations
         }
         let result: JSON = try await remote.post("/1.0/cluster/declare-gone", request.object)
-        if let text = connection.format.text(of: result) { return Terminal.out(text) }
-        let declared: [String] = try result.decoded(as: PreviousMembersFields.self).names
+        let body: Body<PreviousMembersFields> = try result.decoded(as: PreviousMembersFields.self)
+        if let text = connection.format.text(of: result) {
+            Terminal.out(text)
+        } else if !body.names.isEmpty {
+            Terminal.error("declared gone: \(Table.cell(.strings(body.names)))")
+        } else if body.remaining == nil {
+            Terminal.error("there are no previous members")
+        }
+        guard let remaining: [String] = body.remaining else { return }
+        let arguments: String = Table.printable(remaining.map { ShellWord.quoted($0) }.joined(separator: " "))
         Terminal.error(
-            declared.isEmpty ? "there are no previous members" : "declared gone: \(Table.cell(.strings(declared)))")
+            "WARNING: these verifiers may accept tokens without their voters, so they were not declared gone: "
+                + "\(Table.cell(.strings(remaining))). No revocation is confirmed everywhere until they have followed. "
+                + "If they have stopped, run: credence cluster declare-gone \(arguments)")
     }
 }

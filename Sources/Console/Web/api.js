@@ -26,6 +26,7 @@ export const remove = (route, key) => request(route, { method: 'DELETE', key });
 /** Reads the cluster status, and notes which other members the status bar may offer as alternatives. */
 export async function clusterStatus() {
   const status = await get('/cluster/status');
+  member.isTestCopy = status.test_copy === true;
   const isHealthy = peer => peer.state === 'online' && peer.age_ms != null && peer.age_ms <= member.maxStalenessMs;
   member.healthyPeers = status.members
     .filter(peer => peer.name !== member.name && peer.role !== 'verifier' && peer.addresses.length > 0 && isHealthy(peer))

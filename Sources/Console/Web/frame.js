@@ -29,7 +29,7 @@ export function drawConnection() {
 }
 
 function connectionText() {
-  const name = h('strong', member.name);
+  const name = h('strong', member.isTestCopy ? `${member.name} (test copy)` : member.name);
   if (member.lostAt) return [name, ` has not responded for ${duration(now() - member.lostAt)}.`];
   if (!isUpToDate()) return [name, ' cannot confirm that it is up to date. Its data may be stale, and changes are disabled.'];
   return ['Connected to ', name];

@@ -22,6 +22,7 @@ export const member = {
   servesWhenStale: false,
   /** The other members that serve a console and were healthy in the last status. */
   healthyPeers: [],
+  isTestCopy: false,
 };
 
 export const isUpToDate = () => !member.isStale && member.ageMs != null && member.ageMs <= member.maxStalenessMs;

@@ -10,6 +10,10 @@ package struct FileFacts: Sendable {
     package let bytesOnDisk: UInt64
     /// As in chmod(1).
     package let mode: UInt32
+    /// Unix seconds.
+    package let modifiedAt: Int64
+    package let isDirectory: Bool
+    package let isRegularFile: Bool
 
     package init(of path: String) throws(FileError) {
         var information = stat()
@@ -17,6 +21,9 @@ package struct FileFacts: Sendable {
         byteCount = UInt64(clamping: information.st_size)
         bytesOnDisk = UInt64(clamping: information.st_blocks) * Self.blockBytes
         mode = information.st_mode & 0o7777
+        modifiedAt = Int64(information.st_mtim.tv_sec)
+        isDirectory = information.st_mode & S_IFMT == S_IFDIR
+        isRegularFile = information.st_mode & S_IFMT == S_IFREG
     }
 }
 

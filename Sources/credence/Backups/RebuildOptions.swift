@@ -39,6 +39,7 @@ struct RebuildOptions: ParsableArguments {
             plan.undone, "These later changes took access away, and will be UNDONE. Repeat those that you still need:")
         if let repeated = plan.repeated { lines += LaterAuditExport.report(repeated) }
         lines.append(lostChangesWarning(of: plan))
+        if let dropped = Self.text(of: plan.dropped) { lines.append(dropped) }
         lines += plan.replacedSecrets.compactMap(Self.consequence)
         if let cutoff { lines.append(revocationNotice(upTo: cutoff)) }
         if let loss = LossPreview(Body(plan.loss)).text { lines.append(loss) }
@@ -53,6 +54,18 @@ struct RebuildOptions: ParsableArguments {
             + "Credentials that they created stop working, and credentials that they revoked will be ACCEPTED AGAIN. "
             + "Unused join and enrollment tokens stop working, except those of ephemeral verifiers."
             + advice
+    }
+
+    /// Nil if `--until` drops no stored credential.
+    private static func text(of dropped: DroppedCredentials) -> String? {
+        let counts: [(count: Int, noun: String)] = [
+            (dropped.apiKeyCount, "API key"), (dropped.tokenCount, "stored token"),
+            (dropped.certificateCount, "certificate"), (dropped.clientCount, "OAuth client"),
+        ]
+        let parts: [String] = counts.filter { $0.count > 0 }.map { "\($0.count) \($0.noun)\($0.count == 1 ? "" : "s")" }
+        guard !parts.isEmpty else { return nil }
+        return
+            "These credentials were created or rotated after --until, and STOP WORKING: \(parts.joined(separator: ", "))."
     }
 
     private func revocationNotice(upTo cutoff: Int64) -> String {

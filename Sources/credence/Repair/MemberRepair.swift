@@ -80,7 +80,8 @@ extension MemberCommand {
 
     struct Wipe: Verb {
         static let configuration = CommandConfiguration(
-            abstract: "Delete a stopped member's data, keys first, so that the directory can be reused.")
+            abstract: "Delete a stopped member's data, keys first, so that the directory can be reused.",
+            discussion: "For a member that a restore or a recovery has superseded, an export of the audit log stays in the directory.")
         @OptionGroup var member: StoppedMemberOptions
         @Flag(help: "Do not prompt for confirmation.") var yes = false
 
@@ -104,7 +105,11 @@ extension MemberCommand {
         private static func explanation(_ plan: Wiping.Plan, directory: String) -> [String] {
             let name = Table.printable(plan.name)
             var lines = ["\(directory) contains member \(name)\(plan.clusterID.map { " of cluster \($0)" } ?? ", which belongs to no cluster"). Its keys, log and state will be permanently deleted."]
+            if let export = plan.keptExport {
+                return lines + ["It was superseded, and may have changes that the successor lacks. An export of its audit log stays in \(directory)/\(export)."]
+            }
             guard plan.isMember else { return lines }
+            lines.append("WARNING: its log may have the last copy of recent changes. To keep them, first run: credence audit export backups/ --from-directory \(ShellWord.quoted(directory))")
             let others = plan.others.map(Table.printable)
             lines.append(
                 others.isEmpty

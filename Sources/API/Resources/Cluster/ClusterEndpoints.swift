@@ -28,6 +28,7 @@ enum ClusterEndpoints {
             (exchange) async throws(Problem) in
             var status: JSONObject = await exchange.member.status().json.objectValue ?? [:]
             status[ClusterStatusFields().storedTokens.name] = .integer(Int64(exchange.state.namedTokens.count))
+            if exchange.member.isTestCopy { status[ClusterStatusFields().testCopy.name] = true }
             return exchange.markingAge(.sync(.object(status)))
         },
         .post("/1.0/cluster/leader", leaderDocument, reading: LeaderRequestFields.self) {

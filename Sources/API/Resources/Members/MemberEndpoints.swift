@@ -45,6 +45,10 @@ enum MemberEndpoints {
             return .created(.null, location: "\(path)/\(body.serverName)")
         },
         .delete("\(path)/{name}", removal) { (exchange) async throws in
+            if let name = MemberResource(exchange: exchange).previousVerifierOfPath {
+                _ = try await exchange.propose(RemovePreviousVerifier(named: name))
+                return .sync(Body<MemberRemovalFields>().json)
+            }
             let record = try MemberResource(exchange: exchange).memberOfPath()
             let version = try await MemberResource(exchange: exchange).expectedVersion(of: record)
             let requestID = try exchange.requestID
@@ -88,6 +92,13 @@ struct MemberResource {
 
     var membersByName: [MemberRecord] {
         exchange.state.members.values.sorted { $0.name < $1.name }
+    }
+
+    /// The name in the path, if it belongs to a verifier that has not followed a restore or a recovery.
+    fileprivate var previousVerifierOfPath: String? {
+        let name = exchange.parameter("name")
+        guard exchange.state.member(named: name) == nil else { return nil }
+        return exchange.state.previousMembers.first { $0.name == name && $0.isOpen && $0.isPermanentVerifier }?.name
     }
 
     fileprivate func memberOfPath() throws(Problem) -> MemberRecord {

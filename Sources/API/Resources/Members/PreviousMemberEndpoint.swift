@@ -31,14 +31,29 @@ enum PreviousMemberEndpoint {
             throw .notFound(
                 "not every name belongs to a previous member, so nothing was changed; `credence doctor` lists them")
         }
-        // A member that has stopped can still have revocations that this cluster lacks, so discarding concerns it too.
-        let affected: [MemberID] = members.filter { $0.mayBeRunning || request.discardRevocations }.map(\.id)
-        if !affected.isEmpty {
-            // Revocations cannot be discarded alone. The operator agrees to lose every entry that only these members have.
-            let discardThrough = request.discardRevocations ? SettlePreviousMembers.allEntries : .zero
-            _ = try await exchange.propose(
-                SettlePreviousMembers(affected, haveStopped: true, discardThrough: discardThrough))
+        // A verifier that the operator names is known to have stopped. Any other may only have lost its voters.
+        let remaining: [RemovedMemberRecord] = members.filter {
+            request.names == nil && mayServeAlone($0, in: exchange.state)
         }
-        return Body { $0.names = names }
+        let gone: [RemovedMemberRecord] = members.filter { member in !remaining.contains { $0.id == member.id } }
+        let stopped: [MemberID] = gone.filter(\.mayBeRunning).map(\.id)
+        if !stopped.isEmpty { _ = try await exchange.propose(SettlePreviousMembers(stopped, haveStopped: true)) }
+        if request.discardRevocations, !members.isEmpty {
+            // Revocations cannot be discarded alone. The operator agrees to lose every entry that only these members have.
+            _ = try await exchange.propose(
+                SettlePreviousMembers(members.map(\.id), discardThrough: SettlePreviousMembers.allEntries))
+        }
+        return Body {
+            $0.names = gone.map(\.name)
+            if !remaining.isEmpty { $0.remaining = remaining.map(\.name) }
+        }
+    }
+
+    /// True for a verifier that may keep accepting tokens after its voters have stopped. It has the staleness policy from
+    /// before the rebuild, which is unknown if the policy has been changed since.
+    static func mayServeAlone(_ record: RemovedMemberRecord, in state: TrustState) -> Bool {
+        guard record.mayBeRunning, record.isPermanentVerifier else { return false }
+        let hasOlderPolicy: Bool = (state.cluster?.freshnessSince ?? .zero) > record.index
+        return hasOlderPolicy || state.settings.stalenessPolicy != .refuse
     }
 }

@@ -1,0 +1,91 @@
+import Cluster
+import Health
+import Notation
+import Raft
+import TrustStore
+
+/// The doctor's checks of what a restore or a recovery has left behind.
+enum RecoveryFindings {
+    static func all(of member: Member) -> [Finding] {
+        let running: [PreviousMember] = member.previousMembers
+        let silent: [String] = member.awaitedVerifiers.map(\.name).filter { name in
+            !running.contains { $0.name == name }
+        }
+        var findings: [Finding] = running.map(previous) + silent.map(notFollowed)
+        findings += unconfirmed(in: member.view.state) + kept(member.keptExports)
+        if member.isTestCopy { findings.append(testCopy) }
+        return findings
+    }
+
+    /// Reports a member from before a restore or a recovery that is still running.
+    static func previous(_ member: PreviousMember) -> Finding {
+        if member.hasLostRevocations {
+            return Finding(
+                check: StateCheck.previousMember, outcome: .warning,
+                detail: "the verifier \(member.name) has revocations that this cluster lacks, and rejects all tokens",
+                advice:
+                    "find them with credence audit list on the verifier, repeat them here, and run credence cluster declare-gone --all --discard-revocations",
+                alarm: "a-verifier-has-lost-revocations")
+        }
+        if member.needsNewToken, member.isSuperseded {
+            return Finding(
+                check: StateCheck.previousMember, outcome: .warning,
+                detail: "the verifier \(member.name) cannot follow the restore or recovery, and rejects all tokens",
+                advice: "stop it, run credence member wipe on it, and start it with a new join token",
+                alarm: "a-verifier-has-not-followed")
+        }
+        return Finding(
+            check: StateCheck.previousMember, outcome: member.isSuperseded ? .warning : .failure,
+            detail: "\(member.name) from before the restore or recovery is running, and "
+                + (member.isSuperseded ? "has stopped verifying tokens" : "may accept tokens that are revoked here"),
+            advice: "stop it, run credence member wipe on it, and join it again", alarm: "a-previous-member-is-running")
+    }
+
+    private static func notFollowed(_ name: String) -> Finding {
+        Finding(
+            check: StateCheck.previousMember, outcome: .warning,
+            detail: "the verifier \(name) has not followed the restore or recovery",
+            advice: "start it with an address of this cluster in --peer, or run credence cluster remove "
+                + ShellWord.quoted(name),
+            alarm: "a-verifier-has-not-followed")
+    }
+
+    /// Warns about members from before a restore or a recovery that are not known to have stopped.
+    private static func unconfirmed(in state: TrustState) -> [Finding] {
+        let records: [RemovedMemberRecord] = state.previousMembers.filter(\.mayBeRunning)
+        guard !records.isEmpty else { return [] }
+        let names: [String] = records.map(\.name)
+        let needsNames: Bool = records.contains { PreviousMemberEndpoint.mayServeAlone($0, in: state) }
+        let arguments: String = needsNames ? names.map { ShellWord.quoted($0) }.joined(separator: " ") : "--all"
+        return [
+            Finding(
+                check: StateCheck.previousMember, outcome: .warning,
+                detail:
+                    "no revocation is confirmed everywhere, because these previous members may be running: \(names.joined(separator: ", "))",
+                advice: "make sure that they are stopped, and run credence cluster declare-gone \(arguments)",
+                alarm: "a-previous-member-is-running")
+        ]
+    }
+
+    /// Names one of the exports that reach furthest, because a fleet of verifiers keeps the same changes.
+    static func kept(_ exports: [String: KeptExport]) -> [Finding] {
+        let furthest = exports.max { ($0.value.lastChangeIndex, $1.key) < ($1.value.lastChangeIndex, $0.key) }
+        guard let (name, export) = furthest else { return [] }
+        let others: [String] = exports.keys.filter { $0 != name }.sorted()
+        var detail: String =
+            "the verifier \(name) kept changes that this cluster lacks, up to entry \(export.lastChangeIndex), in \(export.path)"
+        if !others.isEmpty { detail += "; these verifiers have an export too: \(others.joined(separator: ", "))" }
+        return [
+            Finding(
+                check: StateCheck.keptChanges, outcome: .warning, detail: detail,
+                advice:
+                    "copy the file into the backup directory and restore again, or delete it if the loss is intended",
+                alarm: "a-verifier-kept-changes")
+        ]
+    }
+
+    private static let testCopy = Finding(
+        check: StateCheck.testCopy, outcome: .warning,
+        detail: "this cluster is a test copy, so changes here do not reach the original",
+        advice: "do not send production traffic to it", alarm: "the-cluster-is-a-test-copy")
+}

@@ -1,0 +1,81 @@
+import Crypto
+import JOSE
+import Notation
+import Raft
+import Testing
+
+@testable import Cluster
+@testable import MemberCore
+@testable import TrustStore
+
+@Suite("What a verifier needs to follow a successor")
+struct FollowingTests {
+    private static let year: Int64 = 366 * 86_400
+
+    private func history(_ texts: String...) throws -> RebuildHistory { try #require(RebuildHistory(texts: texts)) }
+
+    @Test("two logs are equal up to the first rebuild that only one of them has")
+    func commonIndex() throws {
+        let first = try history("100.12")
+        #expect(first.commonIndex(with: first) == nil)
+        #expect(first.commonIndex(with: RebuildHistory()) == LogIndex(10))
+        #expect(try first.commonIndex(with: history("200.32")) == LogIndex(10))
+        #expect(try first.commonIndex(with: history("200.7")) == LogIndex(5))
+        #expect(try first.commonIndex(with: history("100.12", "200.32")) == LogIndex(30))
+        #expect(try history("100.12", "\(Self.year).32").commonIndex(with: history("\(Self.year).32")) == nil)
+        #expect(try history("200.7").isLater(than: first) && !first.isLater(than: first))
+        let long = RebuildHistory(texts: (1...RebuildHistory.countMax + 1).map { "\($0).\($0)" })
+        #expect(long?.texts.count == RebuildHistory.countMax && long?.texts.first == "2.2")
+    }
+
+    @Test("an earlier key counts only if an unbroken chain of signatures leads to the current key")
+    func predecessors() throws {
+        let keys = try (0..<4).map { _ in try PrivateKey.generate(.p256) }
+        func link(_ old: Int, _ new: Int) throws -> Predecessor {
+            try Predecessor(MemberID(high: 1, low: UInt64(old)), key: keys[old], endorsing: keys[new].publicKey)
+        }
+        let chain = [try link(1, 2), try link(0, 1)]
+        #expect(Predecessor.verified(chain, of: keys[2].publicKey.spki) == chain)
+        #expect(Predecessor.verified(chain, of: keys[3].publicKey.spki) == [])
+        let stolen = [try link(2, 3), chain[1]]
+        #expect(Predecessor.verified(stolen, of: keys[3].publicKey.spki) == [stolen[0]])
+        #expect(Predecessor(text: chain[0].text) == chain[0])
+    }
+
+    @Test("an edit is harmless only if the verifier saw that itself")
+    func harmlessEdits() {
+        let proposal = TrustStore.Proposal(
+            requestID: .random(), proposedAfter: .zero, actor: .system, change: SuspendSubject("a", reason: nil))
+        var edits = HarmlessEdits()
+        func note(_ index: UInt64, isHarmless: Bool = true) {
+            let applied = AppliedCommand(
+                index: LogIndex(index), command: Command(proposal, stampedAtMilliseconds: 0),
+                outcome: .done(CommandResult(id: "", index: LogIndex(index))), isHarmlessEdit: isHarmless)
+            edits.note(AppliedChanges(first: LogIndex(index), through: LogIndex(index), commands: [applied]))
+        }
+        for index: UInt64 in [1, 2, 3, 4, 6] { note(index, isHarmless: index != 3) }
+        #expect(edits.ranges == [1...2, 4...4, 6...6])
+        for number in 0..<UInt64(HarmlessEdits.rangesMax) { note(10 + 2 * number) }
+        #expect(edits.ranges.count == HarmlessEdits.rangesMax && !edits.contains(LogIndex(6)))
+    }
+
+    @Test("a damaged file is read in part, and what is read is written unchanged", arguments: UInt64(1)...4)
+    func file(seed: UInt64) throws {
+        var random = SplitMix64(seed: seed)
+        let id = MemberID(high: 1, low: 2)
+        var file = VerifierFile()
+        file.remember(["a:1", "b:2"])
+        file.membership = .init(id: id, history: try history("5.9"), testCopyID: "c", harmlessEdits: [3...4])
+        file.predecessors = [try #require(Predecessor(text: "\(id).AQID.BAUG"))]
+        file.exports = [.init(name: "v.audit", history: try history("1.4"), lastChangeIndex: LogIndex(7), keptAt: 8)]
+        #expect(VerifierFile(json: file.json) == file)
+        for _ in 0..<500 {
+            var bytes = file.json.encoded()
+            bytes[Int.random(in: bytes.indices, using: &random)] = UInt8.random(in: 0x20...0x7E, using: &random)
+            guard let read = (try? JSON(parsing: bytes)).map(VerifierFile.init) else { continue }
+            #expect(VerifierFile(json: read.json) == read && !read.exports.contains { $0.name.contains("/") })
+        }
+        file.remember((1...VerifierFile.addressesMax).map { "c:\($0)" })
+        #expect(file.addresses.count == VerifierFile.addressesMax && !file.addresses.contains("a:1"))
+    }
+}
