@@ -10,7 +10,7 @@ import TrustStore
 
 @Suite("Exports of the audit record")
 struct AuditCommandTests {
-    private static func texts(_ count: Int64, after base: Int64 = 0, chain start: [UInt8] = [UInt8](repeating: 0, count: 32)) -> [AuditItemText] {
+    static func texts(_ count: Int64, after base: Int64 = 0, chain start: [UInt8] = [UInt8](repeating: 0, count: 32)) -> [AuditItemText] {
         var chain = start
         return (1...count).map { number in
             let (index, bytes) = (base + number, Array("entry \(base + number)".utf8))
@@ -26,7 +26,7 @@ struct AuditCommandTests {
         }
     }
 
-    private static func export(_ texts: [AuditItemText]) throws -> (path: String, check: AuditCheck) {
+    static func export(_ texts: [AuditItemText]) throws -> (path: String, check: AuditCheck) {
         let path = "/tmp/credence-export-\(UInt64.random(in: 0 ... .max))"
         let writer = try AuditExportFile.Writer(creating: path)
         var check = AuditCheck()

@@ -11,34 +11,68 @@ extension AuditCommand {
                 The file has one JSON object per line, with each entry encoded in base64. Entries contain \
                 encrypted keys and hashes of secrets, but no plaintext secrets. Protect the file as you would a \
                 backup. The command needs no quorum, and also works on a verifier.
+
+                With a backup directory, it exports the changes after the newest backup there. It replaces a file \
+                only with one that contains the same entries.
                 """)
 
-        @Argument(help: "Output file. It must not exist yet.", completion: .file()) var file: String
+        @Argument(help: "Output file, which must not exist yet, or a backup directory.", completion: .file()) var file:
+            String
         @Option(help: "Backup file. Export only the entries that a restore of this backup needs.", completion: .file())
         var sinceBackup: String?
         @Option(
             help: "Data directory of a stopped member to export from. Its last entries may not have been committed.",
             completion: .directory)
         var fromDirectory: String?
+        @Option(help: "With a directory, the start of the names of the job's files. Default: credence.")
+        var prefix: String?
         @OptionGroup var connection: ConnectionOptions
 
+        enum Source {
+            case member(Remote)
+            case dataDirectory(String)
+        }
+
         func perform() async throws(CommandFailure) {
+            if BackupDirectory.isNamed(by: file) { return try await exportIntoDirectory() }
+            guard prefix == nil else { throw .usage("--prefix requires a directory") }
             let backup: Backup?
             do throws(BackupFault) { backup = try sinceBackup.map(Backup.describe) } catch {
                 throw .refused(error.description)
             }
-            var remote: Remote?
-            if fromDirectory == nil { remote = try connection.remote() }
+            if let fromDirectory {
+                return try await Self.write(file, since: backup, from: .dataDirectory(fromDirectory))
+            }
+            try await Self.write(file, since: backup, from: .member(connection.remote()))
+        }
+
+        static func write(_ file: String, since backup: Backup?, from source: Source) async throws(CommandFailure) {
             let output = Output(writer: try AuditExportFile.Writer(creating: file), backup: backup)
             do throws(CommandFailure) {
-                if let remote { _ = try await Verify.checkRemote(remote, from: output.firstIndex, each: output.write) }
-                if let fromDirectory { try Self.read(fromDirectory, into: output) }
+                switch source {
+                case .member(let remote):
+                    _ = try await Verify.checkRemote(remote, from: output.firstIndex, each: output.write)
+                case .dataDirectory(let directory): try Self.read(directory, into: output)
+                }
                 try output.finish()
             } catch {
                 output.writer.abandon()
                 try? PrivateFile.remove(file)
                 throw error
             }
+        }
+
+        private func exportIntoDirectory() async throws(CommandFailure) {
+            guard sinceBackup == nil else { throw .usage("--since-backup cannot be combined with a directory") }
+            if let fromDirectory { try Offline.checkOwner(of: fromDirectory, "audit export") }
+            let directory = try BackupDirectory(file, prefix: prefix)
+            defer { withExtendedLifetime(directory) {} }
+            guard let fromDirectory else { return try await directory.export(from: connection.remote()) }
+            let export: LogExport? = try Offline.run { () throws(StartError) in
+                try LogExport.write(from: fromDirectory, into: directory.path)
+            }
+            guard let export else { throw .refused("this member's audit log has no entries; use another member") }
+            Terminal.error("exported the entries up to index \(export.lastIndex) to \(directory.path)/\(export.name)")
         }
 
         private static func read(_ directory: String, into output: Output) throws(CommandFailure) {

@@ -13,20 +13,17 @@ import Notation
 ///     {"index":1,"term":1,"kind":1,"bytes":"…","chain":"…"}
 ///     {"end":{"index":1,"chain":"…"}}
 enum AuditExportFile {
-    static let firstLine = #"{"credence_audit":1}"#
+    static let firstLine = AuditExportLines.first
     /// The largest entry in base64, with room to spare.
     static let lineBytesMax = 1 << 20
     private static let chunkBytes = 1 << 16
 
     static func line(_ text: AuditItemText) -> String {
-        JSON.object([
-            "index": .integer(text.index), "term": .integer(text.term), "kind": .integer(text.kind),
-            "bytes": .string(Base64.encode(text.bytes)), "chain": .string(Hex.encode(text.chain)),
-        ]).encodedString
+        AuditExportLines.entry(index: text.index, term: text.term, kind: text.kind, bytes: text.bytes, chain: text.chain)
     }
 
     static func line(_ name: String, _ index: Int64, _ chain: [UInt8]) -> String {
-        JSON.object([name: .object(["index": .integer(index), "chain": .string(Hex.encode(chain))])]).encodedString
+        AuditExportLines.point(name, index, chain)
     }
 
     static func isOne(_ path: String) throws(AuditFault) -> Bool {
@@ -84,6 +81,8 @@ enum AuditExportFile {
     private struct Reader {
         var check: AuditCheck
         private var hasBegun = false
+        /// Set between a base line and the next entry.
+        private var base: AuditItemText.Base?
         private(set) var isAtEnd = false
 
         init(check: AuditCheck) { self.check = check }
@@ -99,11 +98,13 @@ enum AuditExportFile {
             guard let json = try? JSON(trusting: line) else { throw damaged("its line in the file is corrupt") }
             if let base = Self.point(json["base"]), line == Array(AuditExportFile.line("base", base.index, base.chain).utf8) {
                 try check.begin(at: base.index, chain: base.chain)
+                self.base = base
             } else if let end = Self.point(json["end"]), line == Array(AuditExportFile.line("end", end.index, end.chain).utf8) {
                 guard end.index == check.index, end.chain == check.chain else { throw damaged("the last entry does not match the end marker of the file") }
                 isAtEnd = true
-            } else if let text = Self.entry(json), line == Array(AuditExportFile.line(text).utf8) {
+            } else if var text = Self.entry(json), line == Array(AuditExportFile.line(text).utf8) {
                 try check.take(text)
+                text.base = base.take()
                 try each(text)
             } else {
                 throw damaged("its line in the file is corrupt")

@@ -42,6 +42,14 @@ struct AuditPages {
         }
     }
 
+    /// The chain hash at an index. Nil if the member's audit log does not continue from there.
+    func chain(at index: Int64, _ head: Head) async throws(CommandFailure) -> [UInt8]? {
+        guard index < head.index else { return index == head.index ? head.chain : nil }
+        let page = try await remote.get("/1.0/audit?after=\(index)&raw=1&limit=1", as: AuditPageFields.self)
+        guard let base = page.base, base.index == index else { return nil }
+        return Hex.decode(base.chain)
+    }
+
     /// Nil when there are no more.
     mutating func next() async throws(CommandFailure) -> Body<AuditPageFields>? {
         isAtEnd ? nil : try await waitForMore()

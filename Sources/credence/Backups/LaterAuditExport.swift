@@ -9,9 +9,7 @@ enum LaterAuditExport {
             var check = AuditCheck()
             do throws(AuditFault) {
                 try AuditExportFile.check(path, into: &check) { (text) throws(AuditFault) in
-                    try entries.take(
-                        index: UInt64(clamping: text.index), term: UInt64(clamping: text.term),
-                        kind: UInt64(clamping: text.kind), bytes: text.bytes, chain: text.chain)
+                    try entries.take(text)
                 }
             } catch {
                 throw .cannotReplay(
@@ -23,6 +21,24 @@ enum LaterAuditExport {
                 throw .cannotReplay(
                     "cannot use the audit export \(path): it ends at entry \(check.index) and does not continue entry "
                         + "\(entries.lastIndex); use a newer export of the same cluster, or omit it")
+            }
+        }
+    }
+
+    /// Reads the chosen part of each export. Damage after that part does not matter.
+    static func read(_ parts: [RestoreRoute.Part], into entries: inout LaterEntries) throws(StartError) {
+        for part in parts {
+            var check = AuditCheck()
+            var reason: String = "it has changed since it was chosen"
+            do throws(AuditFault) {
+                try AuditExportFile.check(part.span.path, into: &check) { (text) throws(AuditFault) in
+                    if text.index <= part.through { try entries.take(text) }
+                }
+            } catch {
+                reason = AuditCommand.Verify.failure(error).message
+            }
+            guard entries.lastIndex == part.through else {
+                throw .cannotReplay("cannot use the audit export \(part.span.path): \(reason)")
             }
         }
     }
@@ -44,5 +60,13 @@ enum LaterAuditExport {
     private static func list(_ counts: [String: Int]) -> String {
         guard !counts.isEmpty else { return "nothing" }
         return counts.sorted { $0.key < $1.key }.map { "\($0.value) \($0.key)" }.joined(separator: ", ")
+    }
+}
+
+extension LaterEntries {
+    fileprivate mutating func take(_ text: AuditItemText) throws(AuditFault) {
+        try take(
+            index: UInt64(clamping: text.index), term: UInt64(clamping: text.term), kind: UInt64(clamping: text.kind),
+            bytes: text.bytes, chain: text.chain)
     }
 }

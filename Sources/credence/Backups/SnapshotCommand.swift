@@ -25,22 +25,35 @@ extension SnapshotCommand {
                 the passphrase in --snapshot-passphrase-file. You need the passphrase to restore, so store it separately \
                 from the backup.
 
-                Example:
+                In a directory, the backup is named after the current time. Run `credence audit export` with the same \
+                directory to add the changes between backups.
+
+                Examples:
                   credence snapshot save credence.backup --snapshot-passphrase-file passphrase.txt
+                  credence snapshot save backups/ --keep-days 7
                 """)
-        @Argument(help: "Output file, a named pipe, or - for standard output. A file is created with mode 0600.", completion: .file()) var file: String
+        @Argument(help: "Output file, a directory, a named pipe, or - for standard output. A file is created with mode 0600.", completion: .file()) var file: String
         @Option(name: [.customLong("snapshot-passphrase-file"), .long], help: "File with a passphrase for this backup. Default: the member's keystore passphrase.", completion: .file())
         var passphraseFile: String?
         @Flag(help: "Store the encryption key in plaintext. Anyone who can read the file then has all of the cluster's keys.") var keyInClear = false
         @Flag(help: "Overwrite the file if it exists.") var force = false
+        @Option(help: "With a directory, the start of the names of the job's files. Default: credence.") var prefix: String?
+        @Option(help: "With a directory, delete the job's files that are older than this many days, and newer ones if the volume is nearly full. Default: delete nothing.")
+        var keepDays: Int64?
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
             guard passphraseFile == nil || !keyInClear else { throw .usage("--snapshot-passphrase-file cannot be combined with --key-in-clear") }
+            if BackupDirectory.isNamed(by: file) { return try await saveIntoDirectory() }
+            guard prefix == nil, keepDays == nil else { throw .usage("--prefix and --keep-days require a directory; end its name with / to create it") }
             let request = try request()
             let isStream = StreamArgument.isOutput(file)
             guard isStream || !StreamArgument.isSpecial(file) else { throw .refused("\(file) is not a regular file or a pipe; choose another name") }
             guard isStream || force || !PrivateFile.exists(file) else { throw .refused("\(file) already exists; pass --force to overwrite it, or choose another name") }
+            _ = try await save(request, to: file)
+        }
+
+        func save(_ request: ClientRequest, to file: String) async throws(CommandFailure) -> Backup {
             let download = try BackupDownload(to: file)
             let backup: Backup
             do throws(CommandFailure) {
@@ -50,10 +63,11 @@ extension SnapshotCommand {
                 download.abandon()
                 throw error
             }
-            report(backup)
+            report(backup, in: file)
+            return backup
         }
 
-        private func request() throws(CommandFailure) -> ClientRequest {
+        func request() throws(CommandFailure) -> ClientRequest {
             if keyInClear { return ClientRequest(method: .get, target: "/1.0/snapshot?data_key=clear") }
             guard let passphraseFile else { return ClientRequest(method: .get, target: "/1.0/snapshot") }
             guard let text = try Passphrase.read(passphraseFile).withSpan({ span in
@@ -64,7 +78,7 @@ extension SnapshotCommand {
                 method: .post, target: "/1.0/snapshot", fields: [.contentType: "application/json"], body: .bytes(body.encoded()))
         }
 
-        private func report(_ backup: Backup) {
+        private func report(_ backup: Backup, in file: String) {
             let holdsBackup = StreamArgument.isStandardOutput(file)
             if holdsBackup { Terminal.noteOutput() }
             if let text = connection.format.text(of: backup.description) { return holdsBackup ? Terminal.error(text) : Terminal.out(text) }
@@ -82,16 +96,18 @@ extension SnapshotCommand {
             abstract: "Verify a backup file and summarize its contents, without contacting a member.",
             discussion: """
                 The whole file is read and compared with its checksums. With --full, the state is also extracted \
-                and checked, as it would be during a restore.
+                and checked, as it would be during a restore. With a directory, it shows the files that a restore would choose.
                 """)
-        @Argument(help: "Backup file, or - for standard input.", completion: .file()) var file: String
+        @Argument(help: "Backup file, a backup directory, or - for standard input.", completion: .file()) var file: String
         @Flag(help: "Also check the state in the backup, using a temporary copy in $TMPDIR.") var full = false
         @Option(name: [.customLong("snapshot-passphrase-file"), .long], help: "Also check that the passphrase in this file decrypts the backup.", completion: .file()) var passphraseFile: String?
         @Option(help: "Output format: table, json, yaml or csv.") var format: OutputFormat = .table
 
         func perform() async throws(CommandFailure) {
             try Passphrase.checkOneReadsStandardInput(file, passphraseFile)
-            try BackupSpool.reading(file, inspect)
+            var chosen = self
+            if let catalog = try BackupCatalog.named(by: file) { chosen.file = try catalog.chooseAndReport(until: nil).backup.path }
+            try BackupSpool.reading(chosen.file, chosen.inspect)
         }
 
         private func inspect(_ file: String) throws(CommandFailure) {
@@ -132,10 +148,14 @@ extension SnapshotCommand {
                 valid. Previous voters and replicas must join as new members. All changes made \
                 after the backup are lost, including revocations, unless you pass --replay.
 
-                Example:
+                With a directory, it restores the newest sound backup and replays the exports that continue it. If the \
+                directory has several histories, pass the last export of one of them in its place.
+
+                Examples:
+                  credence snapshot restore /var/lib/credence-backups --config /etc/credence/credence.yaml
                   credence snapshot restore credence.backup --config /etc/credence/credence.yaml
                 """)
-        @Argument(help: "Backup file, or - for standard input.", completion: .file()) var file: String
+        @Argument(help: "Backup file, a backup directory, or - for standard input.", completion: .file()) var file: String
         @OptionGroup var member: StoppedMemberOptions
         @Option(help: "Name of the new member. Default: the host name.") var name: String?
         @Option(help: "Address that the member will listen on, used to derive --advertise. Default: [::]:8443.") var listen = ListenOption()
@@ -145,21 +165,34 @@ extension SnapshotCommand {
         @Option(help: "File with the passphrase of the backup. Default: the passphrase of the new keystore.", completion: .file())
         var snapshotPassphraseFile: String?
         @OptionGroup var rebuild: RebuildOptions
-        @Option(help: "With --replay, the last change to apply: its index in the audit log, or a time such as 2026-01-31T12:00:00Z.") var until: String?
+        @Option(help: "With a directory or --replay, the last change to apply: its index in the audit log, or a time such as 2026-01-31T12:00:00Z.") var until: String?
         @Option(help: .hidden, completion: .file()) var auditExport: String?
         @Flag(help: "Do not prompt for confirmation.") var yes = false
-        @Flag(help: "Restore a copy for testing, which signs with keys of its own. The original members keep running, even if they reach this member at one of their addresses.")
+        @Flag(help: "Restore a copy for testing, which signs with keys of its own. The original members and verifiers ignore the copy, even if they reach it at one of their addresses.")
         var testCopy = false
 
         func perform() async throws(CommandFailure) {
             let before = try rebuild.cutoff()
-            guard until == nil || !rebuild.replay.isEmpty else { throw .usage("--until requires --replay") }
             guard auditExport == nil || rebuild.replay.isEmpty else { throw .usage("--audit-export cannot be combined with --replay") }
+            let catalog = try BackupCatalog.named(by: file, exports: rebuild.replay)
+            guard until == nil || catalog != nil || !rebuild.replay.isEmpty else { throw .usage("--until requires --replay, or a directory") }
+            guard auditExport == nil || catalog == nil else { throw .usage("--audit-export cannot be combined with a directory") }
             let (directory, sources) = try member.resolve()
-            let settled = try settled(by: sources)
+            var settled = try settled(by: sources)
             try Offline.checkOwner(of: directory, "snapshot restore")
             try Passphrase.checkOneReadsStandardInput(file, settled.keystorePassphraseFile, snapshotPassphraseFile)
-            try BackupSpool.reading(file) { (path) throws(CommandFailure) in try settled.restore(path, into: directory, before: before) }
+            let choice = try catalog?.chooseAndReport(until: limit())
+            if let choice {
+                settled.file = choice.backup.path
+                settled.rebuild.replay = choice.parts.map(\.span.path)
+            }
+            try BackupSpool.reading(settled.file) { (path) throws(CommandFailure) in try settled.restore(path, choice?.parts, into: directory, before: before) }
+        }
+
+        private func limit() throws(CommandFailure) -> ReplayLimit? {
+            guard let until else { return nil }
+            if let index = UInt64(until) { return .index(index) }
+            return .time(try Moment.passed(until, option: "--until", now: WallClock.nowSeconds()))
         }
 
         /// Fills the omitted options from the configuration file and the environment.
@@ -175,17 +208,18 @@ extension SnapshotCommand {
             return settled
         }
 
-        private func restore(_ file: String, into directory: String, before: Int64?) throws(CommandFailure) {
+        /// - Parameter parts: The exports that were chosen from a directory.
+        private func restore(_ file: String, _ parts: [RestoreRoute.Part]?, into directory: String, before: Int64?) throws(CommandFailure) {
             let backup: Backup
             do throws(BackupFault) { backup = try Backup.check(file) } catch { throw .refused(error.description) }
             if let failure = RevokeBefore.slowClock(for: rebuild.revokeIssuedBefore, behind: backup.madeAt) { throw failure }
             let encrypts = try ServeSettings.flag("encrypt-keystore", encryptKeystore) ?? true
-            let limit = try until.map { (text) throws(CommandFailure) -> ReplayLimit in
-                if let index = UInt64(text) { return .index(index) }
-                return .time(try Moment.passed(text, option: "--until", now: WallClock.nowSeconds()))
-            }
+            let limit = try limit()
             var later = LaterEntries(after: backup)
-            try Offline.run { () throws(StartError) in try LaterAuditExport.read(auditExport.map { [$0] } ?? rebuild.replay, into: &later) }
+            try Offline.run { () throws(StartError) in
+                if let parts { return try LaterAuditExport.read(parts, into: &later) }
+                try LaterAuditExport.read(auditExport.map { [$0] } ?? rebuild.replay, into: &later)
+            }
             let name = name ?? String(Terminal.hostName.prefix { $0 != "." })
             for line in explanation(backup, directory: directory, name: name) { Terminal.error(line) }
             try Terminal.requireConfirmable(yes: yes)
@@ -203,6 +237,7 @@ extension SnapshotCommand {
                 plan = try restoring.run { plan in
                     objection = RevokeBefore.slowClock(for: rebuild.revokeIssuedBefore, behind: plan.replayedCount > 0 ? plan.changedAt : 0)
                     guard objection == nil else { return false }
+                    if plan.isTestCopy, !testCopy { Terminal.error("WARNING: these files come from a test copy, so the restored cluster is a test copy too") }
                     for line in rebuild.explanation(of: plan, cutoff: before) { Terminal.error(line) }
                     if !yes, !Terminal.ask("Restore?") { objection = .refused("cancelled; nothing was changed") }
                     return objection == nil
