@@ -34,12 +34,11 @@ extension ClusterTests {
                 try await operate(pods, "client", "create", "removed", "--scope", "read")
                 try await operate(pods, "snapshot", "save", "/backups/BACKUP.snapshot")
                 try await operate(pods, "client", "remove", "removed")
-                try await operate(pods, "audit", "export", "/backups/EXPORT.audit")
                 let away = (0..<3).filter { !reachable.contains($0) }
                 for number in away { try await pods.kill(number) }
 
                 var procedure = ChartProcedure(pods, reachable: reachable, options: options)
-                for step in ["Enter maintenance mode", heading, "Leave maintenance mode"] {
+                for step in ["Enter maintenance mode", "Save the newest changes", heading, "Leave maintenance mode"] {
                     try await procedure.follow(step)
                 }
                 let token = try await validToken(pods)

@@ -151,6 +151,14 @@ extension ClusterTests {
             #expect(text.ranges(of: "10001").count == (isSet ? 0 : 12))
         }
 
+        @Test("the backup job does not use an image that is too old for it", arguments: ["0.5.0", "0.7.1"])
+        func jobImage(tag: String) async throws {
+            let objects = try await Chart.render(Chart.jobs + ["--set", "image.tag=\(tag)"])
+            let job = try #require(objects.first { $0["metadata"]?["name"] == "credence-backup" })
+            #expect(job.encodedString.contains("credence:\(tag)") == (tag != "0.5.0"))
+            #expect(try template(objects).encodedString.contains("credence:\(tag)"))
+        }
+
         @Test("the commands of the CronJobs save a backup, export the audit log and install a certificate")
         func jobs() async throws {
             let objects = try await Chart.render(
@@ -175,6 +183,14 @@ extension ClusterTests {
                 try Files.makeDirectory(backups)
                 let backup = try job("credence-backup", container: "backup")
                 #expect(backup.environment["CREDENCE_ADDRESS"] == "https://member:8443")
+                for (file, age) in [
+                    ("credence-backup-old", "8 days ago"), ("credence-backup-recent", "6 days ago"),
+                    ("other", "8 days ago"),
+                ] {
+                    for suffix in ["snapshot", "audit"] {
+                        _ = try await Command.run("touch", ["--date", age, "\(backups)/\(file).\(suffix)"])
+                    }
+                }
                 let saved = try await Command.run(
                     Binary.path, backup.arguments.map { pods.local($0, in: 0) },
                     environment: [
@@ -182,16 +198,6 @@ extension ClusterTests {
                         "CREDENCE_DATA": "/var/lib/credence",
                     ])
                 #expect(saved.exitCode == 0, "\(saved.transcript)")
-                for (file, age) in [
-                    ("credence-backup-old", "8 days ago"), ("credence-backup-recent", "6 days ago"),
-                    ("other", "8 days ago"),
-                ] {
-                    _ = try await Command.run("touch", ["--date", age, "\(backups)/\(file).snapshot"])
-                }
-                _ = try await Command.run("find", job("credence-backup").arguments.map { pods.local($0, in: 0) })
-                for (file, age) in [("credence-backup-old", "2 days ago"), ("credence-backup-recent", "1 hour ago")] {
-                    _ = try await Command.run("touch", ["--date", age, "\(backups)/\(file).audit"])
-                }
                 let script = try #require(try job("credence-backup", container: "audit-export").arguments.first)
                 func export(as token: String) async throws -> Command {
                     try await Command.run(
@@ -207,10 +213,11 @@ extension ClusterTests {
                 let exported = try await export(as: token)
                 #expect(exported.exitCode == 0, "\(exported.transcript)")
                 let kept = [
-                    "credence-backup-1-abcde.audit", "credence-backup-1-abcde.snapshot", "credence-backup-recent.audit",
-                    "credence-backup-recent.snapshot", "other.snapshot",
+                    "credence-backup-TIME.audit", "credence-backup-TIME.snapshot", "credence-backup-recent.audit",
+                    "credence-backup-recent.snapshot", "other.audit", "other.snapshot",
                 ]
-                #expect(try Files.all(below: backups).sorted() == kept.map { "\(backups)/\($0)" })
+                let files = try Files.all(below: backups).sorted().map { $0.replacing(/\d{8}T\d{6}Z/, with: "TIME") }
+                #expect(files == kept.map { "\(backups)/\($0)" })
 
                 let tls = pods.local("/etc/credence/tls", in: 0)
                 try Files.makeDirectory(tls)

@@ -9,6 +9,8 @@ struct ChartProcedure {
     /// The Helm options of the release so far.
     var options: [String]
     private var objects: [JSON] = []
+    /// The directory on the operator's machine.
+    private var backups: String { "\(pods.folder)/backups" }
 
     init(_ pods: Deployment, reachable: [Int], options: [String]) {
         self.pods = pods
@@ -21,7 +23,15 @@ struct ChartProcedure {
         let commands = lines.drop { $0 != "### \(heading)" }.dropFirst().prefix { !$0.hasPrefix("#") }
             .filter { $0.hasPrefix("    ") }
         try #require(!commands.isEmpty, "the manual has no commands under “\(heading)”")
-        for command in commands { try await run(command.split(separator: " ").map(String.init)) }
+        // A loop over the pods has one line, whose commands are joined with &&.
+        let isLoop = commands[0].hasPrefix("    for pod in credence-0 credence-1 credence-2; do")
+        var expanded = commands.map(String.init)
+        if isLoop {
+            expanded = reachable.flatMap { number in
+                commands[1].replacing("$pod", with: "credence-\(number)").split(separator: "&&").map(String.init)
+            }
+        }
+        for command in expanded { try await run(command.split(separator: " ").map(String.init)) }
     }
 
     private mutating func run(_ words: [String]) async throws {
@@ -30,14 +40,18 @@ struct ChartProcedure {
             objects = try await Chart.render(options)
         } else if words == ["kubectl", "delete", "pod", "--selector", "app=credence"] {
             try await replacePods()
-        } else if words.starts(with: ["kubectl", "exec", "deploy/credence-backups", "--", "cat"]), words[6] == ">" {
+        } else if words == ["mkdir", "-p", "backups"] {
+            try Files.makeDirectory(backups)
+        } else if words.starts(with: ["kubectl", "exec", "deploy/credence-backups", "--", "tar"]) {
             let hasPod = objects.contains {
                 $0["kind"] == "Deployment" && $0["metadata"]?["name"] == "credence-backups"
             }
             try #require(hasPod)
-            try await copy(pods.local(words[5], in: 0), to: "\(pods.folder)/\(words[7])")
-        } else if words.starts(with: ["kubectl", "cp"]), let match = words[3].wholeMatch(of: /credence-(\d):(.+)/) {
-            try await copy("\(pods.folder)/\(words[2])", to: local(String(match.2), in: try #require(Int(match.1))))
+            try await copy(pods.local("/backups", in: 0), to: backups)
+        } else if words == ["kubectl", "cp", "backups", "credence-0:/tmp"] {
+            try await copy(backups, to: local("/tmp/backups", in: 0))
+        } else if words.starts(with: ["kubectl", "cp"]), let match = words[2].wholeMatch(of: /credence-(\d):(.+)/) {
+            try await copy(local(String(match.2), in: try #require(Int(match.1))), to: "\(pods.folder)/\(words[3])")
         } else if words.starts(with: ["kubectl", "exec"]), words[3...4] == ["--", "credence"] {
             try await execute(Array(words[5...]), in: try #require(Int(words[2].trimmingPrefix("credence-"))))
         } else {
@@ -63,7 +77,7 @@ struct ChartProcedure {
     }
 
     private func copy(_ source: String, to target: String) async throws {
-        try #require(try await Command.run("cp", [source, target]).exitCode == 0, "cannot copy \(source)")
+        try #require(try await Command.run("cp", ["-rT", source, target]).exitCode == 0, "cannot copy \(source)")
     }
 
     /// Each pod has its own /tmp.

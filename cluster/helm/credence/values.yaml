@@ -117,9 +117,9 @@ backup:
   enabled: false
   schedule: "17 * * * *"
   # After a successful backup, the job deletes its backups that are older than this.
-  # If the volume is nearly full, it also deletes newer ones, but keeps the last backup of each day.
+  # If the volume is nearly full, it also deletes newer ones, and the last backup of each day last.
   keepDays: 7
-  # Whether to also export the audit log. A restore of an older backup can replay the later changes from it.
+  # Whether to also export the changes since the previous backup. A restore needs them for --until, and if a backup is damaged.
   # With auto, the job exports it if its role allows `audit`. With true, the job fails without that permission.
   auditExport: auto
   # The PersistentVolumeClaim to write to.

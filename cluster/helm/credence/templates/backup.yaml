@@ -4,6 +4,9 @@
 {{- $claim := required "backup.existingClaim is required" .Values.backup.existingClaim | quote -}}
 {{- $exports := ne (toString .Values.backup.auditExport) "false" -}}
 {{- $address := .Values.backup.address | default (printf "https://%s.%s.svc:443" $name .Release.Namespace) | quote -}}
+{{- /* Earlier images cannot manage a backup directory. The chart's own version can back up their members. */ -}}
+{{- $job := dict "Chart" .Chart "Values" (deepCopy .Values) -}}
+{{- if regexMatch "^v?0[.][1-5][.]" (toString .Values.image.tag) }}{{ $_ := set $job.Values.image "tag" "" }}{{ end -}}
 apiVersion: batch/v1
 kind: CronJob
 metadata: { name: {{ $name }}-backup, labels: { app: {{ $name }} } }
@@ -28,31 +31,17 @@ spec:
           automountServiceAccountToken: false
           enableServiceLinks: false
           {{- include "credence.podSettings" . | nindent 10 }}
-          initContainers:
-          - name: make-room
-            {{- include "credence.containerSettings" . | nindent 12 }}
-            command: [sh, -ec]
-            # Deletes the oldest backups and their exports until two more fit. The last backup of each day stays.
-            args:
-            - |
-              cd /backups
-              newest_first() { find . -maxdepth 1 -type f -name "{{ $name }}-backup-*.$1" -printf '%T@ %s %TY%Tj %f\n' | sort -rn; }
-              needed=$({ newest_first snapshot | sed -n 1p; newest_first audit | sed -n 1p; } | awk '{ sum += $2 } END { printf "%.0f", 2 * sum }')
-              for file in $(newest_first snapshot | awk 'seen[$3]++' | sort -n | cut -d ' ' -f 4); do
-                [ "$(df --block-size=1 --output=avail . | tail -n 1)" -lt "$needed" ] || break
-                rm -fv "$file" "${file%.snapshot}.audit"
-              done
-            resources: { requests: { cpu: 10m, memory: 16Mi } }
-            volumeMounts: [{ name: backups, mountPath: /backups }]
+          {{ if $exports }}initContainers{{ else }}containers{{ end }}:
           - name: backup
-            {{- include "credence.containerSettings" . | nindent 12 }}
+            {{- include "credence.containerSettings" $job | nindent 12 }}
             args:
             - snapshot
             - save
-            - /backups/$(POD).snapshot
+            - /backups/
+            - --prefix={{ $name }}-backup
+            - --keep-days={{ int .Values.backup.keepDays }}
             - --ca=/etc/credence/backup/ca.crt
             env:
-            - { name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: CREDENCE_ADDRESS, value: {{ $address }} }
             - { name: CREDENCE_TOKEN, valueFrom: { secretKeyRef: { name: {{ $secret }}, key: token } } }
             resources: { requests: { cpu: 100m, memory: 128Mi } }
@@ -60,24 +49,14 @@ spec:
             - { name: backups, mountPath: /backups }
             - { name: temporary, mountPath: /tmp }
             - { name: ca, mountPath: /etc/credence/backup, readOnly: true }
-          # These run only if the backup succeeded, so the newest good backup is never deleted.
-          containers:
-          - name: retention
-            {{- include "credence.containerSettings" . | nindent 12 }}
-            command: [find]
-            args: [/backups, -maxdepth, "1", -type, f, "(", -name, "{{ $name }}-backup-*.snapshot*", -o, -name, "{{ $name }}-backup-*.audit.part", ")", -mmin, "+{{ mul (int .Values.backup.keepDays) 1440 }}", -delete]
-            resources: { requests: { cpu: 10m, memory: 16Mi } }
-            volumeMounts: [{ name: backups, mountPath: /backups }]
           {{- if $exports }}
+          containers:
           - name: audit-export
-            {{- include "credence.containerSettings" . | nindent 12 }}
+            {{- include "credence.containerSettings" $job | nindent 12 }}
             command: [sh, -ec]
-            # Each export has the whole audit log, so older exports are kept for only a day.
             args:
             - |
-              file=/backups/$(POD).audit
-              trap 'rm -f $file.part' EXIT
-              if ! output=$(credence audit export $file.part --ca=/etc/credence/backup/ca.crt 2>&1); then
+              if ! output=$(credence audit export /backups/ --prefix={{ $name }}-backup --ca=/etc/credence/backup/ca.crt 2>&1); then
                 echo "$output" >&2
                 {{- if ne (toString .Values.backup.auditExport) "true" }}
                 case "$output" in *"permission audit is not allowed"*)
@@ -88,10 +67,7 @@ spec:
                 exit 1
               fi
               echo "$output"
-              mv $file.part $file
-              find /backups -maxdepth 1 -type f -name '{{ $name }}-backup-*.audit' -mmin +1440 -delete
             env:
-            - { name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: CREDENCE_ADDRESS, value: {{ $address }} }
             - { name: CREDENCE_TOKEN, valueFrom: { secretKeyRef: { name: {{ $secret }}, key: token } } }
             resources: { requests: { cpu: 100m, memory: 64Mi } }
