@@ -1,9 +1,10 @@
+import HashTreeCollections
 import Notation
 import Raft
 import Testing
-import TrustStore
 
 @testable import MemberCore
+@testable import TrustStore
 
 /// Member 3 lacks the entries 1 to 40, and member 1 leads.
 @Suite("Copying earlier audit log entries")
@@ -82,7 +83,7 @@ struct AuditBackfillTests {
         #expect(tick() == [1])
     }
 
-    @Test("older members receive nothing, and a verifier's messages are ignored")
+    @Test("older members receive nothing, and a verifier's gaps are ignored")
     mutating func participants() {
         receive(.gaps(.none), from: 1)
         _ = tick(level: 5)
@@ -90,6 +91,29 @@ struct AuditBackfillTests {
         _ = tick()
         #expect(effects.frames(to: 2) == [.audit(.gaps(Self.gaps))])
         #expect(VerifierFrame(.audit(.gaps(.none)), term: Term(1)) == .ignored)
+    }
+
+    @Test("a verifier may read only the entries since a recent rebuild")
+    func verifierRange() {
+        let verifier = Fixtures.id(4)
+        var state = context.state
+        state.members[verifier]?.isVerifier = true
+        func mayRead(from first: UInt64) -> Bool {
+            context.published(state, at: context.appliedIndex)
+            var backfill = AuditBackfill()
+            var effects = Effects()
+            backfill.received(.request(LogIndex(first)...LogIndex(40)), from: verifier, context, &effects)
+            return effects.frames(to: 4) != [.audit(.unavailable)]
+        }
+        #expect(!mayRead(from: 30))
+        var previous = RemovedMemberRecord()
+        previous.isLeftBehind = true
+        previous.index = LogIndex(31)
+        previous.removedAt = state.members[verifier]?.joinedAt ?? 0
+        state.removedMembers[previous.id] = previous
+        #expect(mayRead(from: 30) && !mayRead(from: 29))
+        state.removedMembers[previous.id]?.removedAt -= 31 * 86_400
+        #expect(!mayRead(from: 30))
     }
 
     @Test("a member reads only a limited number of pages at one time")

@@ -8,6 +8,7 @@ extension Member {
     private static let bytesPerRead: Int = 1 << 20
 
     /// Returns true if the log may have revocations that the successor lacks, and that the operator has not agreed to lose.
+    /// Entries that it cannot read count as revocations.
     func hasRevocations(beyond offer: FollowOffer) async throws(AuditError) -> Bool {
         let last: LogIndex = view.index
         guard offer.discardThrough < last else { return false }
@@ -16,11 +17,6 @@ extension Member {
             if ownChain != successorChain { return true }
         }
         var after: LogIndex = max(offer.commonIndex, offer.discardThrough)
-        let lastSkipped: LogIndex = try await auditHead().fromIndex.previous
-        if after < lastSkipped {
-            guard isGapHarmless(after: after, commonIndex: offer.commonIndex) else { return true }
-            after = lastSkipped
-        }
         let harmlessEdits: HarmlessEdits = shared.harmlessEdits.withLock { $0 }
         while after < last {
             let run: AuditRun? = try await auditRun(
@@ -30,18 +26,6 @@ extension Member {
             after = end
         }
         return false
-    }
-
-    /// Judges entries that a snapshot skipped.
-    ///
-    /// A verifier that follows a restore always lacks the entries between that restore and its own join. Its state shows
-    /// whether they revoked anything. Any other gap counts as a revocation.
-    private func isGapHarmless(after index: LogIndex, commonIndex: LogIndex) -> Bool {
-        let state: TrustState = view.state
-        let rebuilds: [Generation] = RebuildHistory(of: state).rebuilds
-        guard let rebuild = rebuilds.first(where: { $0.lastKeptIndex >= commonIndex }), rebuild.lastKeptIndex <= index
-        else { return false }
-        return !state.hasRevocation(after: index, orSuspensionSince: rebuild.rebuiltAt)
     }
 
     /// Nil if this member's audit log does not contain the index.

@@ -7,6 +7,7 @@ import TrustStore
 ///
 /// Members announce their gaps to each other. A member fills a gap from its end, so that each page can be verified against
 /// a hash that it already has. The entries are never applied, and only one page is in transit, so Raft does not wait for the copy.
+/// A verifier announces nothing, and copies only its `VerifierAuditRange`.
 struct AuditBackfill {
     static let featureLevel: Int64 = 6
     /// The number of pages that a member reads for its peers at one time.
@@ -35,15 +36,16 @@ struct AuditBackfill {
     private var transfer: Transfer = .idle
     /// When each peer that failed to deliver a page may be asked again.
     private var retryAt: [MemberID: MonotonicInstant] = [:]
+    private var unavailableDelay: Duration = delayAfterUnavailable
     /// The peers for which the disk is reading a page.
     private var readers: Set<MemberID> = []
 
     /// Call this a few times per second while this member is up to date. Each call requests at most one page.
     mutating func tick(_ reports: ReportTable, _ context: MemberContext, _ effects: inout Effects) {
-        guard let ownGaps, !context.setup.isVerifier else { return }
+        guard let ownGaps else { return }
         if announcements.admits(context.now) { informed = [] }
         let peers: [MemberID] = Self.participants(reports, context)
-        for peer in peers where !informed.contains(peer) {
+        for peer in peers where !informed.contains(peer) && !context.setup.isVerifier {
             informed.insert(peer)
             effects.send(.audit(.gaps(ownGaps)), to: peer)
         }
@@ -71,7 +73,9 @@ struct AuditBackfill {
         case .gaps(let gaps): peerGaps[peer] = gaps
         case .request(let range):
             let isBusy: Bool = readers.count >= Self.readersMax || readers.contains(peer)
-            guard !isBusy, Self.isDiskHealthy(context) else { return effects.send(.audit(.unavailable), to: peer) }
+            guard !isBusy, Self.isDiskHealthy(context), Self.mayRead(range, peer, context) else {
+                return effects.send(.audit(.unavailable), to: peer)
+            }
             readers.insert(peer)
             effects.append(.audit(.read(range, for: peer)))
         case .page(let page):
@@ -80,7 +84,9 @@ struct AuditBackfill {
             effects.append(.audit(.store(page)))
         case .unavailable:
             guard case .requested(peer, _) = transfer else { return }
-            endTransfer(avoiding: peer, until: context.now + Self.delayAfterUnavailable)
+            // A verifier does not know the peers' gaps, so it may be asking for entries that no member has.
+            if context.setup.isVerifier { unavailableDelay = min(unavailableDelay * 2, Self.delayAfterFailure) }
+            endTransfer(avoiding: peer, until: context.now + unavailableDelay)
         }
     }
 
@@ -95,6 +101,7 @@ struct AuditBackfill {
             effects.send(.audit(page.map(AuditMessage.page) ?? .unavailable), to: peer)
         case .stored:
             transfer = .idle
+            unavailableDelay = Self.delayAfterUnavailable
             if wanted.isEmpty { effects.logNotice("finished copying earlier audit log entries") }
         case .notStored(let reason):
             guard case .storing(let peer) = transfer else { return }
@@ -130,8 +137,12 @@ struct AuditBackfill {
 
     private mutating func requestPage(among peers: [MemberID], _ context: MemberContext, _ effects: inout Effects) {
         guard Self.isDiskHealthy(context) else { return }
+        var wanted: AuditGaps = wanted
+        if context.setup.isVerifier {
+            wanted = wanted.intersection(VerifierAuditRange.of(context.id, in: context.state))
+        }
         for range in wanted.ranges.reversed() {
-            let sources: [MemberID] = peers.filter { canServe($0, range.upperBound, now: context.now) }
+            let sources: [MemberID] = peers.filter { canServe($0, range.upperBound, context) }
             // Every change waits for the leader, so its disk is the last choice.
             guard let source = sources.first(where: { $0 != context.raft.leader }) ?? sources.first else { continue }
             transfer = .requested(from: source, deadline: context.now + Self.responseTimeout)
@@ -139,9 +150,15 @@ struct AuditBackfill {
         }
     }
 
-    private func canServe(_ peer: MemberID, _ index: LogIndex, now: MonotonicInstant) -> Bool {
-        guard let gaps = peerGaps[peer], gaps.range(containing: index) == nil else { return false }
-        return retryAt[peer, default: now] <= now
+    private func canServe(_ peer: MemberID, _ index: LogIndex, _ context: MemberContext) -> Bool {
+        guard retryAt[peer, default: context.now] <= context.now else { return false }
+        guard let gaps = peerGaps[peer] else { return context.setup.isVerifier }
+        return gaps.range(containing: index) == nil
+    }
+
+    private static func mayRead(_ range: ClosedRange<LogIndex>, _ peer: MemberID, _ context: MemberContext) -> Bool {
+        guard context.isVerifier(peer) else { return true }
+        return AuditGaps([range]).subtracting(VerifierAuditRange.of(peer, in: context.state)).isEmpty
     }
 
     private mutating func endTransfer(avoiding peer: MemberID, until instant: MonotonicInstant) {

@@ -25,6 +25,8 @@ enum VerifierFrame: Equatable {
         case .status, .connectivity, .rosterAsked, .relayAsked: self = .heard
         // The last-used time of a credential never affects access decisions.
         case .use(.report): self = .heard
+        // `AuditBackfill` decides which entries a verifier may read.
+        case .audit(.request): self = .heard
         case .proposal(let encoded):
             switch (try? TrustStore.Proposal(decoding: encoded))?.change {
             case let request as AskForIssuerKeys: self = .wantsKeys(issuer: request.issuer)
