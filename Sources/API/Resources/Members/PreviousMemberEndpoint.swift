@@ -44,8 +44,8 @@ enum PreviousMemberEndpoint {
                 SettlePreviousMembers(members.map(\.id), discardThrough: SettlePreviousMembers.allEntries))
         }
         return Body {
-            $0.names = gone.map(\.name)
-            if !remaining.isEmpty { $0.remaining = remaining.map(\.name) }
+            $0.names = Set(gone.map(\.name)).sorted()
+            if !remaining.isEmpty { $0.remaining = Set(remaining.map(\.name)).sorted() }
         }
     }
 
@@ -54,6 +54,6 @@ enum PreviousMemberEndpoint {
     static func mayServeAlone(_ record: RemovedMemberRecord, in state: TrustState) -> Bool {
         guard record.mayBeRunning, record.isPermanentVerifier else { return false }
         let hasOlderPolicy: Bool = (state.cluster?.freshnessSince ?? .zero) > record.index
-        return hasOlderPolicy || state.settings.stalenessPolicy != .refuse
+        return hasOlderPolicy || record.servesWhenStale == true || state.settings.stalenessPolicy != .refuse
     }
 }
