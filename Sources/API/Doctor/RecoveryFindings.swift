@@ -27,6 +27,13 @@ enum RecoveryFindings {
                     "find them with credence audit list on the verifier, repeat them here, and run credence cluster declare-gone --all --discard-revocations",
                 alarm: "a-verifier-has-lost-revocations")
         }
+        if member.needsUpgrade, member.isSuperseded {
+            return Finding(
+                check: StateCheck.previousMember, outcome: .warning,
+                detail:
+                    "the verifier \(member.name) is too old to follow the restore or recovery, and rejects all tokens",
+                advice: "upgrade it to this member's version", alarm: "a-verifier-has-not-followed")
+        }
         if member.needsNewToken, member.isSuperseded {
             return Finding(
                 check: StateCheck.previousMember, outcome: .warning,
@@ -79,7 +86,7 @@ enum RecoveryFindings {
             Finding(
                 check: StateCheck.keptChanges, outcome: .warning, detail: detail,
                 advice:
-                    "copy the file into the backup directory and restore again, or delete it if the loss is intended",
+                    "add the file to the backup directory and repeat the whole restore procedure, or delete it if the loss is intended",
                 alarm: "a-verifier-kept-changes")
         ]
     }

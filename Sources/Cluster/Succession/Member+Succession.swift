@@ -45,8 +45,13 @@ extension Member {
         if let record, record.mayBeRunning {
             _ = try? await propose(SettlePreviousMembers([record.id], haveStopped: true), by: .system)
         }
-        if isAddressed, !needsNewToken { response.offer = await offer(for: request, from: record) }
+        if isAddressed, !needsNewToken, !isTooOld(request) { response.offer = await offer(for: request, from: record) }
         return response
+    }
+
+    /// True for a verifier whose version could not join. It would delete its data first.
+    private func isTooOld(_ request: SuccessorRequest) -> Bool {
+        request.verifierIndex != nil && request.history == nil && view.state.supports(.previousVerifiers)
     }
 
     private func noteContact(with request: SuccessorRequest, needsNewToken: Bool) {
@@ -57,6 +62,7 @@ extension Member {
             name: request.name, isSuperseded: request.isSuperseded,
             hasLostRevocations: request.hasLostRevocations == true && !needsNewToken)
         requester.needsNewToken = needsNewToken
+        requester.needsUpgrade = isTooOld(request)
         shared.previousMembers.note(requester, id: request.member, index: view.index, now: .now(), logger: logger)
     }
 

@@ -14,6 +14,8 @@ package struct PreviousMember: Equatable, Sendable {
     package let hasLostRevocations: Bool
     /// True for a verifier that cannot join this cluster without an operator.
     package var needsNewToken: Bool = false
+    /// True for a verifier whose version does not support this cluster's feature level.
+    package var needsUpgrade: Bool = false
 
     package init(name: String, isSuperseded: Bool, hasLostRevocations: Bool = false) {
         self.hasLostRevocations = hasLostRevocations
