@@ -27,7 +27,7 @@ package struct RebuildHistory: Hashable, Sendable {
     }
 
     /// Reads the form of `texts`. Nil if an element has another form.
-    init?(texts: [String]) {
+    package init?(texts: [String]) {
         var generations: [Generation] = []
         for text in texts {
             let numbers: [Int64?] = text.split(separator: ".", omittingEmptySubsequences: false).map { Int64($0) }

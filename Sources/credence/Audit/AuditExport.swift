@@ -28,6 +28,9 @@ extension AuditCommand {
         var prefix: String?
         @OptionGroup var connection: ConnectionOptions
 
+        /// As for `--data`, the member may be in the chart's subdirectory of the volume.
+        private var dataDirectory: String? { fromDirectory.map { DataDirectory.choose($0) } }
+
         enum Source {
             case member(Remote)
             case dataDirectory(String)
@@ -40,8 +43,8 @@ extension AuditCommand {
             do throws(BackupFault) { backup = try sinceBackup.map(Backup.describe) } catch {
                 throw .refused(error.description)
             }
-            if let fromDirectory {
-                return try await Self.write(file, since: backup, from: .dataDirectory(fromDirectory))
+            if let dataDirectory {
+                return try await Self.write(file, since: backup, from: .dataDirectory(dataDirectory))
             }
             try await Self.write(file, since: backup, from: .member(connection.remote()))
         }
@@ -64,12 +67,12 @@ extension AuditCommand {
 
         private func exportIntoDirectory() async throws(CommandFailure) {
             guard sinceBackup == nil else { throw .usage("--since-backup cannot be combined with a directory") }
-            if let fromDirectory { try Offline.checkOwner(of: fromDirectory, "audit export") }
+            if let dataDirectory { try Offline.checkOwner(of: dataDirectory, "audit export") }
             let directory = try BackupDirectory(file, prefix: prefix)
             defer { withExtendedLifetime(directory) {} }
-            guard let fromDirectory else { return try await directory.export(from: connection.remote()) }
+            guard let dataDirectory else { return try await directory.export(from: connection.remote()) }
             let export: LogExport? = try Offline.run { () throws(StartError) in
-                try LogExport.write(from: fromDirectory, into: directory.path)
+                try LogExport.write(from: dataDirectory, into: directory.path)
             }
             guard let export else { throw .refused("this member's audit log has no entries; use another member") }
             Terminal.error("exported the entries up to index \(export.lastIndex) to \(directory.path)/\(export.name)")

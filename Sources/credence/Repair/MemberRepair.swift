@@ -48,7 +48,7 @@ extension MemberCommand {
 
         private static func explanation(_ plan: Recovering.Plan) -> [String] {
             if plan.others.isEmpty { return Self.explanation(ofOnlyMember: plan) }
-            let others = plan.others.map { "\(Table.printable($0.name)) (\($0.addresses.map(Table.printable).joined(separator: ", ")))" }
+            let others = plan.others.map { "\(Table.printable($0.name)) (\($0.addresses.isEmpty ? "verifier" : $0.addresses.map(Table.printable).joined(separator: ", ")))" }
             var lines = [
                 "\(Table.printable(plan.name)) will become the only member of cluster \(plan.clusterID), keeping its log up to entry \(plan.lastIndex).",
                 "These members will be removed: \(others.joined(separator: ", ")). If a majority of them is still running or can be restarted, STOP and use them instead. Otherwise two independent clusters would share the same keys.",

@@ -39,7 +39,7 @@ final class BackupCatalog {
         do throws(FileError) { names = try SharedDirectory.fileNames(in: path) } catch {
             throw .cannot("list \(path)", because: error)
         }
-        for name in names where !name.contains(".part") { read("\(directory)/\(name)") }
+        for name in names where !name.contains(".part") { try read("\(directory)/\(name)") }
         for export in exports {
             let contents = ExportContents(reading: export)
             guard let end = contents.spans.last?.end else {
@@ -51,7 +51,14 @@ final class BackupCatalog {
         }
     }
 
-    private func read(_ path: String) {
+    private func read(_ path: String) throws(CommandFailure) {
+        // A file that this user cannot open is not damaged, and may have the newest changes.
+        do throws(FileError) { _ = try FileDescriptor.openForReading(path) } catch .permissionDenied {
+            guard path.hasSuffix(BackupDirectory.backupSuffix) || path.hasSuffix(LogExport.suffix) else { return }
+            throw .refused("permission denied for \(path); make it readable for this user, or move it away")
+        } catch {
+            // The next step reports the cause.
+        }
         if path.hasSuffix(BackupDirectory.backupSuffix) || Backup.isOne(path) {
             do throws(BackupFault) { backups.append(ListedBackup(path: path, backup: try Backup.describe(path))) } catch
             {
@@ -117,8 +124,10 @@ final class BackupCatalog {
             candidates.removeAll { $0.origin.testCopyID != nil }
         }
         guard candidates.count > 1 else { return candidates[0] }
-        let lines: [String] = candidates.map {
-            Table.printable("  \(ShellWord.quoted($0.routes[0].lastPath))  (\($0.description))")
+        let lines: [String] = candidates.map { history in
+            let isLatest: Bool = history.origin == candidates.last?.origin && history.origin.rebuilds.rebuiltAt != nil
+            let facts: String = history.description + (isLatest ? "; this is the most recent attempt" : "")
+            return Table.printable("  \(ShellWord.quoted(history.routes[0].lastPath))  (\(facts))")
         }
         throw .refused(
             "\(directory) has \(candidates.count) histories, and a restore can continue only one; "

@@ -22,11 +22,17 @@ struct BackupRetention {
     let keepDays: Int64
 
     /// Call this only after a new backup was saved.
-    func deleteExpired(now: Int64, except newBackup: String) throws(CommandFailure) {
+    ///
+    /// - Parameter rebuiltAt: The time of the cluster's last restore or recovery. The history that it abandoned stays
+    ///   restorable for `keepDays` from then, even if its files are older.
+    func deleteExpired(now: Int64, except newBackup: String, rebuiltAt: Int64? = nil) throws(CommandFailure) {
         let keptFrom: Int64 = now - keepDays * Self.secondsPerDay
-        for file in try oldestFirst() where file.facts.modifiedAt < keptFrom && file.path != newBackup {
-            try delete(file)
+        let expired: [File] = try oldestFirst().filter { $0.facts.modifiedAt < keptFrom }
+        var needed: Set<String> = [newBackup]
+        if let rebuiltAt, rebuiltAt >= keptFrom, !expired.isEmpty {
+            needed.formUnion(try BackupCatalog(directory.path).neededPaths())
         }
+        for file in expired where !needed.contains(file.path) { try delete(file) }
     }
 
     /// Deletes the oldest backups until there is room. The last backup of each day goes last. The newest backup stays, and

@@ -82,10 +82,12 @@ struct ExportContents {
         self.spans = spans
     }
 
-    /// Whether both files are intact, and this one has every entry of the other.
+    /// Whether both files are intact, and this one has every entry of the other as a part of the same cluster.
     func contains(_ other: ExportContents) -> Bool {
         guard damage == nil, other.damage == nil else { return false }
-        return other.spans.allSatisfy { span in spans.contains { $0.contains(span.base) && $0.contains(span.end) } }
+        return other.spans.allSatisfy { span in
+            spans.contains { $0.contains(span.base) && ($0.end == span.end || $0.continues(span.end)) }
+        }
     }
 
     private static func append(_ text: AuditItemText, to span: inout ExportSpan) {

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Commands
 import EventLoop
@@ -19,7 +20,10 @@ extension SnapshotCommand.Save {
         try retention?.makeRoom { (try? FileSystemSpace(of: path))?.available ?? .max }
         let backup: Backup = try await save(request, to: path)
         // A member that is partitioned can save the same outdated state every hour. That must not displace better backups.
-        guard backup.isCurrent else { return }
-        try retention?.deleteExpired(now: WallClock.nowSeconds(), except: path)
+        guard backup.isCurrent, let retention else { return }
+        // A member before 0.6.0 does not report its rebuilds.
+        let membership = try? await connection.remote().get("/1.0/cluster/join", as: MembershipFields.self)
+        let rebuiltAt: Int64? = membership?.rebuilds.flatMap(RebuildHistory.init(texts:))?.rebuiltAt
+        try retention.deleteExpired(now: WallClock.nowSeconds(), except: path, rebuiltAt: rebuiltAt)
     }
 }

@@ -6,7 +6,7 @@
 {{- $address := .Values.backup.address | default (printf "https://%s.%s.svc:443" $name .Release.Namespace) | quote -}}
 {{- /* Earlier images cannot manage a backup directory. The chart's own version can back up their members. */ -}}
 {{- $job := dict "Chart" .Chart "Values" (deepCopy .Values) -}}
-{{- if regexMatch "^v?0[.][1-5][.]" (toString .Values.image.tag) }}{{ $_ := set $job.Values.image "tag" "" }}{{ end -}}
+{{- if regexMatch "^v?0[.][1-5]([.-]|$)" (toString .Values.image.tag) }}{{ $_ := set $job.Values.image "tag" "" }}{{ end -}}
 apiVersion: batch/v1
 kind: CronJob
 metadata: { name: {{ $name }}-backup, labels: { app: {{ $name }} } }
