@@ -17,6 +17,7 @@ extension ClusterTests {
                 "credence snapshot restore backup --data \(member.data) --name r1 --advertise \(member.address) "
                     + "--encrypt-keystore false --yes \(options) 2>&1")
             try await cluster.start(member)
+            try await shell.run("credence cluster declare-gone --all --data \(member.data)")
             return (member, output)
         }
 

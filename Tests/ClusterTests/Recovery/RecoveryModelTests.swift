@@ -103,11 +103,8 @@ private struct RecoveryModel {
 
     /// Uses the backup directory, the exports that the verifiers kept, and the logs of the running members.
     func checkChangesAreRestorable() async throws {
-        // A verifier lacks the entries from before its join. The timer has saved them within a minute.
-        let isNewVoter = lastChanges[site.voter.name] == nil
         try await site.run(
             """
-            \(isNewVoter ? "timer export" : "")
             rm -rf all; cp -r backups all
             credence audit export all/voter.audit
             credence audit export all/permanent.audit --data \(site.permanent.data) || true

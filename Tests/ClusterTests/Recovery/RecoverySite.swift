@@ -117,11 +117,14 @@ struct RecoverySite {
         }
     }
 
-    /// Whether the verifier is a member of the voter's cluster, and has applied all of its entries.
+    /// Whether the verifier is a member of the voter's cluster, and has all of its entries since the last rebuild.
     func isFollowing(_ verifier: Member) async throws -> Bool {
         guard try await verifier.isReady() else { return false }
         let head = try await verifier.callLocally("GET", "/1.0/audit/head")
-        guard head.status == 200 else { return false }
+        guard head.status == 200, let firstIndex = head.metadata["from_index"]?.integerValue else { return false }
+        let rebuilds = try await voter.callLocally("GET", "/1.0/cluster/join").metadata["rebuilds"]?.arrayValue
+        let rebuildIndex = rebuilds?.last?.stringValue?.split(separator: ".").last.flatMap { Int64($0) }
+        guard firstIndex < rebuildIndex ?? .max else { return false }
         return try await head.metadata["chain"] == voter.callLocally("GET", "/1.0/audit/head").metadata["chain"]
     }
 

@@ -20,7 +20,7 @@ extension ClusterTests {
                 #expect(output.contains("STOP WORKING: 2 API keys."), "\(output)")
                 try await site.expectEverywhere(accepted: ["early"])
                 try await site.awaitDoctor("kept changes that this cluster lacks")
-                try await site.run("timer export; timer save")
+                try await site.run("timer export; touch -d '8 days ago' backups/*; timer save")
 
                 try await site.stopMembers(keepingDisks: true)
                 let histories = try await site.histories()
@@ -46,11 +46,17 @@ extension ClusterTests {
                 try await site.restore("backups")
                 try await site.expectEverywhere(accepted: ["a"])
 
-                try await site.run("timer export; credence token edit a --disable")
+                // The permanent verifier gets this change in a snapshot, and no timer saves it.
+                try await site.cluster.kill(site.permanent)
+                try await site.stopMembers(keepingDisks: true)
+                try await site.restore("backups")
+                try await site.run("credence token edit a --disable")
+                try await site.cluster.launch(site.permanent)
                 try await site.expectEverywhere(accepted: [])
                 try await site.stopMembers(keepingDisks: false)
                 try await site.restore("backups")
                 try await site.awaitDoctor("web has revocations")
+                try await site.run("credence audit list --data \(site.permanent.data) | grep edit_api_keys")
                 try await site.awaitFollowing([site.ephemeral])
                 try await site.awaitDoctor("kept changes that this cluster lacks")
 
@@ -61,15 +67,26 @@ extension ClusterTests {
             }
         }
 
-        @Test("the doctor names a verifier that has not followed, and a removed one cannot follow")
-        func absentVerifier() async throws {
+        @Test(
+            "the doctor names a verifier that has not followed, and a removed one cannot follow",
+            arguments: [false, true])
+        func absentVerifier(undoesPolicy: Bool) async throws {
             try await RecoverySite.with { site in
-                try await site.run("credence config set staleness_policy=serve; key a; \(ClusterShell.settle)")
+                try await site.run(
+                    """
+                    key a; credence audit head --format json | jq .index > until
+                    credence config set staleness_policy=serve; \(ClusterShell.settle)
+                    """)
                 try await site.cluster.kill(site.permanent)
-                try await site.stopMembers(keepingDisks: false)
-                try await site.recoverReplica()
+                try await site.stopMembers(keepingDisks: true)
+                if undoesPolicy {
+                    try await site.restore("backups --until $(cat until)")
+                } else {
+                    try await site.recoverReplica()
+                }
                 try await site.awaitFollowing([site.ephemeral])
                 #expect(try await site.doctor().contains("the verifier web has not followed"))
+                #expect(try await site.doctor().contains("previous members may be running: web\""))
                 #expect(try await site.attempt("credence revoke - < a.key").exitCode == 1)
 
                 try await site.run("credence access list ops | grep web; credence cluster remove web --yes")
@@ -110,6 +127,10 @@ extension ClusterTests {
                     [ "$(grep -c 'WARNING: skipped the backup' said)" = 2 ]
                     sed -i '$d' "${backups[2]%snapshot}audit"
                     restore; grep "usable only up to entry $last" said; grep "replayed, up to entry $last\\." said
+                    chmod -R go= b; cp "$(command -v credence)" nobody; chmod 755 b
+                    if [ "$(id -u)" = 0 ]; then
+                        setpriv --reuid 65534 ./nobody snapshot inspect b 2> said && exit 1; grep 'permission denied for b/' said
+                    fi
                     rm "${backups[0]%snapshot}audit"
                     restore; grep 'no sound backup leads to' said
                     rm "${backups[0]}"
@@ -175,6 +196,7 @@ extension ClusterTests {
 
                 let inspection = try await site.attempt("credence snapshot inspect backups")
                 #expect(inspection.exitCode == 0 && inspection.errorOutput.contains("skipped the files of a test copy"))
+                #expect(inspection.errorOutput.contains(/Chose the export \S+Z\.audit/), "\(inspection.transcript)")
             }
         }
     }
