@@ -52,9 +52,9 @@ extension SuccessorRequest {
         testCopyID = try reader.optionalString("test_copy", max: Self.idBytesMax)
         joinTokenID = try reader.optionalString("join_token_id", max: Self.idBytesMax)
         predecessors = try reader.predecessors()
-        if let path = try reader.optionalString("kept_export", max: KeptExport.pathBytesMax) {
-            keptExport = KeptExport(path: path, lastChangeIndex: try reader.logIndex("kept_through") ?? .zero)
-        }
+        let keptPath: String? = try reader.optionalString("kept_export", max: KeptExport.pathBytesMax)
+        let keptThrough: LogIndex = try reader.logIndex("kept_through") ?? .zero
+        keptExport = keptPath.map { KeptExport(path: $0, lastChangeIndex: keptThrough) }
         try reader.finish(unknown: .ignore)
     }
 

@@ -39,7 +39,7 @@ final class BackupCatalog {
         do throws(FileError) { names = try SharedDirectory.fileNames(in: path) } catch {
             throw .cannot("list \(path)", because: error)
         }
-        for name in names where !name.contains(".part") { try read("\(directory)/\(name)") }
+        for name in names where !BackupDirectory.isUnfinished(name) { try read("\(directory)/\(name)") }
         for export in exports {
             let contents = ExportContents(reading: export)
             guard let end = contents.spans.last?.end else {

@@ -22,11 +22,16 @@ struct BackupDirectory {
     /// Whether a command's output goes into a directory. A trailing slash asks for one that may not exist yet.
     static func isNamed(by argument: String) -> Bool { argument.hasSuffix("/") || SharedDirectory.exists(argument) }
 
+    /// Whether a command is still writing the file, or was interrupted while it did.
+    static func isUnfinished(_ name: String) -> Bool {
+        name.contains(".") && name.split(separator: ".").last?.hasPrefix("part") == true
+    }
+
     /// Waits until no other job uses the directory.
     init(_ argument: String, prefix: String?) throws(CommandFailure) {
         path = argument.count > 1 && argument.hasSuffix("/") ? String(argument.dropLast()) : argument
         self.prefix = prefix ?? Self.standardPrefix
-        guard !self.prefix.isEmpty, !self.prefix.contains("/"), !self.prefix.contains(".part") else {
+        guard !self.prefix.isEmpty, !self.prefix.contains("/") else {
             throw .usage("--prefix must be the start of a file name, such as \(Self.standardPrefix)")
         }
         do throws(FileError) {

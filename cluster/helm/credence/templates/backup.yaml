@@ -56,7 +56,8 @@ spec:
             command: [sh, -ec]
             args:
             - |
-              if ! output=$(credence audit export /backups/ --prefix={{ $name }}-backup --ca=/etc/credence/backup/ca.crt 2>&1); then
+              prefix={{ $name }}-backup
+              if ! output=$(credence audit export /backups/ --prefix "$prefix" --ca=/etc/credence/backup/ca.crt 2>&1); then
                 echo "$output" >&2
                 {{- if ne (toString .Values.backup.auditExport) "true" }}
                 case "$output" in *"permission audit is not allowed"*)
