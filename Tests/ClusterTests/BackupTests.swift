@@ -291,8 +291,10 @@ extension ClusterTests {
                 let twice = try await Command.run(Binary.path, ["member", "wipe", "--data", members[1].data, "--yes"])
                 #expect(twice.exitCode == 1 && twice.errorOutput.contains("in use"), "\(twice.transcript)")
                 try await cluster.kill(members[1])
+                // The survivor's goodbye can arrive before the member has found its successor.
+                let advice = Files.text("\(members[1].data)/superseded").isEmpty ? "cluster remove" : "An export of its audit log stays"
                 let wiped = try await Command.run(Binary.path, ["member", "wipe", "--data", members[1].data, "--yes"])
-                #expect(wiped.exitCode == 0 && wiped.errorOutput.contains("cluster remove"), "\(wiped.transcript)")
+                #expect(wiped.exitCode == 0 && wiped.errorOutput.contains(advice), "\(wiped.transcript)")
 
                 let second = try await cluster.join("m2", with: cluster.joinToken(for: "m2", madeOn: survivor))
                 let fourth = try await cluster.join("m4", with: cluster.joinToken(for: "m4", madeOn: second))

@@ -81,22 +81,28 @@ extension ClusterTests {
             .enabled("only root can mount the small file system that this needs") { await SmallDisk.canMount },
             arguments: [("500k", "a2 b2 b3"), ("600k", "a2 b1 b2 b3"), ("9m", "a1 a2 b1 b2 b3")])
         func fullVolume(size: String, kept: String) async throws {
-            let job = try await Chart.render(Chart.jobs).first { $0["metadata"]?["name"] == "credence-backup" }
+            let objects = try await Chart.render(Chart.jobs + ["--set", "backup.keepDays=9999"])
+            let job = objects.first { $0["metadata"]?["name"] == "credence-backup" }
             let pod = try #require(job?["spec"]?["jobTemplate"]?["spec"]?["template"]?["spec"])
-            let script = try Container(pod: pod, named: "job", container: "make-room").arguments[0]
+            let arguments = try Container(pod: pod, named: "job", container: "backup").arguments
+                .filter { !$0.hasPrefix("--ca=") }.map { $0.replacing("/backups", with: "/mnt") }
+            // The member's real backup fits into the room that is made for two of these files.
             let run = """
                 mount -t tmpfs -o size=9m none /mnt
                 for entry in a1:01010100 a2:01010200 b1:01020100 b2:01020200 b3:01020300; do
                     file=/mnt/credence-backup-${entry%:*}.snapshot
-                    head -c 100K /dev/zero > $file; touch -t ${entry#*:} $file
+                    head -c 100K /dev/zero > $file; touch -t 2026${entry#*:} $file
                 done
                 mount -o remount,size=\(size) /mnt
-                sh -ec "$0" > /dev/null
+                "$0" "$@" --key-in-clear
                 ls /mnt | cut -c 17-18 | xargs
                 """
-            let result = try await Command.run(
-                "unshare", ["--mount", "sh", "-ec", run, script.replacing("/backups", with: "/mnt")])
-            #expect(result.line == kept, "\(result.transcript)")
+            try await withCluster(["m1"]) { cluster in
+                let result = try await Command.run(
+                    "unshare", ["--mount", "sh", "-ec", run, Binary.path] + arguments,
+                    environment: ["CREDENCE_ADDRESS": "unix:\(await cluster[0].socket)"])
+                #expect(result.line == "20 " + kept, "\(result.transcript)")
+            }
         }
 
         @Test("scaling chooses the voters, and neither it nor forbidding a new cluster changes the pods")

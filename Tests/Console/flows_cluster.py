@@ -106,6 +106,24 @@ def incomplete_audit_log(_, shared):
         assert not desk.complaints()
 
 
+@flow("every page says that the cluster is a test copy")
+def test_copy(_, shared):
+    with Cluster(shared.binary, count=1, options=shared.options) as cluster, Browser(cluster.public_key_pin()) as browser:
+        member = cluster.members[0]
+        member.command("snapshot", "save", str(cluster.folder / "backup"))
+        member.stop()
+        member.data = cluster.folder / "copy"
+        member.command("snapshot", "restore", str(cluster.folder / "backup"), "--test-copy", "--data", str(member.data), "--name", "m1",
+                       "--advertise", f"127.0.0.1:{member.port}", "--keystore-passphrase-file", str(cluster.passphrase), "--yes")
+        member.start()
+        until("the copy is ready", member.is_ready)
+        desk = Desk(browser, cluster)
+        page = desk.admin("keys")
+        page.sees("Connected to m1 (test copy)")
+        desk.go(page, "")
+        page.sees("cluster is a test copy")
+
+
 @flow("long lists are shown 100 rows at a time", long=True)
 def long_lists(desk, cluster):
     names = "[...document.querySelectorAll('main table')].slice(0, 1).flatMap(table => [...table.querySelectorAll('tbody th')]).map(cell => cell.innerText)"

@@ -13,6 +13,17 @@ struct PreviousVerifierTests {
     }()
     private static let system = Actor(id: "cluster", method: "member", address: nil)
 
+    /// Changes that random commands rarely reach, in an order in which they take effect.
+    static var rareChanges: [any Change] {
+        var token = Fixtures.joinToken("t8", for: "web", secret: 8)
+        token.admission = Admission(isForVerifiers: true)
+        var member = Fixtures.member(8, name: "web")
+        member.featureLevel = TrustState.featureLevel
+        let rebuild = RebuildCluster(origin: .survivor, member: Fixtures.member(1, name: "m1"))
+        return [token, Fixtures.join("t8", secret: 8, member), rebuild, RemovePreviousVerifier(named: "web")]
+            + Fixtures.allBodies.filter { $0.kind.name.hasSuffix("_role") || $0 is MarkTestCopy }
+    }
+
     private func invite(_ number: UInt8, by actor: Actor, in log: inout Log) {
         var token = Fixtures.joinToken("t\(number)", for: "web", secret: number)
         token.admission = Admission(isForVerifiers: true)

@@ -216,6 +216,7 @@ struct ReplayTests {
         var renewing = Log.founded()
         renewing.apply(RaiseFeatureLevel(TrustState.featureLevel))
         for change in Fixtures.renewals + APIKeyCommandTests.changes + APIKeyCommandTests.edits + AdmissionTests.changes where renewing.apply(change, after: 20_000).refusal == nil { granted.insert(change.kind) }
+        for change in PreviousVerifierTests.rareChanges where renewing.apply(change).refusal == nil { granted.insert(change.kind) }
         // A difference needs the ID of an earlier CRL, which random commands do not name.
         var refreshing = Log.founded()
         refreshing.apply(RaiseFeatureLevel(TrustState.featureLevel))

@@ -27,14 +27,15 @@ struct RestoredStateTests {
 
         /// Random commands rarely reach a renewal, an API key or a new encryption key, so every fourth history starts with those.
         init(seed: UInt64) {
-            var changes = ReplayTests.commands(seed: seed, count: 300, hasGaps: false).map(\.command.change)
+            let random = ReplayTests.commands(seed: seed, count: 300, hasGaps: false).map(\.command.change)
+            var changes = random
             if seed.isMultiple(of: 4) {
                 changes =
                     [changes[0], RaiseFeatureLevel(TrustState.featureLevel)] + Fixtures.renewals
                     + APIKeyCommandTests.changes + APIKeyCommandTests.edits + AdmissionTests.changes + [
                         Fixtures.rotation(signing: ["k0"])
                     ]
-                    + changes[1..<10]
+                changes += PreviousVerifierTests.rareChanges + random[1..<10]
                 changes += RevocationListDifferenceTests.refreshes(afterEntry: changes.count)
             }
             self.init(changes)
