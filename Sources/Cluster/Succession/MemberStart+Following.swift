@@ -72,7 +72,8 @@ extension MemberStart {
         while file.exports.count > VerifierFile.exportsMax {
             try? PrivateFile.remove("\(directory.path)/\(file.exports.removeFirst().name)")
         }
-        try save(file)
+        // On a full disk, the verifier must still be able to delete its data and start.
+        try? save(file)
     }
 
     /// Skips the members of a test copy, unless the verifier's data belongs to that copy.
