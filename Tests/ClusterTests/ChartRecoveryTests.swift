@@ -47,6 +47,9 @@ extension ClusterTests {
                 if away.isEmpty {
                     try await pods.awaitCluster()
                     try await procedure.follow("Finish")
+                } else if heading.contains("restore") {
+                    // The wiped pod cannot report that it has stopped. The others must do so themselves.
+                    try await operate(pods, "cluster", "declare-gone", "credence-0")
                 }
 
                 // The old pods are a majority of the old cluster.

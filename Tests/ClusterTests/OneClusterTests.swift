@@ -150,6 +150,18 @@ extension ClusterTests {
             }
         }
 
+        @Test("a test copy from an earlier version marks its state, so that new members know it")
+        func earlierTestCopy() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let first = await cluster[0]
+                try await cluster.kill(first)
+                try Files.write("", to: "\(first.data)/test-copy")
+                try await cluster.start(first)
+                let second = try await cluster.join("m2", with: cluster.joinToken(for: "m2", madeOn: first))
+                try await awaitDoctor(of: second, "this cluster is a test copy")
+            }
+        }
+
         @Test("with --create-cluster false, an empty directory never becomes a cluster, but still joins one")
         func creationForbidden() async throws {
             try await withCluster(["m1"]) { cluster in
