@@ -127,7 +127,7 @@ extension ClusterTests {
                     [ "$(grep -c 'WARNING: skipped the backup' said)" = 2 ]
                     sed -i '$d' "${backups[2]%snapshot}audit"
                     restore; grep "usable only up to entry $last" said; grep "replayed, up to entry $last\\." said
-                    chmod -R go= b; cp "$(command -v credence)" nobody; chmod 755 b
+                    cp "$(command -v credence)" nobody; chmod -R a+rX . ; chmod 600 "${backups[2]%snapshot}audit"
                     if [ "$(id -u)" = 0 ]; then
                         setpriv --reuid 65534 ./nobody snapshot inspect b 2> said && exit 1; grep 'permission denied for b/' said
                     fi
@@ -169,13 +169,17 @@ extension ClusterTests {
         @Test("a member that joined a test copy does not stop the original, and the copy admits none of its verifiers")
         func testCopy() async throws {
             try await RecoverySite.with { site in
+                // The copy then exports after the same backup as the original, and from the same entry.
+                try await site.stopMembers(keepingDisks: true)
+                try await site.restore("backups")
                 let voter = site.voter
                 let replica = site.replica
                 try await site.run("key a; timer export")
                 try await site.awaitFollowing(site.verifiers)
                 try await site.stopMembers(keepingDisks: false)
                 try await site.restore("backups --test-copy", atReplica: true)
-                let status = try await site.run("timer save; credence cluster status --data \(site.replica.data)")
+                let status = try await site.run(
+                    "timer export; timer save; credence cluster status --data \(site.replica.data)")
                 #expect(status.contains("test copy"))
                 #expect(try await site.doctor().contains("this cluster is a test copy"))
                 #expect(try await !site.doctor().contains("previous member"))
@@ -196,7 +200,7 @@ extension ClusterTests {
 
                 let inspection = try await site.attempt("credence snapshot inspect backups")
                 #expect(inspection.exitCode == 0 && inspection.errorOutput.contains("skipped the files of a test copy"))
-                #expect(inspection.errorOutput.contains(/Chose the export \S+Z\.audit/), "\(inspection.transcript)")
+                #expect(inspection.errorOutput.contains(/Chose the export \S+Z\.2\.audit/), "\(inspection.transcript)")
             }
         }
     }
