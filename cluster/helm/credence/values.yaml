@@ -117,7 +117,7 @@ backup:
   enabled: false
   schedule: "17 * * * *"
   # After a successful backup, the job deletes its backups that are older than this.
-  # If the volume is nearly full, it also deletes newer ones, and the last backup of each day last.
+  # If the volume is nearly full, it also deletes newer ones. It deletes a day's last backup only if that is not enough.
   keepDays: 7
   # Whether to also export the changes since the previous backup. A restore needs them for --until, and if a backup is damaged.
   # With auto, the job exports it if its role allows `audit`. With true, the job fails without that permission.
