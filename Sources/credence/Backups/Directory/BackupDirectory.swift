@@ -109,7 +109,7 @@ struct BackupDirectory {
 
     private func isExported(after backup: ListedBackup, through point: LogPoint) -> Bool {
         Self.exportPaths(of: backup).prefix(while: PrivateFile.exists).contains { path in
-            ExportContents(reading: path).spans.contains { $0.contains(point) }
+            ExportContents(reading: path, .positions).spans.contains { $0.contains(point) }
         }
     }
 
@@ -124,11 +124,11 @@ struct BackupDirectory {
 
     /// Gives a new export the first of these names that is free, or whose file it contains. Returns the file that has it.
     static func publish(_ part: String, among paths: [String]) throws(CommandFailure) -> String {
-        let new = ExportContents(reading: part)
+        let new = ExportContents(reading: part, .positions)
         for path in paths {
             let exists: Bool = PrivateFile.exists(path)
             if exists {
-                let old = ExportContents(reading: path)
+                let old = ExportContents(reading: path, .positions)
                 if old.contains(new) { return path }
                 guard new.contains(old) else { continue }
             }

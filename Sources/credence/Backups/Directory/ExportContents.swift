@@ -17,7 +17,7 @@ struct LogPoint: Hashable {
     }
 }
 
-/// A run of consecutive entries in an export. It holds no entries, so that a week of exports fits in memory.
+/// A run of consecutive entries in an export. It holds at most one entry, so that a week of exports fits in memory.
 struct ExportSpan {
     let path: String
     /// The position before the first entry.
@@ -25,8 +25,8 @@ struct ExportSpan {
     private var marks: [UInt64]
     private(set) var lastTerm: UInt64 = 0
     private(set) var changeIndexes: [UInt64] = []
-    /// The time of the last change in Unix seconds.
-    var changedAt: Int64?
+    /// The encoded command of the last change.
+    var lastChange: [UInt8] = []
     /// The rebuilds, and the marks of test copies.
     private(set) var events: [(index: UInt64, significance: EntrySignificance)] = []
 
@@ -37,6 +37,9 @@ struct ExportSpan {
     }
 
     var end: LogPoint { LogPoint(index: base.index + UInt64(marks.count - 1), mark: marks[marks.count - 1]) }
+
+    /// The time of the last change in Unix seconds.
+    var changedAt: Int64? { (try? Command(decoding: lastChange)).map { $0.stampedAtMilliseconds / 1_000 } }
 
     func contains(_ point: LogPoint) -> Bool {
         (base.index...end.index).contains(point.index) && marks[Int(point.index - base.index)] == point.mark
@@ -61,11 +64,21 @@ struct ExportSpan {
 
 /// The verified entries of an export file.
 struct ExportContents {
+    enum Detail {
+        /// Enough to compare two files. Large entries are not decoded, and count as routine.
+        case positions
+        /// Also which entries are changes.
+        case changes
+    }
+
+    /// The mark of a test copy is smaller than this.
+    private static let smallEntryBytesMax: Int = 1_024
+
     private(set) var spans: [ExportSpan] = []
     /// Set if the file cannot be read to its end. The entries before the damage are still usable.
     private(set) var damage: String?
 
-    init(reading path: String) {
+    init(reading path: String, _ detail: Detail = .changes) {
         var spans: [ExportSpan] = []
         var check = AuditCheck()
         do throws(AuditFault) {
@@ -74,7 +87,7 @@ struct ExportContents {
                     let point = LogPoint(index: UInt64(clamping: base.index), chain: base.chain)
                     if point != spans.last?.end { spans.append(ExportSpan(path: path, base: point)) }
                 }
-                Self.append(text, to: &spans[spans.count - 1])
+                Self.append(text, to: &spans[spans.count - 1], detail)
             }
         } catch {
             damage = AuditCommand.Verify.failure(error).message
@@ -90,12 +103,13 @@ struct ExportContents {
         }
     }
 
-    private static func append(_ text: AuditItemText, to span: inout ExportSpan) {
+    private static func append(_ text: AuditItemText, to span: inout ExportSpan, _ detail: Detail) {
         let index = UInt64(clamping: text.index)
-        let significance = EntrySignificance(index: index, kind: UInt64(clamping: text.kind), payload: text.bytes)
-        span.append(LogPoint(index: index, chain: text.chain), term: UInt64(clamping: text.term), significance)
-        if significance.isChange, let command = try? Command(decoding: text.bytes) {
-            span.changedAt = command.stampedAtMilliseconds / 1_000
+        var significance: EntrySignificance = .routine
+        if detail == .changes || text.bytes.count <= smallEntryBytesMax {
+            significance = EntrySignificance(index: index, kind: UInt64(clamping: text.kind), payload: text.bytes)
         }
+        span.append(LogPoint(index: index, chain: text.chain), term: UInt64(clamping: text.term), significance)
+        if significance.isChange { span.lastChange = text.bytes }
     }
 }
