@@ -4717,7 +4717,7 @@ paths:
                     - "null"
                   items:
                     type: string
-                  description: "Default: all previous members, except verifiers that may accept tokens without a cluster."
+                  description: "Default: all previous members, except permanent verifiers that may be running."
                 discard_revocations:
                   type:
                     - boolean
@@ -18931,7 +18931,7 @@ components:
           type: array
           items:
             type: string
-          description: "Verifiers that may accept tokens without a cluster, and must be declared by name."
+          description: "Permanent verifiers that did not report within 10 seconds, and must be declared by name."
       description: "The previous members that were declared gone."
     PreviousMembersResponse:
       type: object

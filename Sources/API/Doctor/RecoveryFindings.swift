@@ -62,7 +62,7 @@ enum RecoveryFindings {
         let records: [RemovedMemberRecord] = state.previousMembers.filter(\.mayBeRunning)
         guard !records.isEmpty else { return [] }
         let names: [String] = records.map(\.name)
-        let needsNames: Bool = records.contains { PreviousMemberEndpoint.mayServeAlone($0, in: state) }
+        let needsNames: Bool = records.allSatisfy(\.mayServeAlone)
         let arguments: String = needsNames ? names.map { ShellWord.quoted($0) }.joined(separator: " ") : "--all"
         return [
             Finding(

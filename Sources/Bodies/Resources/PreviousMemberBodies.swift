@@ -3,7 +3,7 @@ import TrustStore
 package struct PreviousMembersRequestFields: Fields {
     package let names = OptionalField(
         "names", .strings(max: StateLimits.removedMembersMax, each: 256),
-        "Default: all previous members, except verifiers that may accept tokens without a cluster.")
+        "Default: all previous members, except permanent verifiers that may be running.")
     package let discardRevocations = Field(
         "discard_revocations", .boolean,
         "Let verifiers join again even if they have revocations that this cluster lacks.", absent: false)
@@ -16,7 +16,8 @@ package struct PreviousMembersFields: Fields {
 
     package let names = Field("names", .strings)
     package let remaining = OptionalField(
-        "remaining", .strings, "Verifiers that may accept tokens without a cluster, and must be declared by name.")
+        "remaining", .strings,
+        "Permanent verifiers that did not report within 10 seconds, and must be declared by name.")
 
     package init() {}
 }

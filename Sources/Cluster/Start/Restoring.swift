@@ -143,11 +143,6 @@ package struct Restoring: Sendable {
         if let reviewed = laterEntries.map({ LogIndex($0.lastIndex) }), reviewed > history.kept.applied.index {
             try rebuilding.settle(SettlePreviousMembers(previous.filter(\.isVerifier).map(\.id), discardThrough: reviewed))
         }
-        if history.latest.settings.stalenessPolicy != history.kept.state.settings.stalenessPolicy {
-            var change = SettlePreviousMembers(previous.filter(\.isVerifier).map(\.id))
-            change.servesWhenStale = true
-            try rebuilding.settle(change)
-        }
         var plan = RebuildPlan(history, rebuilding)
         (plan.replacedSecrets, plan.repeated) = (replaced, repeated)
         return (rebuilding, plan)

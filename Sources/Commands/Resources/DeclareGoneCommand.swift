@@ -10,14 +10,15 @@ struct DeclareGoneCommand: Verb {
         abstract: "Declare that the members from before a restore or a recovery have stopped.",
         discussion: """
             Members that were only partitioned could still accept tokens, so no revocation is confirmed everywhere until you run this. \
-            Verifiers can still join again automatically.
+            A permanent verifier may accept tokens without its voters, so --all waits up to 10 seconds for it to report that it has stopped. \
+            If it does not report, make sure that it has stopped, and pass its name. Verifiers can still join again automatically.
             Example:
               credence cluster declare-gone --all
             """)
 
     @Argument(help: "Names of previous members, as shown by `credence doctor`.") var names: [String] = []
-    @Flag(help: "Declare all previous members gone, except verifiers that may use staleness_policy=serve.") var all:
-        Bool = false
+    @Flag(help: "Declare all previous members gone, except permanent verifiers that may be running.") var all: Bool =
+        false
     @Flag(help: "Let verifiers join again even if they have revocations that this cluster lacks.")
     var discardRevocations: Bool = false
     @OptionGroup var connection: ConnectionOptions
@@ -43,8 +44,8 @@ struct DeclareGoneCommand: Verb {
         guard let remaining: [String] = body.remaining else { return }
         let arguments: String = Table.printable(remaining.map { ShellWord.quoted($0) }.joined(separator: " "))
         Terminal.error(
-            "WARNING: these verifiers may accept tokens without their voters, so they were not declared gone: "
-                + "\(Table.cell(.strings(remaining))). No revocation is confirmed everywhere until they have followed. "
-                + "If they have stopped, run: credence cluster declare-gone \(arguments)")
+            "WARNING: these verifiers have not reported to this cluster, so they were not declared gone: "
+                + "\(Table.cell(.strings(remaining))). They may still accept tokens, so no revocation is confirmed "
+                + "everywhere until they follow. If they have stopped, run: credence cluster declare-gone \(arguments)")
     }
 }

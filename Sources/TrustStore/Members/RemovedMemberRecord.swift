@@ -33,8 +33,6 @@ package struct RemovedMemberRecord: Sendable, Equatable {
     /// For a member that was left behind, the entry that removed it or gave its name to a new member. Its key admits
     /// no verifier after that.
     package var closedIndex: LogIndex = .zero
-    /// True if the restore that left a verifier behind undid a change of the staleness policy.
-    package var servesWhenStale: Bool?
 
     init() {}
 
@@ -74,7 +72,6 @@ extension RemovedMemberRecord: TableRow {
         visit("is_ephemeral", &isEphemeral, absent: false)
         visit("trace", &trace, absent: IssuanceTrace())
         visit("closed_index", &closedIndex, absent: .zero)
-        visit("serves_when_stale", &servesWhenStale)
     }
 }
 

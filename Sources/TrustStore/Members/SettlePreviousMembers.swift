@@ -13,8 +13,6 @@ package struct SettlePreviousMembers: AppliedChange {
     /// The operator has agreed to lose these members' log entries up to this index, including any revocations in them.
     /// Zero keeps the stored value.
     var discardThrough: LogIndex = .zero
-    /// True if they may have a staleness policy under which they keep accepting tokens. Nil keeps the stored value.
-    package var servesWhenStale: Bool?
 
     /// A value for `discardThrough` that covers every entry, because no log reaches this index.
     package static let allEntries = LogIndex(1 << 52)
@@ -33,7 +31,6 @@ package struct SettlePreviousMembers: AppliedChange {
             max: StateLimits.removedMembersMax)
         visit("have_stopped", &haveStopped, shown: true)
         visit("discard_through", &discardThrough, shown: true)
-        visit("serves_when_stale", &servesWhenStale, shown: true, since: 6)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster/members") }
@@ -43,7 +40,6 @@ package struct SettlePreviousMembers: AppliedChange {
             guard var record = step.state.removedMembers[id], record.isLeftBehind else { continue }
             if haveStopped { record.mayBeRunning = false }
             record.discardThrough = max(record.discardThrough, discardThrough)
-            record.servesWhenStale = servesWhenStale ?? record.servesWhenStale
             step.put(record)
         }
         return step.done("")

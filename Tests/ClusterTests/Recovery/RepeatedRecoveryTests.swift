@@ -50,7 +50,7 @@ extension ClusterTests {
                 try await site.cluster.kill(site.permanent)
                 try await site.stopMembers(keepingDisks: true)
                 try await site.restore("backups")
-                try await site.run("credence token edit a --disable")
+                try await site.run("credence cluster declare-gone web; credence token edit a --disable")
                 try await site.cluster.launch(site.permanent)
                 try await site.expectEverywhere(accepted: [])
                 try await site.stopMembers(keepingDisks: false)
@@ -67,23 +67,68 @@ extension ClusterTests {
             }
         }
 
-        @Test(
-            "the doctor names a verifier that has not followed, and a removed one cannot follow",
-            arguments: [false, true])
-        func absentVerifier(undoesPolicy: Bool) async throws {
-            try await RecoverySite.with { site in
-                try await site.run(
+        @Test("a revocation is not confirmed while a verifier serves under a policy that the restore lost")
+        func lostPolicy() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
+                let verifier = try await cluster.joinVerifier("web")
+                try await shell.run(
                     """
-                    key a; credence audit head --format json | jq .index > until
+                    credence token create --api-key --audience api --subject a > key
+                    credence snapshot save backup --key-in-clear
                     credence config set staleness_policy=serve; \(ClusterShell.settle)
                     """)
+                try await cluster.kill(cluster[0])
+                // The verifier does not know this address.
+                let member = try await cluster.newMember("r1")
+                try await shell.run(
+                    "credence snapshot restore backup --data \(member.data) --advertise \(member.address) "
+                        + "--encrypt-keystore false --yes")
+                try await cluster.start(member)
+
+                let declaration = try await member.operate("cluster", "declare-gone", "--all")
+                #expect(declaration.errorOutput.contains("declared gone: m1\n"), "\(declaration.transcript)")
+                #expect(declaration.errorOutput.contains("credence cluster declare-gone web"))
+                #expect(try await shell.attempt("credence revoke - --data \(member.data) < key").exitCode == 1)
+                try await shell.run("credence token verify $(cat key) --data \(verifier.data)")
+
+                try await cluster.kill(verifier)
+                try await shell.run("credence cluster declare-gone web --data \(member.data)")
+                try await shell.run("credence revoke subject a --wait everywhere --data \(member.data)")
+            }
+        }
+
+        @Test("declare-gone --all waits for a verifier that can reach the restored cluster")
+        func reportingVerifier() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
+                let verifier = try await cluster.joinVerifier("web")
+                try await shell.run("credence snapshot save backup --key-in-clear")
+                for member in [verifier, await cluster[0]] { try await cluster.kill(member) }
+                let member = Member(name: "r1", port: await cluster[0].port, directory: cluster.directory)
+                try await shell.run(
+                    "credence snapshot restore backup --data \(member.data) --advertise \(member.address) "
+                        + "--encrypt-keystore false --yes")
+                try await cluster.start(member)
+
+                async let running = member.operate("cluster", "declare-gone", "--all")
+                _ = try await eventually("only the verifier is left") {
+                    try await member.callLocally("GET", "/1.0/doctor").body.contains("may be running: web") ? true : nil
+                }
+                try await cluster.launch(verifier)
+                let declaration = try await running
+                #expect(declaration.errorOutput.contains("declared gone: m1,web\n"), "\(declaration.transcript)")
+                #expect(try await !member.operate("doctor").output.contains("may be running"))
+            }
+        }
+
+        @Test("the doctor names a verifier that has not followed, and a removed one cannot follow")
+        func absentVerifier() async throws {
+            try await RecoverySite.with { site in
+                try await site.run("key a; \(ClusterShell.settle)")
                 try await site.cluster.kill(site.permanent)
                 try await site.stopMembers(keepingDisks: true)
-                if undoesPolicy {
-                    try await site.restore("backups --until $(cat until)")
-                } else {
-                    try await site.recoverReplica()
-                }
+                try await site.recoverReplica()
                 try await site.awaitFollowing([site.ephemeral])
                 #expect(try await site.doctor().contains("the verifier web has not followed"))
                 #expect(try await site.doctor().contains("previous members may be running: web\""))

@@ -19,6 +19,9 @@ enum PreviousMemberEndpoint {
         statuses: [200, 404],
         exceptions: [.effect: "It changes no credential."])
 
+    /// A stale verifier finds the successor within a few seconds, if it can reach it.
+    private static let reportTimeout: Duration = .seconds(10)
+
     private static func declare(_ request: Body<PreviousMembersRequestFields>, _ exchange: Exchange)
         async throws(Problem) -> Body<PreviousMembersFields>
     {
@@ -26,34 +29,41 @@ enum PreviousMemberEndpoint {
         let members: [RemovedMemberRecord] = exchange.state.previousMembers.filter {
             request.names?.contains($0.name) ?? true
         }
-        let names: [String] = members.map(\.name)
+        let names = Set(members.map(\.name))
         guard request.names?.allSatisfy(names.contains) ?? true else {
             throw .notFound(
                 "not every name belongs to a previous member, so nothing was changed; `credence doctor` lists them")
         }
-        // A verifier that the operator names is known to have stopped. Any other may only have lost its voters.
-        let remaining: [RemovedMemberRecord] = members.filter {
-            request.names == nil && mayServeAlone($0, in: exchange.state)
-        }
-        let gone: [RemovedMemberRecord] = members.filter { member in !remaining.contains { $0.id == member.id } }
-        let stopped: [MemberID] = gone.filter(\.mayBeRunning).map(\.id)
+        let hasNames: Bool = request.names != nil
+        let stopped: [MemberID] = members.filter { $0.mayBeRunning && (hasNames || !$0.mayServeAlone) }.map(\.id)
         if !stopped.isEmpty { _ = try await exchange.propose(SettlePreviousMembers(stopped, haveStopped: true)) }
         if request.discardRevocations, !members.isEmpty {
             // Revocations cannot be discarded alone. The operator agrees to lose every entry that only these members have.
             _ = try await exchange.propose(
                 SettlePreviousMembers(members.map(\.id), discardThrough: SettlePreviousMembers.allEntries))
         }
+        let remaining: Set<String> = hasNames ? [] : await verifiersThatDoNotReport(to: exchange.member)
         return Body {
-            $0.names = Set(gone.map(\.name)).sorted()
-            if !remaining.isEmpty { $0.remaining = Set(remaining.map(\.name)).sorted() }
+            $0.names = names.subtracting(remaining).sorted()
+            if !remaining.isEmpty { $0.remaining = remaining.sorted() }
         }
     }
 
-    /// True for a verifier that may keep accepting tokens after its voters have stopped. It has the staleness policy from
-    /// before the rebuild, which is unknown if the policy has been changed since.
-    static func mayServeAlone(_ record: RemovedMemberRecord, in state: TrustState) -> Bool {
-        guard record.mayBeRunning, record.isPermanentVerifier else { return false }
-        let hasOlderPolicy: Bool = (state.cluster?.freshnessSince ?? .zero) > record.index
-        return hasOlderPolicy || record.servesWhenStale == true || state.settings.stalenessPolicy != .refuse
+    /// Waits for the previous permanent verifiers to report that they have stopped, and returns the names of the others.
+    private static func verifiersThatDoNotReport(to member: Member) async -> Set<String> {
+        let deadline: ContinuousClock.Instant = .now + reportTimeout
+        while true {
+            let view: MemberView = member.view
+            let names = Set(view.state.previousMembers.filter(\.mayServeAlone).map(\.name))
+            let timeLeft: Duration = deadline - .now
+            guard !names.isEmpty, timeLeft > .zero else { return names }
+            guard (try? await member.waitUntilApplied(view.index.next, timeout: timeLeft)) != nil else { return names }
+        }
     }
+}
+
+extension RemovedMemberRecord {
+    /// True for a verifier that may keep accepting tokens after its voters have stopped. The cluster's own staleness
+    /// policy proves nothing, because the rebuild may have lost a change of it.
+    var mayServeAlone: Bool { mayBeRunning && isPermanentVerifier }
 }
