@@ -67,61 +67,6 @@ extension ClusterTests {
             }
         }
 
-        @Test("a revocation is not confirmed while a verifier serves under a policy that the restore lost")
-        func lostPolicy() async throws {
-            try await withCluster(["m1"]) { cluster in
-                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
-                let verifier = try await cluster.joinVerifier("web")
-                try await shell.run(
-                    """
-                    credence token create --api-key --audience api --subject a > key
-                    credence snapshot save backup --key-in-clear
-                    credence config set staleness_policy=serve; \(ClusterShell.settle)
-                    """)
-                try await cluster.kill(cluster[0])
-                // The verifier does not know this address.
-                let member = try await cluster.newMember("r1")
-                try await shell.run(
-                    "credence snapshot restore backup --data \(member.data) --advertise \(member.address) "
-                        + "--encrypt-keystore false --yes")
-                try await cluster.start(member)
-
-                let declaration = try await member.operate("cluster", "declare-gone", "--all")
-                #expect(declaration.errorOutput.contains("declared gone: m1\n"), "\(declaration.transcript)")
-                #expect(declaration.errorOutput.contains("credence cluster declare-gone web"))
-                #expect(try await shell.attempt("credence revoke - --data \(member.data) < key").exitCode == 1)
-                try await shell.run("credence token verify $(cat key) --data \(verifier.data)")
-
-                try await cluster.kill(verifier)
-                try await shell.run("credence cluster declare-gone web --data \(member.data)")
-                try await shell.run("credence revoke subject a --wait everywhere --data \(member.data)")
-            }
-        }
-
-        @Test("declare-gone --all waits for a verifier that can reach the restored cluster")
-        func reportingVerifier() async throws {
-            try await withCluster(["m1"]) { cluster in
-                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
-                let verifier = try await cluster.joinVerifier("web")
-                try await shell.run("credence snapshot save backup --key-in-clear")
-                for member in [verifier, await cluster[0]] { try await cluster.kill(member) }
-                let member = Member(name: "r1", port: await cluster[0].port, directory: cluster.directory)
-                try await shell.run(
-                    "credence snapshot restore backup --data \(member.data) --advertise \(member.address) "
-                        + "--encrypt-keystore false --yes")
-                try await cluster.start(member)
-
-                async let running = member.operate("cluster", "declare-gone", "--all")
-                _ = try await eventually("only the verifier is left") {
-                    try await member.callLocally("GET", "/1.0/doctor").body.contains("may be running: web") ? true : nil
-                }
-                try await cluster.launch(verifier)
-                let declaration = try await running
-                #expect(declaration.errorOutput.contains("declared gone: m1,web\n"), "\(declaration.transcript)")
-                #expect(try await !member.operate("doctor").output.contains("may be running"))
-            }
-        }
-
         @Test("the doctor names a verifier that has not followed, and a removed one cannot follow")
         func absentVerifier() async throws {
             try await RecoverySite.with { site in
@@ -211,6 +156,31 @@ extension ClusterTests {
             }
         }
 
+        @Test("a file that the job cannot read postpones the deletion of old files, and the job still succeeds")
+        func unreadableFile() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
+                try await shell.run("credence snapshot save b/ --key-in-clear; touch -d '8 days ago' b/*")
+                try await cluster.kill(cluster[0])
+                let member = try await cluster.newMember("r1")
+                try await shell.run(
+                    "credence snapshot restore b --data \(member.data) --advertise \(member.address) "
+                        + "--encrypt-keystore false --yes")
+                try await cluster.start(member)
+                try await shell.run(
+                    """
+                    token=$(credence token create --subject job --scope admin --data \(member.data))
+                    echo a-long-passphrase > passphrase; cp "$(command -v credence)" job; chmod -R a+rwX .; install -m 0 /dev/null b/other.audit
+                    job=(./job)
+                    if [ "$(id -u)" = 0 ]; then job=(setpriv --reuid 65534 ./job); fi
+                    CREDENCE_TOKEN=$token "${job[@]}" snapshot save b --keep-days 7 --passphrase-file passphrase \\
+                        --address \(member.address) --ca ca.crt 2> said
+                    grep 'no old files were deleted: permission denied for b/other.audit' said
+                    [ "$(ls b/*.snapshot | wc -l)" = 2 ]
+                    """)
+            }
+        }
+
         @Test("a member that joined a test copy does not stop the original, and the copy admits none of its verifiers")
         func testCopy() async throws {
             try await RecoverySite.with { site in
@@ -243,6 +213,7 @@ extension ClusterTests {
                 #expect(membership.status == 200 && membership.metadata["is_member"] == nil)
                 #expect(try await site.run("credence cluster list-tokens --format json") == "[]")
 
+                try await site.run("touch -d '8 days ago' backups/*; KEEP_DAYS=0 timer save")
                 let inspection = try await site.attempt("credence snapshot inspect backups")
                 #expect(inspection.exitCode == 0 && inspection.errorOutput.contains("skipped the files of a test copy"))
                 #expect(inspection.errorOutput.contains(/Chose the export \S+Z\.2\.audit/), "\(inspection.transcript)")

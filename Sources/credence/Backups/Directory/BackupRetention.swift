@@ -30,7 +30,8 @@ struct BackupRetention {
         let expired: [File] = try oldestFirst().filter { $0.facts.modifiedAt < keptFrom }
         var needed: Set<String> = [newBackup]
         if let rebuiltAt, rebuiltAt >= keptFrom, !expired.isEmpty {
-            needed.formUnion(try BackupCatalog(directory.path).neededPaths())
+            guard let paths = neededPaths() else { return }
+            needed.formUnion(paths)
         }
         for file in expired where !needed.contains(file.path) { try delete(file) }
     }
@@ -47,7 +48,7 @@ struct BackupRetention {
         let neededBytes: UInt64 = Self.spareCount * (newest.facts.byteCount + exportBytes)
         guard availableBytes() < neededBytes else { return }
 
-        let needed: Set<String> = try BackupCatalog(directory.path).neededPaths().union([newest.path])
+        guard let needed = neededPaths()?.union([newest.path]) else { return }
         let lastOfDay = Set(Dictionary(backups.map { ($0.day, $0.path) }) { _, later in later }.values)
         let inOrder: [File] =
             backups.filter { !lastOfDay.contains($0.path) } + backups.filter { lastOfDay.contains($0.path) }
@@ -59,6 +60,16 @@ struct BackupRetention {
             while let export = exports.first, export.facts.modifiedAt < backups[0].facts.modifiedAt {
                 try delete(exports.removeFirst())
             }
+        }
+    }
+
+    /// Warns and returns nil if a file cannot be read. Nothing may be deleted then, but the job must still save its backup.
+    private func neededPaths() -> Set<String>? {
+        do throws(CommandFailure) {
+            return try BackupCatalog(directory.path).neededPaths()
+        } catch {
+            Terminal.error("WARNING: no old files were deleted: \(Table.printable(error.message))")
+            return nil
         }
     }
 

@@ -23,7 +23,10 @@ extension SnapshotCommand.Save {
         guard backup.isCurrent, let retention else { return }
         // A member before 0.6.0 does not report its rebuilds.
         let membership = try? await connection.remote().get("/1.0/cluster/join", as: MembershipFields.self)
-        let rebuiltAt: Int64? = membership?.rebuilds.flatMap(RebuildHistory.init(texts:))?.rebuiltAt
-        try retention.deleteExpired(now: WallClock.nowSeconds(), except: path, rebuiltAt: rebuiltAt)
+        let now: Int64 = WallClock.nowSeconds()
+        var rebuiltAt: Int64? = membership?.rebuilds.flatMap(RebuildHistory.init(texts:))?.rebuiltAt
+        // The original of a test copy still runs, so its history never expires.
+        if membership?.testCopy != nil { rebuiltAt = now }
+        try retention.deleteExpired(now: now, except: path, rebuiltAt: rebuiltAt)
     }
 }
