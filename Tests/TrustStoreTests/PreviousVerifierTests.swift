@@ -65,6 +65,17 @@ struct PreviousVerifierTests {
         #expect(log.apply(RemovePreviousVerifier(named: "web")).refusal == .memberUnknown)
     }
 
+    @Test("a verifier that may have followed counts as running, and its revocations are no longer discarded")
+    func mayHaveFollowed() {
+        var log = rebuilt()
+        let ids = log.state.previousMembers.map(\.id)
+        log.apply(SettlePreviousMembers(ids, haveStopped: true, discardThrough: SettlePreviousMembers.allEntries))
+        var doubt = SettlePreviousMembers(ids)
+        doubt.mayHaveFollowed = true
+        #expect(!doubt.isKnown(at: 5) && log.apply(doubt).refusal == nil)
+        #expect(log.state.previousMembers.map { $0.mayBeRunning && $0.discardThrough == .zero } == [true])
+    }
+
     @Test("below feature level 6, the record has no new fields")
     func earlierLevel() {
         var log = rebuilt(atLevel: 5)

@@ -26,6 +26,11 @@ struct Rebuilding {
         lastIndex = kept.applied.index.next
         entries = [Entry(index: lastIndex, term: term, kind: .configuration, payload: Configuration(voters: [command.member.id]).encoded())]
         try add(command)
+
+        let awaited: [RemovedMemberRecord] = kept.state.awaitedVerifiers(at: kept.state.appliedAtMilliseconds / 1_000)
+        var doubt = SettlePreviousMembers(awaited.map(\.id))
+        doubt.mayHaveFollowed = true
+        try settle(doubt)
     }
 
     var hardState: HardState { HardState(term: term, vote: command.member.id) }

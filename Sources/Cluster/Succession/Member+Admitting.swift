@@ -7,21 +7,21 @@ package import TrustStore
 /// The successor's side of following. It decides which previous verifiers may join without an operator.
 extension Member {
     /// The permanent verifiers from before a restore or a recovery that may still join automatically, sorted by name.
-    package var awaitedVerifiers: [RemovedMemberRecord] { view.state.previousMembers.filter(isAwaited) }
+    package var awaitedVerifiers: [RemovedMemberRecord] { view.state.awaitedVerifiers(at: time.roughSeconds) }
 
     /// - Parameter record: The requester's record, if it was left behind.
     func mayFollow(_ request: SuccessorRequest, as record: RemovedMemberRecord?) -> Bool {
         if let tokenID = request.joinTokenID { return view.state.joinTokens[tokenID]?.admission.isEphemeral == true }
-        return record.map(isAwaited) ?? false
+        return record.map { view.state.awaits($0, at: time.roughSeconds) } ?? false
     }
 
     /// Call this only if `mayFollow` is true.
     func offer(for request: SuccessorRequest, from record: RemovedMemberRecord?) async -> FollowOffer? {
-        guard let applied = request.verifierIndex else { return nil }
+        guard let lastIndex = request.verifierIndex else { return nil }
         guard request.joinTokenID == nil, let record else { return .forEphemeralVerifier }
 
         let ownHistory = RebuildHistory(of: view.state)
-        var index: LogIndex = min(applied, Generation(of: record).lastKeptIndex)
+        var index: LogIndex = min(lastIndex, Generation(of: record).lastKeptIndex)
         if let common = request.history?.commonIndex(with: ownHistory) { index = min(index, common) }
         // The operator has reviewed the log from before the verifier's own rebuild, and none of the entries after that.
         var discardThrough: LogIndex = record.discardThrough
@@ -46,12 +46,6 @@ extension Member {
         offer.joinToken = try? await createJoinToken(for: record.name, admitting: admission, by: .system).token.text
         return offer
     }
-
-    private func isAwaited(_ record: RemovedMemberRecord) -> Bool {
-        let isInTime = time.roughSeconds < record.removedAt + FollowOffer.seconds
-        // Below feature level 6, only a reused name closes a record.
-        return record.isOpen && isInTime && record.isPermanentVerifier && !view.state.hasReusedName(of: record)
-    }
 }
 
 extension RemovedMemberRecord {
@@ -63,6 +57,15 @@ extension RemovedMemberRecord {
 }
 
 extension TrustState {
+    /// - Parameter now: Unix seconds.
+    func awaitedVerifiers(at now: Int64) -> [RemovedMemberRecord] { previousMembers.filter { awaits($0, at: now) } }
+
+    fileprivate func awaits(_ record: RemovedMemberRecord, at now: Int64) -> Bool {
+        let isInTime = now < record.removedAt + FollowOffer.seconds
+        // Below feature level 6, only a reused name closes a record.
+        return record.isOpen && isInTime && record.isPermanentVerifier && !hasReusedName(of: record)
+    }
+
     /// The record of the requester's newest identity that this cluster knows, if a rebuild left that identity behind.
     ///
     /// - Parameter key: The key that has authenticated the request.
@@ -76,7 +79,7 @@ extension TrustState {
     }
 
     /// Returns true if a current member, or one that was removed later, has the name of this removed member.
-    fileprivate func hasReusedName(of record: RemovedMemberRecord) -> Bool {
+    private func hasReusedName(of record: RemovedMemberRecord) -> Bool {
         if member(named: record.name) != nil { return true }
         return removedMembers.values.contains { $0.name == record.name && $0.index > record.index }
     }

@@ -13,6 +13,9 @@ package struct SettlePreviousMembers: AppliedChange {
     /// The operator has agreed to lose these members' log entries up to this index, including any revocations in them.
     /// Zero keeps the stored value.
     var discardThrough: LogIndex = .zero
+    /// True if they may have joined again in entries that a later rebuild has lost. That cancels their reports of having
+    /// stopped, and any agreement to lose all of their entries.
+    package var mayHaveFollowed: Bool?
 
     /// A value for `discardThrough` that covers every entry, because no log reaches this index.
     package static let allEntries = LogIndex(1 << 52)
@@ -31,6 +34,7 @@ package struct SettlePreviousMembers: AppliedChange {
             max: StateLimits.removedMembersMax)
         visit("have_stopped", &haveStopped, shown: true)
         visit("discard_through", &discardThrough, shown: true)
+        visit("may_have_followed", &mayHaveFollowed, shown: true, since: 6)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster/members") }
@@ -38,6 +42,10 @@ package struct SettlePreviousMembers: AppliedChange {
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         for id in members.compactMap({ MemberID($0) }) {
             guard var record = step.state.removedMembers[id], record.isLeftBehind else { continue }
+            if mayHaveFollowed == true {
+                record.mayBeRunning = true
+                if record.discardThrough == Self.allEntries { record.discardThrough = .zero }
+            }
             if haveStopped { record.mayBeRunning = false }
             record.discardThrough = max(record.discardThrough, discardThrough)
             step.put(record)
