@@ -4579,7 +4579,7 @@ paths:
                   type:
                     - integer
                     - "null"
-                  description: "The applied index of a verifier."
+                  description: "The index of a verifier's last log entry."
                 lost_revocations:
                   type:
                     - boolean

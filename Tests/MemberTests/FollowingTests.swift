@@ -59,6 +59,49 @@ struct FollowingTests {
         #expect(edits.ranges.count == HarmlessEdits.rangesMax && !edits.contains(LogIndex(6)))
     }
 
+    /// A log that lacks the entries up to `base`. A read returns at most 300 records.
+    private func scan(base: UInt64 = 0, revocations: Set<UInt64> = [], checked: ClosedRange<UInt64>? = nil)
+        -> RemovalScan
+    {
+        let proposal = TrustStore.Proposal(
+            requestID: .random(), proposedAfter: .zero, actor: Actor(id: "ops", method: "token", address: nil),
+            change: Revoke(.everything(before: 1), reason: "test"))
+        let payload = Command(proposal, stampedAtMilliseconds: 0).encode()
+        let indexes = checked.map { LogIndex($0.lowerBound)...LogIndex($0.upperBound) }
+        return RemovalScan(harmlessEdits: HarmlessEdits(), checked: indexes) { after, last in
+            let start = max(after.rawValue, base)
+            guard start < last.rawValue else { return nil }
+            let records = (start + 1...last.rawValue).prefix(300).map { index in
+                let kind: EntryKind = revocations.contains(index) ? .command : .configuration
+                return AuditRecord(
+                    entry: Entry(index: LogIndex(index), term: Term(1), kind: kind, payload: payload), chain: [])
+            }
+            return AuditRun(base: LogPosition(term: Term(1), index: LogIndex(start)), baseChain: [], records: records)
+        }
+    }
+
+    @Test("a missing entry counts as a revocation, unless the verifier checked it before")
+    func removalScan() async throws {
+        func last(_ scan: RemovalScan, after floor: UInt64 = 10) async throws -> UInt64? {
+            try await scan.lastRemoval(after: LogIndex(floor), through: LogIndex(2_500))?.rawValue
+        }
+        #expect(try await last(scan(revocations: [10])) == nil)
+        for index: UInt64 in [11, 500, 501, 1_500, 2_500] {
+            #expect(try await last(scan(revocations: [11, index])) == index)
+        }
+        #expect(try await last(scan(base: 40)) == 40)
+        #expect(try await last(scan(base: 2_500)) == 2_500)
+        #expect(try await last(scan(base: 40, checked: 11...40)) == nil)
+        #expect(try await last(scan(base: 40, checked: 12...40)) == 11)
+        #expect(try await last(scan(base: 40, checked: 11...39)) == 40)
+        #expect(try await last(scan(base: 40, revocations: [41], checked: 11...40)) == 41)
+
+        let end = LogIndex(RemovalScan.rememberedEntriesMax + 5)
+        #expect(try await scan().harmlessEntries(through: end) == LogIndex(6)...end)
+        #expect(try await scan(revocations: [7]).harmlessEntries(through: end) == LogIndex(8)...end)
+        #expect(try await scan(revocations: [7]).harmlessEntries(through: LogIndex(7)) == nil)
+    }
+
     @Test("a damaged file is read in part, and what is read is written unchanged", arguments: UInt64(1)...4)
     func file(seed: UInt64) throws {
         var random = SplitMix64(seed: seed)
@@ -68,6 +111,7 @@ struct FollowingTests {
         file.membership = .init(id: id, history: try history("5.9"), testCopyID: "c", harmlessEdits: [3...4])
         file.predecessors = [try #require(Predecessor(text: "\(id).AQID.BAUG"))]
         file.exports = [.init(name: "v.audit", history: try history("1.4"), lastChangeIndex: LogIndex(7), keptAt: 8)]
+        file.checkedEntries = .init(indexes: LogIndex(2)...LogIndex(6), lastChain: [1, 2, 3])
         #expect(VerifierFile(json: file.json) == file)
         for _ in 0..<500 {
             var bytes = file.json.encoded()

@@ -10,7 +10,7 @@ package struct SuccessorRequestFields: Fields {
     package let rebuiltAt = Field("rebuilt_at", .integer, "When the caller's cluster may last have been rebuilt.")
     package let rebuiltIndex = Field("rebuilt_index", .integer, "The log index of that rebuild.")
     package let superseded = Field("superseded", .boolean, "Whether the caller has stopped verifying tokens.")
-    package let verifierIndex = OptionalField("verifier_index", .integer, "The applied index of a verifier.")
+    package let verifierIndex = OptionalField("verifier_index", .integer, "The index of a verifier's last log entry.")
     package let lostRevocations = OptionalField(
         "lost_revocations", .boolean,
         "Whether a verifier has revocations that this cluster lacks. False requests a join token.")

@@ -31,10 +31,11 @@ actor Follower {
 
     var knownAddresses: [String] { file.addresses }
 
-    var facts: SuccessorQuery.VerifierFacts {
+    func facts() async -> SuccessorQuery.VerifierFacts {
+        let lastIndex: LogIndex = await member.lastStoredIndex()
         // False would request a join token.
-        SuccessorQuery.VerifierFacts(
-            hasLostRevocations: hasLostRevocations ? true : nil, predecessors: file.predecessors,
+        return SuccessorQuery.VerifierFacts(
+            lastIndex: lastIndex, hasLostRevocations: hasLostRevocations ? true : nil, predecessors: file.predecessors,
             keptExport: reportedExport)
     }
 
@@ -53,7 +54,9 @@ actor Follower {
     }
 
     private func accept(_ offer: FollowOffer, at address: String) async {
-        guard let hasLost = try? await member.hasRevocations(beyond: offer) else { return }
+        guard let hasLost = try? await member.hasRevocations(beyond: offer, checked: file.checkedEntries) else {
+            return
+        }
         if hasLost, !hasLostRevocations {
             member.logger.error(
                 "this verifier does not join the successor, which lacks some of its revocations; run `credence doctor` there",
@@ -62,6 +65,9 @@ actor Follower {
         hasLostRevocations = hasLost
         if member.ephemeralToken == nil {
             guard await saveJoinToken(from: address) else { return }
+            if let checked = try? await member.checkCommonEntries(of: offer, checked: file.checkedEntries) {
+                file.checkedEntries = checked
+            }
         }
         member.logger.notice("restarting to join the successor", metadata: ["successor": "\(address)"])
         rejoin(through: address)
@@ -69,7 +75,7 @@ actor Follower {
 
     /// Reports the result of the comparison. If no revocation is lost, the successor responds with a token.
     private func saveJoinToken(from address: String) async -> Bool {
-        var compared: SuccessorQuery.VerifierFacts = facts
+        var compared: SuccessorQuery.VerifierFacts = await facts()
         compared.hasLostRevocations = hasLostRevocations
         let response = await query.successor(at: address, compared, timeout: SuccessorSearch.queryTimeout)
         guard let token = response?.offer?.joinToken else { return false }
@@ -147,7 +153,8 @@ actor Follower {
         guard hasChanged || isReminderDue else { return }
         reportedExport = export
         member.shared.keptExports.note(export, of: member.id, now: .now())
-        await withTaskGroup { [query, facts] group in
+        let facts: SuccessorQuery.VerifierFacts = await facts()
+        await withTaskGroup { [query] group in
             for address in addresses {
                 group.addTask { _ = await query.successor(at: address, facts, timeout: timeout) }
             }

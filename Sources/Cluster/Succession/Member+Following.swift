@@ -4,28 +4,48 @@ import TrustStore
 
 /// The verifier's side of following. It compares the verifier's log with the successor's.
 extension Member {
-    private static let entriesPerRead: Int = 1_000
     private static let bytesPerRead: Int = 1 << 20
 
+    /// A verifier stores only committed entries. After a crash, it has not applied the last of them.
+    func lastStoredIndex() async -> LogIndex {
+        max(view.index, await driver.ask { core, _ in core.raftStatus.durableIndex })
+    }
+
     /// Returns true if the log may have revocations that the successor lacks, and that the operator has not agreed to lose.
-    /// Entries that it cannot read count as revocations.
-    func hasRevocations(beyond offer: FollowOffer) async throws(AuditError) -> Bool {
-        let last: LogIndex = view.index
+    func hasRevocations(beyond offer: FollowOffer, checked: VerifierFile.CheckedEntries?) async throws(AuditError)
+        -> Bool
+    {
+        let last: LogIndex = await lastStoredIndex()
         guard offer.discardThrough < last else { return false }
         if let successorChain = offer.commonChain, let ownChain = try await chain(at: offer.commonIndex) {
             // The logs already differ at the common index, so the later entries are not the only difference.
             if ownChain != successorChain { return true }
         }
-        var after: LogIndex = max(offer.commonIndex, offer.discardThrough)
-        let harmlessEdits: HarmlessEdits = shared.harmlessEdits.withLock { $0 }
-        while after < last {
-            let run: AuditRun? = try await auditRun(
-                after: after, through: last, countMax: Self.entriesPerRead, bytesMax: Self.bytesPerRead)
-            guard let run, run.base.index == after, let end = run.records.last?.entry.index else { return true }
-            if run.records.contains(where: { $0.mayHaveRemovedAccess(except: harmlessEdits) }) { return true }
-            after = end
+        let floor: LogIndex = max(offer.commonIndex, offer.discardThrough)
+        return try await removalScan(checked).lastRemoval(after: floor, through: last) != nil
+    }
+
+    /// Checks the entries that the verifier shares with the successor, because it may not get them again after its join.
+    /// A later restore of an older backup can lose them.
+    func checkCommonEntries(of offer: FollowOffer, checked: VerifierFile.CheckedEntries?) async throws(AuditError)
+        -> VerifierFile.CheckedEntries?
+    {
+        guard let chain = offer.commonChain else { return nil }
+        let indexes: ClosedRange<LogIndex>? = try await removalScan(checked).harmlessEntries(through: offer.commonIndex)
+        return indexes.map { VerifierFile.CheckedEntries(indexes: $0, lastChain: chain) }
+    }
+
+    private func removalScan(_ checked: VerifierFile.CheckedEntries?) async throws(AuditError) -> RemovalScan {
+        var indexes: ClosedRange<LogIndex>?
+        // The hash proves that the checked entries belong to this log.
+        if let checked, try await chain(at: checked.indexes.upperBound) == checked.lastChain {
+            indexes = checked.indexes
         }
-        return false
+        return RemovalScan(harmlessEdits: shared.harmlessEdits.withLock { $0 }, checked: indexes) {
+            (after, last) async throws(AuditError) in
+            try await self.auditRun(
+                after: after, through: last, countMax: RemovalScan.entriesPerRead, bytesMax: Self.bytesPerRead)
+        }
     }
 
     /// Nil if this member's audit log does not contain the index.
@@ -36,15 +56,5 @@ extension Member {
             after: index, through: view.index, countMax: 1, bytesMax: Self.bytesPerRead)
         guard let run, run.base.index == index else { return nil }
         return run.baseChain
-    }
-}
-
-extension AuditRecord {
-    fileprivate func mayHaveRemovedAccess(except harmlessEdits: HarmlessEdits) -> Bool {
-        guard entry.kind == .command else { return false }
-        if case .refused? = outcome { return false }
-        guard let command = try? Command(decoding: entry.payload) else { return true }
-        if command.isEdit, harmlessEdits.contains(entry.index) { return false }
-        return command.mayRemoveAccess && EntrySignificance.of(command, at: entry.index.rawValue).isChange
     }
 }

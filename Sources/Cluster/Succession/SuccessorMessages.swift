@@ -21,7 +21,7 @@ package struct SuccessorRequest: Equatable, Sendable {
     let generation: Generation
     /// True if the member has already stopped verifying tokens.
     let isSuperseded: Bool
-    /// The applied index of a verifier. Nil for other members.
+    /// The last index of a verifier's log. Nil for other members.
     var verifierIndex: LogIndex?
     /// Set once a verifier has compared its log with the successor's. False requests a join token.
     var hasLostRevocations: Bool?

@@ -12,6 +12,7 @@ import TrustStore
 struct SuccessorQuery: Sendable {
     /// The part of a request that only a verifier sends.
     struct VerifierFacts: Sendable {
+        let lastIndex: LogIndex
         var hasLostRevocations: Bool?
         var predecessors: [Predecessor] = []
         var keptExport: KeptExport?
@@ -47,7 +48,7 @@ struct SuccessorQuery: Sendable {
         request.history = RebuildHistory(of: state)
         request.testCopyID = state.cluster?.testCopyID
         guard let facts else { return request }
-        request.verifierIndex = member.view.index
+        request.verifierIndex = facts.lastIndex
         request.hasLostRevocations = facts.hasLostRevocations
         request.predecessors = facts.predecessors
         request.keptExport = facts.keptExport

@@ -126,7 +126,7 @@ package actor SuccessorSearch {
     /// Returns the response if the successor is at this address. In that case, stops this member unless it has stopped.
     private func examine(_ address: String, timeout: Duration) async -> SuccessorResponse? {
         let wasSuperseded: Bool = member.isSuperseded
-        let facts: SuccessorQuery.VerifierFacts? = await follower?.facts
+        let facts: SuccessorQuery.VerifierFacts? = await follower?.facts()
         guard let response = await query.successor(at: address, facts, timeout: timeout) else { return nil }
         guard !wasSuperseded else { return response }
         let successor: String = "\(response.name) (\(address))"

@@ -1,5 +1,6 @@
 import EventLoop
 import JOSE
+import Notation
 import Raft
 import TrustStore
 
@@ -26,6 +27,13 @@ struct VerifierFile: Equatable, Sendable {
         }
     }
 
+    /// Consecutive log entries of which none took access away.
+    struct CheckedEntries: Equatable, Sendable {
+        let indexes: ClosedRange<LogIndex>
+        /// The chain hash of the last one.
+        let lastChain: [UInt8]
+    }
+
     static let addressesMax: Int = 256
     static let exportsMax: Int = 16
     private static let bytesMax: Int = 256 * 1024
@@ -37,6 +45,7 @@ struct VerifierFile: Equatable, Sendable {
     var predecessors: [Predecessor] = []
     /// The oldest comes first.
     var exports: [Export] = []
+    var checkedEntries: CheckedEntries?
 
     static func path(in directory: String) -> String { directory + "/verifier.json" }
 
@@ -67,6 +76,7 @@ extension VerifierFile {
         remember(Self.strings(json["addresses"]))
         predecessors = Self.strings(json["predecessors"]).prefix(Predecessor.countMax).compactMap(Predecessor.init)
         exports = (json["exports"]?.arrayValue ?? []).compactMap(Self.export)
+        checkedEntries = Self.checkedEntries(json)
         guard let id = json["member_id"]?.stringValue.flatMap({ MemberID($0) }),
             let history = RebuildHistory(texts: Self.strings(json["rebuilds"]))
         else { return }
@@ -80,6 +90,11 @@ extension VerifierFile {
             "addresses": .strings(addresses), "predecessors": .strings(predecessors.map(\.text)),
             "exports": .array(exports.map(Self.json)),
         ]
+        if let checkedEntries {
+            let indexes: ClosedRange<LogIndex> = checkedEntries.indexes
+            object["checked_entries"] = .string("\(indexes.lowerBound.rawValue)-\(indexes.upperBound.rawValue)")
+            object["checked_chain"] = .string(Base64URL.encode(checkedEntries.lastChain))
+        }
         guard let membership else { return .object(object) }
         object["member_id"] = .string(membership.id.description)
         object["rebuilds"] = .strings(membership.history.texts)
@@ -94,6 +109,13 @@ extension VerifierFile {
         let bounds: [UInt64] = text.split(separator: "-").compactMap { UInt64($0) }
         guard bounds.count == 2, bounds[0] <= bounds[1] else { return nil }
         return bounds[0]...bounds[1]
+    }
+
+    private static func checkedEntries(_ json: JSON) -> CheckedEntries? {
+        guard let indexes = json["checked_entries"]?.stringValue.flatMap(range),
+            let chain = json["checked_chain"]?.stringValue.flatMap({ Base64URL.decode($0) })
+        else { return nil }
+        return CheckedEntries(indexes: LogIndex(indexes.lowerBound)...LogIndex(indexes.upperBound), lastChain: chain)
     }
 
     private static func export(_ json: JSON) -> Export? {

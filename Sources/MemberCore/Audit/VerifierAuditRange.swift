@@ -2,7 +2,7 @@ import HashTreeCollections
 import Raft
 import TrustStore
 
-/// The skipped entries that a verifier copies: those between a restore or a recovery and its own join.
+/// The skipped entries that a verifier copies: those since a restore or a recovery that happened shortly before its join.
 ///
 /// It would have received them if it had followed without a delay. It needs them to compare its log with that of the next
 /// successor, and for an export that continues a backup.
