@@ -24,7 +24,8 @@ enum RecoveryFindings {
                 check: StateCheck.previousMember, outcome: .warning,
                 detail: "the verifier \(member.name) has revocations that this cluster lacks, and rejects all tokens",
                 advice:
-                    "find them with credence audit list on the verifier, repeat them here, and run credence cluster declare-gone --all --discard-revocations",
+                    "find them with credence audit list on the verifier, repeat them here, and run credence cluster declare-gone "
+                    + "\(ShellWord.quoted(member.name)) --discard-revocations",
                 alarm: "a-verifier-has-lost-revocations")
         }
         if member.needsUpgrade, member.isSuperseded {

@@ -19,7 +19,10 @@ struct DeclareGoneCommand: Verb {
     @Argument(help: "Names of previous members, as shown by `credence doctor`.") var names: [String] = []
     @Flag(help: "Declare all previous members gone, except permanent verifiers that may be running.") var all: Bool =
         false
-    @Flag(help: "Let verifiers join again even if they have revocations that this cluster lacks.")
+    @Flag(
+        help:
+            "Let verifiers join again even if they have revocations that this cluster lacks. With --all, this includes offline ones."
+    )
     var discardRevocations: Bool = false
     @OptionGroup var connection: ConnectionOptions
 

@@ -90,7 +90,7 @@ private struct RecoveryModel {
             return try await site.doctor().contains("web has revocations") ? false : nil
         }
         if !serves, Bool.random(using: &random) {
-            try await site.run("credence cluster declare-gone --all --discard-revocations")
+            try await site.run("credence cluster declare-gone web --discard-revocations")
             try await site.awaitFollowing([site.permanent])
             serves = true
         }
