@@ -23,11 +23,12 @@ extension Member {
         let ownHistory = RebuildHistory(of: view.state)
         var index: LogIndex = min(lastIndex, Generation(of: record).lastKeptIndex)
         if let common = request.history?.commonIndex(with: ownHistory) { index = min(index, common) }
-        // The operator has reviewed the log from before the verifier's own rebuild, and none of the entries after that.
+        // The operator has reviewed the log of the identity in the record. A later identity's log differs from that one
+        // after the first rebuild that the verifier has followed, even if this cluster has the same rebuild.
         var discardThrough: LogIndex = record.discardThrough
         let isLaterIdentity: Bool = record.id != request.member
         if isLaterIdentity, discardThrough != SettlePreviousMembers.allEntries,
-            let unreviewed = request.history?.firstRebuild(notIn: ownHistory)
+            let unreviewed = request.history?.firstRebuild(notIn: ownHistory.before(record.index))
         {
             discardThrough = min(discardThrough, unreviewed.lastKeptIndex)
         }

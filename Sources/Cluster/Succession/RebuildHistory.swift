@@ -46,6 +46,8 @@ package struct RebuildHistory: Hashable, Sendable {
 
     package func adding(_ generations: [Generation]) -> RebuildHistory { RebuildHistory(rebuilds + generations) }
 
+    func before(_ index: LogIndex) -> RebuildHistory { RebuildHistory(rebuilds.filter { $0.index < index.rawValue }) }
+
     /// The last entry that both logs can have. Nil if they have the same history.
     func commonIndex(with other: RebuildHistory) -> LogIndex? {
         [firstRebuild(notIn: other), other.firstRebuild(notIn: self)].compactMap { $0?.lastKeptIndex }.min()

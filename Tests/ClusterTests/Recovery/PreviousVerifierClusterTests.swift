@@ -133,6 +133,27 @@ extension ClusterTests {
             }
         }
 
+        @Test("the entries that --until discarded do not cover its revocations from after it followed")
+        func discardedEarlier() async throws {
+            try await withSite { site in
+                try await site.run(
+                    """
+                    \(Self.save("first")); credence audit head --format json | jq .index > until
+                    for n in $(seq 30); do credence token create --api-key --audience api --subject b; done
+                    credence audit export export
+                    """)
+                try await site.cluster.kill(site.verifier)
+                try await site.restore("first --replay export --until $(cat until)", as: "r1")
+                try await site.run("credence cluster declare-gone m1 web; \(Self.save("second"))")
+                try await site.letFollow(from: "first")
+                try await site.run("credence revoke - < key")
+                try await site.cluster.kill(site.verifier)
+                try await site.restore("second", as: "r2")
+                try await site.cluster.launch(site.verifier)
+                try await site.awaitDoctor("web has revocations")
+            }
+        }
+
         @Test("it follows the restore of an older backup if it has checked the entries that it no longer has")
         func olderBackup() async throws {
             try await withSite { site in
