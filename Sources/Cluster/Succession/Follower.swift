@@ -54,15 +54,20 @@ actor Follower {
     }
 
     private func accept(_ offer: FollowOffer, at address: String) async {
-        guard let hasLost = try? await member.hasRevocations(beyond: offer, checked: file.checkedEntries) else {
+        let lostRevocation: String?
+        do throws(AuditError) {
+            lostRevocation = try await member.lostRevocation(beyond: offer, checked: file.checkedEntries)
+        } catch {
             return
         }
-        if hasLost, !hasLostRevocations {
+        if let lostRevocation, !hasLostRevocations {
             member.logger.error(
                 "this verifier does not join the successor, which lacks some of its revocations; run `credence doctor` there",
-                metadata: ["successor": "\(address)", "after_index": "\(offer.commonIndex)"])
+                metadata: [
+                    "successor": "\(address)", "after_index": "\(offer.commonIndex)", "reason": "\(lostRevocation)",
+                ])
         }
-        hasLostRevocations = hasLost
+        hasLostRevocations = lostRevocation != nil
         if member.ephemeralToken == nil {
             guard await saveJoinToken(from: address) else { return }
             if let checked = try? await member.checkCommonEntries(of: offer, checked: file.checkedEntries) {

@@ -11,18 +11,31 @@ extension Member {
         max(view.index, await driver.ask { core, _ in core.raftStatus.durableIndex })
     }
 
-    /// Returns true if the log may have revocations that the successor lacks, and that the operator has not agreed to lose.
-    func hasRevocations(beyond offer: FollowOffer, checked: VerifierFile.CheckedEntries?) async throws(AuditError)
-        -> Bool
+    /// Says why the log may have revocations that the successor lacks. Nil if it has none, or if the operator has agreed to
+    /// lose them.
+    func lostRevocation(beyond offer: FollowOffer, checked: VerifierFile.CheckedEntries?) async throws(AuditError)
+        -> String?
     {
         let last: LogIndex = await lastStoredIndex()
-        guard offer.discardThrough < last else { return false }
+        guard offer.discardThrough < last else { return nil }
         if let successorChain = offer.commonChain, let ownChain = try await chain(at: offer.commonIndex) {
-            // The logs already differ at the common index, so the later entries are not the only difference.
-            if ownChain != successorChain { return true }
+            // The later entries are then not the only difference.
+            if ownChain != successorChain { return "the logs already differ at entry \(offer.commonIndex)" }
         }
         let floor: LogIndex = max(offer.commonIndex, offer.discardThrough)
-        return try await removalScan(checked).lastRemoval(after: floor, through: last) != nil
+        guard let index = try await removalScan(checked).lastRemoval(after: floor, through: last) else { return nil }
+        return try await describeRemoval(at: index)
+    }
+
+    private func describeRemoval(at index: LogIndex) async throws(AuditError) -> String {
+        let run: AuditRun? = try await auditRun(
+            after: index.previous, through: index, countMax: 1, bytesMax: Self.bytesPerRead)
+        guard let entry = run?.records.first?.entry, let command = try? Command(decoding: entry.payload) else {
+            return "this verifier cannot check entry \(index), because it lacks that entry or cannot read it"
+        }
+        let removal: String = "entry \(index) (\(command.change.kind.name)) may have taken access away"
+        guard index > view.index else { return removal }
+        return removal + "; it was stored but not applied, so only an export of the stopped verifier has it"
     }
 
     /// Checks the entries that the verifier shares with the successor, because it may not get them again after its join.

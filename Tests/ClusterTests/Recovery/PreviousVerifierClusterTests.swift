@@ -126,10 +126,16 @@ extension ClusterTests {
                 try await site.restore("first", as: "r1")
                 try await site.cluster.launch(site.verifier)
                 try await site.awaitDoctor("declare-gone web --discard-revocations")
+                #expect(
+                    Files.text(site.verifier.log).contains(/\(revoke\w*\) may have taken access away; it was stored/))
 
                 try await site.cluster.kill(site.verifier)
-                try await site.run("credence cluster declare-gone web --discard-revocations")
+                try await site.run("credence audit export export --from-directory \(site.verifier.data)")
+                try await site.restore("first --replay export", as: "r2")
                 try await site.letFollow(from: "first")
+                #expect(
+                    try await site.shell.attempt("credence token verify $(cat key) --data \(site.verifier.data)")
+                        .exitCode == 4)
             }
         }
 
