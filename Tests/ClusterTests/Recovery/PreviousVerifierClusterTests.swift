@@ -34,17 +34,9 @@ extension ClusterTests {
             }
 
             /// Starts the verifier, which then searches immediately. Returns once it has the entries since the restore.
-            func letFollow(from backup: String) async throws {
+            func letFollow() async throws {
                 try await cluster.launch(verifier)
-                let script = """
-                    credence cluster list --format json | grep '"web"'
-                    index=$(credence snapshot inspect \(backup) --format json | jq .index)
-                    credence audit head --data \(verifier.data) --format json | jq -e ".from_index <= $index + 1"
-                    """
-                let _: String = try await eventually("the verifier follows") {
-                    guard try await verifier.isReady() else { return nil }
-                    return try? await run(script)
-                }
+                _ = try await eventually("the verifier follows") { try await verifier.follows(voter) ? true : nil }
             }
 
             func expectUnconfirmedRevocation() async throws {
@@ -90,7 +82,7 @@ extension ClusterTests {
                 try await site.cluster.kill(site.verifier)
                 try await site.restore("first", as: "r1")
                 try await site.run("credence cluster declare-gone m1 web; \(Self.save("second"))")
-                try await site.letFollow(from: "first")
+                try await site.letFollow()
                 try await site.restore("second", as: "r2", isReachable: false)
                 try await site.expectUnconfirmedRevocation()
             }
@@ -132,7 +124,7 @@ extension ClusterTests {
                 try await site.cluster.kill(site.verifier)
                 try await site.run("credence audit export export --from-directory \(site.verifier.data)")
                 try await site.restore("first --replay export", as: "r2")
-                try await site.letFollow(from: "first")
+                try await site.letFollow()
                 #expect(
                     try await site.shell.attempt("credence token verify $(cat key) --data \(site.verifier.data)")
                         .exitCode == 4)
@@ -151,7 +143,7 @@ extension ClusterTests {
                 try await site.cluster.kill(site.verifier)
                 try await site.restore("first --replay export --until $(cat until)", as: "r1")
                 try await site.run("credence cluster declare-gone m1 web; \(Self.save("second"))")
-                try await site.letFollow(from: "first")
+                try await site.letFollow()
                 try await site.run("credence revoke - < key")
                 try await site.cluster.kill(site.verifier)
                 try await site.restore("second", as: "r2")
@@ -176,7 +168,7 @@ extension ClusterTests {
                 for (backup, name) in [("second", "r1"), ("first", "r2")] {
                     try await site.cluster.kill(site.verifier)
                     try await site.restore(backup, as: name)
-                    try await site.letFollow(from: backup)
+                    try await site.letFollow()
                 }
             }
         }

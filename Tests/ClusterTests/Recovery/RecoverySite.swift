@@ -117,16 +117,7 @@ struct RecoverySite {
         }
     }
 
-    /// Whether the verifier is a member of the voter's cluster, and has all of its entries since the last rebuild.
-    func isFollowing(_ verifier: Member) async throws -> Bool {
-        guard try await verifier.isReady() else { return false }
-        let head = try await verifier.callLocally("GET", "/1.0/audit/head")
-        guard head.status == 200, let firstIndex = head.metadata["from_index"]?.integerValue else { return false }
-        let rebuilds = try await voter.callLocally("GET", "/1.0/cluster/join").metadata["rebuilds"]?.arrayValue
-        let rebuildIndex = rebuilds?.last?.stringValue?.split(separator: ".").last.flatMap { Int64($0) }
-        guard firstIndex < rebuildIndex ?? .max else { return false }
-        return try await head.metadata["chain"] == voter.callLocally("GET", "/1.0/audit/head").metadata["chain"]
-    }
+    func isFollowing(_ verifier: Member) async throws -> Bool { try await verifier.follows(voter) }
 
     func awaitFollowing(_ verifiers: [Member]) async throws {
         for verifier in verifiers {
@@ -158,5 +149,18 @@ struct RecoverySite {
     func expectEverywhere(accepted keys: [String]) async throws {
         try await awaitFollowing(verifiers)
         for member in [voter] + verifiers { #expect(try await acceptedKeys(on: member) == keys, "\(member.name)") }
+    }
+}
+
+extension Member {
+    /// Whether this verifier is a member of the voter's cluster, and has all of its entries since the last rebuild.
+    func follows(_ voter: Member) async throws -> Bool {
+        guard try await isReady() else { return false }
+        let head = try await callLocally("GET", "/1.0/audit/head")
+        guard head.status == 200, let firstIndex = head.metadata["from_index"]?.integerValue else { return false }
+        let rebuilds = try await voter.callLocally("GET", "/1.0/cluster/join").metadata["rebuilds"]?.arrayValue
+        let rebuildIndex = rebuilds?.last?.stringValue?.split(separator: ".").last.flatMap { Int64($0) }
+        guard firstIndex < rebuildIndex ?? .max else { return false }
+        return try await head.metadata["chain"] == voter.callLocally("GET", "/1.0/audit/head").metadata["chain"]
     }
 }
