@@ -15,6 +15,8 @@ struct Rebuilding {
     /// The state after the entries.
     private(set) var state: TrustState
     private var lastIndex: LogIndex
+    /// See `RebuildPlan.untrackedVerifiers`.
+    private(set) var untrackedVerifiers: [String] = []
 
     /// - Parameters:
     ///   - kept: has applied the last entry that is kept.
@@ -31,6 +33,7 @@ struct Rebuilding {
         var doubt = SettlePreviousMembers(awaited.map(\.id))
         doubt.mayHaveFollowed = true
         try settle(doubt)
+        if !doubt.isKnown(at: state.featureLevel) { untrackedVerifiers = awaited.map(\.name) }
     }
 
     var hardState: HardState { HardState(term: term, vote: command.member.id) }

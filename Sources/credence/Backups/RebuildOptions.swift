@@ -40,6 +40,13 @@ struct RebuildOptions: ParsableArguments {
         if let repeated = plan.repeated { lines += LaterAuditExport.report(repeated) }
         lines.append(lostChangesWarning(of: plan))
         if let dropped = Self.text(of: plan.dropped) { lines.append(dropped) }
+        if !plan.untrackedVerifiers.isEmpty, !plan.isTestCopy {
+            lines.append(
+                "WARNING: these verifiers may have followed an earlier restore, which this feature level cannot track: "
+                    + "\(Table.printable(plan.untrackedVerifiers.joined(separator: ", "))). "
+                    + "No revocation waits for them, so stop them. Pass their exports with --replay to keep their revocations."
+            )
+        }
         lines += plan.replacedSecrets.compactMap(Self.consequence)
         if let cutoff { lines.append(revocationNotice(upTo: cutoff)) }
         if let loss = LossPreview(Body(plan.loss)).text { lines.append(loss) }
