@@ -213,7 +213,11 @@ extension ClusterTests {
                 #expect(membership.status == 200 && membership.metadata["is_member"] == nil)
                 #expect(try await site.run("credence cluster list-tokens --format json") == "[]")
 
-                try await site.run("touch -d '8 days ago' backups/*; KEEP_DAYS=0 timer save")
+                try await site.run(
+                    """
+                    touch -d '8 days ago' backups/*
+                    credence snapshot save backups/ --keep-days 0 --passphrase-file backup.passphrase; timer export
+                    """)
                 let inspection = try await site.attempt("credence snapshot inspect backups")
                 #expect(inspection.exitCode == 0 && inspection.errorOutput.contains("skipped the files of a test copy"))
                 #expect(inspection.errorOutput.contains(/Chose the export \S+Z\.2\.audit/), "\(inspection.transcript)")
