@@ -44,7 +44,7 @@ struct RebuildOptions: ParsableArguments {
             lines.append(
                 "WARNING: these verifiers may have followed an earlier restore, which this feature level cannot track: "
                     + "\(Table.printable(plan.untrackedVerifiers.joined(separator: ", "))). "
-                    + "No revocation waits for them, so stop them. Pass their exports with --replay to keep their revocations."
+                    + "A revocation may be confirmed without them, so stop them. To keep their revocations, pass their exports with --replay."
             )
         }
         lines += plan.replacedSecrets.compactMap(Self.consequence)
