@@ -1,44 +1,18 @@
 import EventLoop
-import HashTreeCollections
 import Logging
 import Raft
 import TrustStore
 
 /// Starts removing replicas that have been offline for `forget_after_seconds`, and removes silent ephemeral
 /// verifiers.
-///
-/// The time is measured on this leader's monotonic clock, from when it first saw the member at the earliest. A wall
-/// clock jump or a cluster shutdown therefore does not count as time offline.
 struct ForgetReplicas: Duty {
-    static let ephemeralSilenceMax: Duration = .seconds(30)
-
-    private var scans = Throttle(.seconds(1))
-    /// The time of each watched replica's last report, or when this leader started to watch it if that is later.
-    private var silentSince: [MemberID: MonotonicInstant] = [:]
+    private var offline: OfflineReplicas = OfflineReplicas()
 
     mutating func perform(_ round: inout Round) {
-        let forgetAfterSeconds = round.state.settings.forgetAfterSeconds
-        guard scans.admits(round.now) else { return }
-        let previous = exchange(&silentSince, with: [:])
-        var silentVerifiers: [MemberID] = []
-        for member in round.state.members.values {
-            let isOtherReplica = member.role == .replica && !member.isLeaving && member.id != round.identity.id
-            // A setting of zero disables the removal of offline replicas. Ephemeral verifiers have a fixed limit.
-            let hasTimeLimit = forgetAfterSeconds > 0 || member.isEphemeral
-            guard isOtherReplica, hasTimeLimit else { continue }
-
-            var since: MonotonicInstant = previous[member.id] ?? round.now
-            if let reportedAt = round.heardAt[member.id] { since = max(since, reportedAt) }
-            silentSince[member.id] = since
-
-            let silence: Duration = round.now - since
-            if member.isEphemeral {
-                if silence >= Self.ephemeralSilenceMax { silentVerifiers.append(member.id) }
-            } else if silence >= .seconds(forgetAfterSeconds) {
-                Self.beginRemoving(member, in: &round)
-            }
-        }
-        round.forget(silentVerifiers, haveStopped: false)
+        let overdue: [MemberRecord] = offline.overdue(
+            in: round.state, leader: round.identity.id, reportedAt: round.heardAt, now: round.now)
+        for member in overdue where !member.isEphemeral { Self.beginRemoving(member, in: &round) }
+        round.forget(overdue.filter(\.isEphemeral).map(\.id), haveStopped: false)
     }
 
     private static func beginRemoving(_ member: MemberRecord, in round: inout Round) {
