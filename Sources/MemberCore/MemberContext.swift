@@ -46,6 +46,9 @@ final class MemberContext {
 
     var now: MonotonicInstant { clocks.monotonic }
 
+    /// The reason why the disk keeps this member from taking requests. A verifier works without its disk.
+    var disablingStorageTrouble: String? { setup.isVerifier ? nil : storageTrouble }
+
     // MARK: - Roles
 
     /// True if replicas connect only to voters, so that the cost of a replica does not grow with their number

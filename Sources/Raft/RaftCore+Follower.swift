@@ -54,8 +54,9 @@ extension RaftCore {
         guard follow(member) else { return }
         // The leader never tells more than we acknowledged in this term, and that cannot be gone.
         // A member that knows of its loss says so instead, and takes the commit index from appends alone.
-        confessLoss(to: member)
-        let isWhole = lost == nil && incoming?.holdsLog != true
+        let hasLostBacklog = settings.mayLoseAcknowledgedEntries && heartbeat.commit > lastIndex
+        if hasLostBacklog { send(to: member, .appendReply(.lost(after: log.last))) } else { confessLoss(to: member) }
+        let isWhole = lost == nil && !hasLostBacklog && incoming?.holdsLog != true
         guard heartbeat.commit <= lastIndex || !isWhole else {
             return stop(.acknowledgedEntriesMissing(commit: heartbeat.commit, last: lastIndex))
         }

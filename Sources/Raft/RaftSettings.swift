@@ -46,6 +46,9 @@ package struct RaftSettings: Equatable, Sendable {
     package var maxSnapshotTransfers = 2
     /// A transfer whose peer is silent for so long no longer keeps the log from being cut: a minute.
     package var snapshotPatienceTicks = 3_000
+    /// True for a member that never votes, and whose shell reports writes before they are durable. Its log can be shorter
+    /// after a crash than what it has acknowledged.
+    package var mayLoseAcknowledgedEntries: Bool = false
 
     package init() {}
 

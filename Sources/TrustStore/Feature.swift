@@ -80,6 +80,8 @@ package enum Feature: Sendable {
     case previousVerifiers
     /// The state says whether the cluster is a test copy.
     case testCopies
+    /// A verifier acknowledges and applies entries before it stores them. An older binary would halt after losing them.
+    case verifierBacklogs
 
     package var level: Int64 {
         switch self {
@@ -94,7 +96,7 @@ package enum Feature: Sendable {
         case .administratorTokenReserve, .backupReminders, .changeSubjects, .deletedRoleClients,
             .revokedImportOutcomes, .severalPreviousSecrets, .verifierTraces:
             5
-        case .clusterListRevisions, .reversibleRevocations, .previousVerifiers, .testCopies:
+        case .clusterListRevisions, .reversibleRevocations, .previousVerifiers, .testCopies, .verifierBacklogs:
             6
         }
     }

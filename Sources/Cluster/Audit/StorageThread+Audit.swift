@@ -14,6 +14,8 @@ extension StorageThread {
         after: LogIndex, through last: LogIndex, countMax: Int, bytesMax: Int
     ) async -> Result<AuditSource, StorageError>? {
         await ask { worker in
+            // A verifier applies entries before it writes them.
+            if last > worker.log.lastIndex { worker.drain() }
             do throws(StorageError) {
                 return .success(try worker.audit.source(after: after, through: last, countMax: countMax, bytesMax: bytesMax))
             } catch {

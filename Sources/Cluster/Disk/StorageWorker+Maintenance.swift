@@ -12,8 +12,21 @@ extension StorageWorker {
         case saveState, syncState, archive, purgeLog, reportAuditGaps, backfill
     }
 
-    /// Adds applied changes to the backlog for the state file. The larger the backlog, the sooner it is saved.
+    /// Stores applied changes in the state file, after their entries are in the log.
     func record(_ changes: PackedChanges, through point: AppliedPoint) {
+        unlogged.add((changes, point), through: point.position.index)
+        recordLoggedChanges()
+    }
+
+    func recordLoggedChanges() {
+        guard !isDead else { return }
+        for update in unlogged.take(loggedThrough: log.lastIndex) {
+            addToBacklog(update.changes, through: update.point)
+        }
+    }
+
+    /// Adds applied changes to the backlog for the state file. The larger the backlog, the sooner it is saved.
+    private func addToBacklog(_ changes: PackedChanges, through point: AppliedPoint) {
         guard point.position.index > storedThrough else { return }
         self.changes.append(contentsOf: changes)
         changesThrough = point

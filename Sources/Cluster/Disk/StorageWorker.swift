@@ -80,6 +80,7 @@ final class StorageWorker {
 
     private var operations: [StorageOperation] = []
     private var isDrainScheduled = false
+    var unlogged: UnloggedUpdates<(changes: PackedChanges, point: AppliedPoint)> = UnloggedUpdates()
     var changes = PackedChanges()
     var lastSavedCount = 0
     var changesThrough: AppliedPoint?
@@ -140,6 +141,7 @@ final class StorageWorker {
     func drain() {
         isDrainScheduled = false
         guard !isDead else { return }
+        defer { recordLoggedChanges() }
         do throws(StorageError) {
             if !isLogWaiting {
                 do throws(StorageError) {

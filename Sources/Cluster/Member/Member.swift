@@ -147,7 +147,8 @@ package final class Member: Sendable {
     /// What keeps this member from taking part in the log, for readiness; nil when nothing does.
     package var trouble: String? {
         let lifecycle = shared.lifecycle
-        return lifecycle.haltReason ?? lifecycle.quarantineReason ?? storage.trouble
+        // A verifier works without its disk. If its backlog fills up, it becomes stale.
+        return lifecycle.haltReason ?? lifecycle.quarantineReason ?? (isVerifier ? nil : storage.trouble)
     }
 
     /// Calls `tell` at once and then about every `period`, on the cluster loop, for as long as that loop makes progress.

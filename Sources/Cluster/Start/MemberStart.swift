@@ -244,6 +244,7 @@ struct MemberStart {
         // One turn of the cluster loop applies at most so many: some tens of milliseconds.
         settings.maxUnapplied = Self.appliedPerTurn
         settings.maxReplayBytes = Self.recalledBytesMax
+        settings.mayLoseAcknowledgedEntries = identity.isVerifier
         settings.trailingEntries = options.logKeptEntries
         settings.compactionStepEntries = max(1, options.logKeptEntries / 4)
         let found: (RestoredState, TrustState, AppliedPoint)

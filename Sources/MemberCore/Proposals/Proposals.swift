@@ -50,7 +50,7 @@ struct Proposals {
             let message = "this request id is in use by a pending \(earlier.kind.name) request; use a new one"
             return .failed(.refused(CommandRefusal(.requestReused, message)))
         }
-        if let reason = context.storageTrouble { return .failed(.storageUnavailable(reason)) }
+        if let reason = context.disablingStorageTrouble { return .failed(.storageUnavailable(reason)) }
         return nil
     }
 

@@ -15,6 +15,7 @@ extension MemberCore {
         needsFlush = true
         for operation in output.storage {
             effects.append(.persist(operation, featureLevel: context.state.featureLevel))
+            backlog.add(operation, context)
         }
         for load in output.loads { effects.append(.load(load)) }
         for work in output.snapshots { effects.append(.snapshot(work)) }
@@ -26,10 +27,16 @@ extension MemberCore {
         for result in output.transfers { leadership.received(result, context, &effects) }
         for read in output.reads { reads.confirmed(read, context, &effects) }
         for id in output.failedReads { reads.failed(id) }
+        if let operation = backlog.takeReportable(context) { step(.persisted(upTo: operation)) }
         guard proposals.isBatchDue(context) else { return }
         // The next batch leaves before the committed entries are applied, so that the disks work in the meantime.
         proposeBatch()
         effects.append(.flush)
+    }
+
+    func storageCompleted(_ input: RaftInput) {
+        if case .persisted(let operation) = input { backlog.completed(upTo: operation) }
+        step(input)
     }
 
     private func received(_ event: RaftEvent) {

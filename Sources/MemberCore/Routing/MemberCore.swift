@@ -14,6 +14,7 @@ package final class MemberCore {
     var proposals = Proposals()
     var reads = Reads()
     var detours: Detours = Detours()
+    var backlog: WriteBacklog = WriteBacklog()
     var propagation: Propagation
     var reports: PeerReports
     var discovery: Discovery
@@ -104,7 +105,7 @@ package final class MemberCore {
         // A frame that never left is equivalent to an offer that the leader did not take.
         case .forwardFailed(let id, let leader): proposals.rejected(id, .notLeader, by: leader, &effects)
         case .keySeen(let key, let address): saw(key, at: address)
-        case .storage(let input): step(input)
+        case .storage(let input): storageCompleted(input)
         case .snapshotInstalled(let state, let applied): install(state, at: applied)
         case .diskFull(let reason): diskFull(reason)
         case .diskRecovered: diskRecovered()

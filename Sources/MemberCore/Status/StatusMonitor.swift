@@ -38,7 +38,7 @@ struct StatusMonitor {
     private static func reasonNotReady(_ freshness: Freshness, isTimeKnown: Bool, _ context: MemberContext) -> String? {
         if let reason = context.lifecycle.haltReason { return reason }
         if let reason = context.lifecycle.quarantineReason { return reason }
-        if let reason = context.storageTrouble { return reason }
+        if let reason = context.disablingStorageTrouble { return reason }
         if !freshness.vouches { return "member_stale: this member cannot confirm that its state is up to date" }
         if !isTimeKnown { return "clock_unsure: this member cannot determine the current time" }
         return nil
