@@ -57,6 +57,13 @@ extension Diagnosis {
                 alarm: "recovering")
         default: break
         }
+        if let voter = member.json["reached_through"]?.stringValue {
+            return Finding(
+                check: "member \(name)", outcome: .warning, detail: "online, but reachable only through \(voter)",
+                advice:
+                    "check the network and the firewalls between this member and \(name), and keep \(voter) running",
+                alarm: "a-link-is-broken")
+        }
         if let lag = member.json["lag"]?.integerValue, lag > Self.lagWarningEntries {
             return Finding(
                 check: "member \(name)", outcome: .warning, detail: "\(lag) entries behind",

@@ -19,8 +19,10 @@ final class MemberContext {
     var storageTrouble: String?
     /// The announcements of a stop that have not been withdrawn. A signal and several callers can each make one.
     var stopAnnouncements: Int = 0
-    /// The peers to which a frame can be sent, and the protocol of each connection.
+    /// The peers with a direct connection, and the protocol of each. Owners use `canSend` and `connectedPeers`.
     var connections: [MemberID: PeerProtocol] = [:]
+    /// The peers to which a detour carries all frames, each with the voter in between.
+    var routes: [MemberID: MemberID] = [:]
     /// The peers that this member knows only from other members' rosters.
     var introducedPeers: [Peer] = []
     /// The state of the latest published view.
@@ -73,10 +75,18 @@ final class MemberContext {
 
     // MARK: - Connections
 
-    var connectedPeers: [MemberID] { connections.keys.sorted() }
+    /// The peers from the join response, until this member has applied its own join. Before that, its state lists earlier
+    /// members, which may all be gone.
+    var joinPeers: [Peer] { state.hasOrHad(member: id) ? [] : setup.bootstrapPeers }
+
+    /// The peers to which a frame can be sent, directly or on a detour.
+    var connectedPeers: [MemberID] { (connections.keys + routes.keys.filter { connections[$0] == nil }).sorted() }
+
+    /// Returns the protocol of the connection on which frames for this peer leave, or nil if there is none.
+    func peerProtocol(to peer: MemberID) -> PeerProtocol? { connections[routes[peer] ?? peer] }
 
     func canSend(_ frame: PeerFrame, to peer: MemberID) -> Bool {
-        guard let peerProtocol = connections[peer] else { return false }
+        guard let peerProtocol = peerProtocol(to: peer) else { return false }
         return peerProtocol == .bothWays || !frame.needsBothWays
     }
 

@@ -82,6 +82,8 @@ package enum Feature: Sendable {
     case testCopies
     /// A verifier acknowledges and applies entries before it stores them. An older binary would halt after losing them.
     case verifierBacklogs
+    /// A detour carries all frames between the leader and a member, and not only Raft's messages.
+    case routedFrames
 
     package var level: Int64 {
         switch self {
@@ -96,7 +98,8 @@ package enum Feature: Sendable {
         case .administratorTokenReserve, .backupReminders, .changeSubjects, .deletedRoleClients,
             .revokedImportOutcomes, .severalPreviousSecrets, .verifierTraces:
             5
-        case .clusterListRevisions, .reversibleRevocations, .previousVerifiers, .testCopies, .verifierBacklogs:
+        case .clusterListRevisions, .reversibleRevocations, .previousVerifiers, .testCopies, .verifierBacklogs,
+            .routedFrames:
             6
         }
     }

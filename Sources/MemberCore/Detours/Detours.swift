@@ -2,45 +2,88 @@ import HashTreeCollections
 import Raft
 import TrustStore
 
-/// Routes Raft's messages through another voter while the link between the leader and a member is broken.
+/// Routes frames through another voter while the link between the leader and a member is broken.
 ///
-/// Raft tolerates lost, repeated and reordered messages, so the route does not affect safety. Unlike a transfer of
-/// leadership, a detour needs no disk and affects no other member. Only the leader chooses a route. A member responds
-/// on the route of the leader's latest message.
+/// The other owners address a frame to its recipient, and `reroute` changes their effects. They tolerate lost and
+/// reordered frames, so the route does not affect safety. Unlike a transfer of leadership, a detour needs no disk and
+/// affects no other member. Only the leader chooses a route. A member responds on the route that the leader last used.
 struct Detours {
-    static let featureLevel: Int64 = 5
-
-    /// The voter through which each peer is reached, for the peers without a direct link.
-    private var routes: [MemberID: MemberID] = [:]
-
-    func send(_ message: Message, _ effects: inout Effects) {
-        guard !routes.isEmpty, Self.mayDetour(message.body), let voter: MemberID = routes[message.to] else {
-            return effects.send(.raft(message), to: message.to)
-        }
-        effects.send(.detoured(message), to: voter)
+    private struct Route: Equatable {
+        let voter: MemberID
+        let format: DetouredFrame.Format
     }
 
-    /// Chooses the leader's routes, and returns the peers whose route has changed.
+    static let featureLevel: Int64 = 5
+
+    /// The route to each peer without a direct link.
+    private var routes: [MemberID: Route] = [:]
+
+    /// The peers to which a detour carries all frames, each with the voter in between.
+    var completeRoutes: [MemberID: MemberID] { routes.filter { $0.value.format == .anyFrame }.mapValues(\.voter) }
+
+    // MARK: - Sending
+
+    /// Sends the frames for peers without a direct link to the voters in between.
+    func reroute(_ effects: inout [Effect], from author: MemberID) {
+        guard !routes.isEmpty else { return }
+        effects = effects.flatMap { effect -> [Effect] in
+            switch effect {
+            case .send(let frame, let peer):
+                guard let detour = detour(frame, from: author, to: peer) else { return [effect] }
+                return Self.testsLink(frame) ? [effect, detour] : [detour]
+            case .forward(_, let encoded, let leader):
+                return [detour(.proposal(encoded), from: author, to: leader) ?? effect]
+            default: return [effect]
+            }
+        }
+    }
+
+    private func detour(_ frame: PeerFrame, from author: MemberID, to peer: MemberID) -> Effect? {
+        guard let route: Route = routes[peer] else { return nil }
+        let detoured = DetouredFrame(frame: frame, author: author, recipient: peer, format: route.format)
+        return detoured.wrapped.map { .send($0, to: route.voter) }
+    }
+
+    /// These frames are also sent on the direct link, because they show when it works again.
+    private static func testsLink(_ frame: PeerFrame) -> Bool {
+        switch frame {
+        case .status, .connectivity: true
+        default: false
+        }
+    }
+
+    // MARK: - Choosing routes
+
+    /// Chooses the leader's routes, and returns the peers whose route has changed. Any other member keeps only its route
+    /// to the leader.
     mutating func update(_ reports: ReportTable, _ context: MemberContext, _ effects: inout Effects) -> [MemberID] {
-        guard context.raft.isLeader, context.state.featureLevel >= Self.featureLevel else { return [] }
+        guard context.raft.isLeader, context.state.featureLevel >= Self.featureLevel else {
+            routes = routes.filter { $0.key == context.raft.leader }
+            return []
+        }
+        let format: DetouredFrame.Format = context.state.supports(.routedFrames) ? .anyFrame : .raftOnly
         let voters: [MemberID] = context.otherVoters.filter { Self.isLinked($0, reports, context) }
-        let previous: [MemberID: MemberID] = exchange(&routes, with: [:])
+        let previous: [MemberID: Route] = exchange(&routes, with: [:])
         for peer in context.state.members.keys where peer != context.id && !Self.isLinked(peer, reports, context) {
             // The route is the first voter that has recently received a report from the peer.
-            routes[peer] = voters.first { reports.connectivity(of: $0)?.hears.contains(peer) == true }
+            let voter: MemberID? = voters.first { reports.connectivity(of: $0)?.hears.contains(peer) == true }
+            routes[peer] = voter.map { Route(voter: $0, format: format) }
         }
         let changed: [MemberID] = Set(previous.keys).union(routes.keys).filter { previous[$0] != routes[$0] }.sorted()
         for peer in changed {
             effects.logDebug(
                 "changed the route to a member",
-                ["member": context.name(of: peer), "through": routes[peer].map(context.name(of:)) ?? "none"])
+                [
+                    "member": context.name(of: peer),
+                    "through": routes[peer].map { context.name(of: $0.voter) } ?? "none",
+                ])
         }
         return changed
     }
 
     /// Returns true if the direct link between this member and the peer works in both directions, as far as is known.
     private static func isLinked(_ peer: MemberID, _ reports: ReportTable, _ context: MemberContext) -> Bool {
-        guard reports.isReachable(peer, now: context.now) else { return false }
+        guard reports.isLinked(peer, now: context.now) else { return false }
         guard let connectivity = reports.connectivity(of: peer) else { return true }
         if connectivity.hears.contains(context.id) { return true }
         // A member with an old state may not list the leader, and may not recognize the voter of a detour.
@@ -49,38 +92,41 @@ struct Detours {
         return appliedByPeer < ownJoinIndex
     }
 
-    /// Ends a follower's detour to a peer whose message has arrived on the direct link.
-    mutating func receivedDirectly(from peer: MemberID, _ context: MemberContext) {
-        if !routes.isEmpty, !context.raft.isLeader { routes[peer] = nil }
+    // MARK: - Receiving
+
+    /// Ends a follower's detour to a peer whose Raft message has arrived on the direct link. Returns true if there was one.
+    mutating func receivedDirectly(from peer: MemberID, _ context: MemberContext) -> Bool {
+        guard !routes.isEmpty, !context.raft.isLeader else { return false }
+        return routes.removeValue(forKey: peer) != nil
     }
 
-    /// Passes on a message that is for another member. Returns true if this member must handle the message itself.
-    mutating func received(_ message: Message, from peer: MemberID, _ context: MemberContext, _ effects: inout Effects)
-        -> Bool
-    {
-        guard Self.mayDetour(message.body) else { return false }
-        guard message.to == context.id else {
-            // The sender must be the author, so a message takes at most two hops.
-            let involvesLeader = message.from == context.raft.leader || message.to == context.raft.leader
-            if message.from == peer, involvesLeader {
-                effects.send(.detoured(message), to: message.to)
-            }
+    /// Passes on a frame that is for another member. Returns true if this member must handle the frame itself.
+    mutating func received(
+        _ detoured: DetouredFrame, from peer: MemberID, _ context: MemberContext, _ effects: inout Effects
+    ) -> Bool {
+        guard let wrapped: PeerFrame = detoured.wrapped else { return false }
+        guard detoured.recipient == context.id else {
+            // The sender must be the author, so a frame takes at most two hops.
+            let involvesLeader = detoured.author == context.raft.leader || detoured.recipient == context.raft.leader
+            if detoured.author == peer, involvesLeader { effects.send(wrapped, to: detoured.recipient) }
             return false
         }
-        // Only a voter may speak for another member, and a verifier gains nothing by a detour.
-        guard context.isVoter(peer), let author = context.state.members[message.from] else { return false }
-        if author.isVerifier, VerifierFrame(.raft(message), term: context.raft.term) != .heard { return false }
-        if !context.raft.isLeader { routes = [message.from: peer] }
+        guard Self.maySpeakForOthers(peer, context), Self.isPeer(detoured.author, context) else { return false }
+        if !context.raft.isLeader, !context.isVerifier(detoured.author) {
+            routes[detoured.author] = Route(voter: peer, format: detoured.format)
+        }
         return true
     }
 
-    /// Elections use only direct links, so a new leader always has a direct link to a majority.
-    private static func mayDetour(_ body: Message.Body) -> Bool {
-        switch body {
-        case .preVote, .preVoteReply, .vote, .voteReply: false
-        case .append, .appendReply, .heartbeat, .heartbeatReply, .readIndex, .readIndexReply, .newerTerm, .timeoutNow,
-            .snapshotOffer, .snapshotWanted, .snapshotChunk, .snapshotRequest:
-            true
-        }
+    /// Only a voter may. A new member knows the voters from its join response.
+    private static func maySpeakForOthers(_ peer: MemberID, _ context: MemberContext) -> Bool {
+        context.isVoter(peer) || context.joinPeers.contains { $0.id == peer }
+    }
+
+    /// Returns true if this member would accept a connection from the author.
+    private static func isPeer(_ author: MemberID, _ context: MemberContext) -> Bool {
+        guard author != context.id else { return false }
+        return context.state.members.keys.contains(author)
+            || (context.joinPeers + context.introducedPeers).contains { $0.id == author }
     }
 }

@@ -39,7 +39,7 @@ struct Discovery {
         let own = Self.ownPeers(context)
         let allowed = Set((own + introduced).map(\.id))
         addresses.retain(allowed)
-        let extra = fallbackPeers.union(Self.joinPeers(context).map(\.id))
+        let extra = fallbackPeers.union(context.joinPeers.map(\.id))
         let neighbors = own.filter { peer in
             guard context.isReplica else { return true }
             return context.isVoter(peer.id) || peer.id == context.raft.leader || extra.contains(peer.id)
@@ -53,7 +53,7 @@ struct Discovery {
 
     /// Returns the peer with this public key. Names and dates in certificates play no part.
     func peer(withKey key: [UInt8], _ context: MemberContext) -> Peer? {
-        if let peer = Self.joinPeers(context).first(where: { $0.publicKey == key }) { return peer }
+        if let peer = context.joinPeers.first(where: { $0.publicKey == key }) { return peer }
         if let member = context.state.member(publicKey: key), let peer = Self.ownPeer(member.id, context),
             peer.publicKey == key
         {
@@ -69,22 +69,16 @@ struct Discovery {
         return removed.isLeftBehind ? .dismissed(leftBehindReason) : .fenced(Lifecycle.removedReason)
     }
 
-    /// Returns the peers from the join response until this member has applied its own join. Before that, its state lists
-    /// earlier members, which may all be gone.
-    private static func joinPeers(_ context: MemberContext) -> [Peer] {
-        context.state.hasOrHad(member: context.id) ? [] : context.setup.bootstrapPeers
-    }
-
     /// Returns the peers that this member knows without a roster.
     private static func ownPeers(_ context: MemberContext) -> [Peer] {
-        let fromJoin = joinPeers(context)
+        let fromJoin = context.joinPeers
         let excluded = Set(fromJoin.map(\.id) + [context.id])
         let members = context.state.members.values.filter { !excluded.contains($0.id) }.map(Peer.init)
         return fromJoin + members.sorted { $0.id < $1.id }
     }
 
     private static func ownPeer(_ member: MemberID, _ context: MemberContext) -> Peer? {
-        if let peer = joinPeers(context).first(where: { $0.id == member }) { return peer }
+        if let peer = context.joinPeers.first(where: { $0.id == member }) { return peer }
         return member == context.id ? nil : context.state.members[member].map(Peer.init)
     }
 

@@ -16,7 +16,7 @@ package struct JudgedTotals: Equatable, Sendable {
 /// The peers that a member can reach, and its token counters. The status displays show both, and the leader uses the
 /// peers to choose detours.
 package struct PeerConnectivity: Equatable, Sendable {
-    /// The members from which the sender has recently received a report.
+    /// The members from which the sender has recently received a report on a direct link.
     package let hears: [MemberID]
     package let judged: JudgedTotals
 

@@ -28,6 +28,7 @@ extension PeerFrame {
         static let detoured: UInt8 = 25
         static let audit: UInt8 = 26
         static let staleMembers: UInt8 = 27
+        static let routed: UInt8 = 28
     }
 
     /// Appends the whole frame, length first.
@@ -108,6 +109,11 @@ extension PeerFrame {
         case .staleMembers(let stale):
             bytes.append(Kind.staleMembers)
             stale.encode(into: &bytes)
+        case .routed(let frame, let author, let recipient):
+            bytes.append(Kind.routed)
+            bytes.appendMember(author)
+            bytes.appendMember(recipient)
+            frame.encodeBody(into: &bytes)
         case .use(let message):
             bytes.append(Kind.use)
             message.encode(into: &bytes)
@@ -140,10 +146,19 @@ extension PeerFrame {
         case Kind.detoured: frame = (try? Message(decoding: Array(reader.takeRest()))).map(PeerFrame.detoured)
         case Kind.audit: frame = AuditMessage(from: &reader).map(PeerFrame.audit)
         case Kind.staleMembers: frame = StaleMembers(from: &reader).map(PeerFrame.staleMembers)
+        case Kind.routed: frame = Self.routedFrame(from: &reader)
         default: throw .unknownKind(kind)
         }
         guard let frame, reader.isAtEnd else { throw .malformed(kind: kind) }
         self = frame
+    }
+
+    private static func routedFrame(from reader: inout FrameFieldReader) -> PeerFrame? {
+        guard let author = reader.member(), let recipient = reader.member() else { return nil }
+        let body: ArraySlice<UInt8> = reader.takeRest()
+        // Routed frames do not nest, which limits the recursion.
+        guard body.first != Kind.routed, let frame = try? PeerFrame(decoding: Array(body)) else { return nil }
+        return .routed(frame, from: author, to: recipient)
     }
 
     private static func transfer(from reader: inout FrameFieldReader) -> PeerFrame? {

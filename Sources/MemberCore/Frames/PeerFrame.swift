@@ -39,11 +39,13 @@ package enum PeerFrame: Equatable, Sendable {
     case audit(AuditMessage)
     /// Sent only to members that report feature level 6.
     case staleMembers(StaleMembers)
+    /// Any frame that `mayDetour`, on its way to or from a voter that passes it on. Sent only at feature level 6.
+    indirect case routed(PeerFrame, from: MemberID, to: MemberID)
 
     /// What closes the connection of a member that does not know it.
     package var needsBothWays: Bool {
         switch self {
-        case .reached, .rosterAsked, .roster, .connectivity, .relayAsked, .relayed, .reportWanted, .relayWanted, .use, .detoured, .audit, .staleMembers: true
+        case .reached, .rosterAsked, .roster, .connectivity, .relayAsked, .relayed, .reportWanted, .relayWanted, .use, .detoured, .audit, .staleMembers, .routed: true
         case .hello, .raft, .proposal, .proposalRejected, .status, .goodbye, .transfer, .fenced: false
         }
     }

@@ -22,6 +22,8 @@ enum VerifierFrame: Equatable {
         case .raft(let message), .detoured(let message):
             let isHarmless = message.term <= term && Self.isFollowerMessage(message.body)
             self = isHarmless ? .heard : .ignored
+        // The recipient at the end of the detour decides again.
+        case .routed(let inner, _, _): self = VerifierFrame(inner, term: term) == .ignored ? .ignored : .heard
         case .status, .connectivity, .rosterAsked, .relayAsked: self = .heard
         // The last-used time of a credential never affects access decisions.
         case .use(.report): self = .heard

@@ -7,7 +7,11 @@ extension Leadership {
     /// Returns an explanation if removing a voter would leave no quorum, as far as this member knows. Raft checks the
     /// change again on the leader.
     static func obstacle(toRemoving member: MemberID, _ reports: ReportTable, _ context: MemberContext) -> String? {
-        func isOnline(_ id: MemberID) -> Bool { id == context.id || reports.recent(of: id, now: context.now) != nil }
+        func isOnline(_ id: MemberID) -> Bool {
+            if id == context.id { return true }
+            // A detour may lead through the member that is removed.
+            return reports.recent(of: id, now: context.now) != nil && reports.detour(to: id, context) == nil
+        }
         guard context.isVoter(member) else { return nil }
         let voters = context.raft.configuration.voters
         let offline = voters.filter { !isOnline($0) }

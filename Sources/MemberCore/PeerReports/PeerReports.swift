@@ -43,7 +43,7 @@ struct PeerReports {
     /// Sends this member's connectivity if that is due, and returns the peers that are due for a report.
     mutating func takeDuePeers(_ context: MemberContext, _ effects: inout Effects) -> [MemberID] {
         if schedule.isConnectivityDue(now: context.now) {
-            let connectivity = PeerConnectivity(hears: table.reachableMembers(context), judged: judged)
+            let connectivity = PeerConnectivity(hears: table.linkedMembers(context), judged: judged)
             for peer in context.isSparse ? context.otherVoters : context.connectedPeers {
                 effects.send(.connectivity(connectivity), to: peer)
             }
@@ -76,6 +76,9 @@ struct PeerReports {
         table.record(report, from: peer)
         return !wasReachable
     }
+
+    /// Call this for each report that arrives on a direct link.
+    mutating func noteLink(from peer: MemberID, now: MonotonicInstant) { table.recordLink(from: peer, at: now) }
 
     mutating func received(_ connectivity: PeerConnectivity, from peer: MemberID) {
         table.record(connectivity, from: peer)

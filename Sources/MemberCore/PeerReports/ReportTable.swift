@@ -6,7 +6,7 @@ import TrustStore
 /// A peer's status report, with this member's clocks at the time of its arrival.
 struct ReceivedReport {
     /// A member counts as offline if it has sent no report for this long.
-    private static let offlineAfter: Duration = .seconds(2)
+    fileprivate static let offlineAfter: Duration = .seconds(2)
 
     let report: PeerReport
     let at: MonotonicInstant
@@ -22,13 +22,17 @@ struct ReportTable {
         let connectivity: PeerConnectivity?
     }
 
-    /// The reports that arrived from the members themselves.
+    /// The reports that arrived from the members themselves, on a direct link or on a detour.
     private(set) var direct: [MemberID: ReceivedReport] = [:]
+    /// When each peer's latest report arrived on a direct link.
+    private(set) var linkedAt: [MemberID: MonotonicInstant] = [:]
     private var directConnectivity: [MemberID: PeerConnectivity] = [:]
     /// The reports that a voter relayed to this replica.
     private var relayed: [MemberID: Relayed] = [:]
 
     mutating func record(_ report: ReceivedReport, from peer: MemberID) { direct[peer] = report }
+
+    mutating func recordLink(from peer: MemberID, at now: MonotonicInstant) { linkedAt[peer] = now }
 
     mutating func record(_ connectivity: PeerConnectivity, from peer: MemberID) {
         directConnectivity[peer] = connectivity
@@ -47,6 +51,7 @@ struct ReportTable {
     mutating func retain(_ peers: Set<MemberID>) {
         direct = direct.filter { peers.contains($0.key) }
         directConnectivity = directConnectivity.filter { peers.contains($0.key) }
+        linkedAt = linkedAt.filter { peers.contains($0.key) }
         relayed = relayed.filter { peers.contains($0.key) }
     }
 
@@ -60,6 +65,23 @@ struct ReportTable {
             return member
         }
         return reachable.sorted()
+    }
+
+    /// Returns true if a report of the peer has recently arrived on a direct link.
+    func isLinked(_ peer: MemberID, now: MonotonicInstant) -> Bool {
+        linkedAt[peer].map { now - $0 < ReceivedReport.offlineAfter } ?? false
+    }
+
+    /// Returns the reachable members that need no detour, sorted by ID.
+    func linkedMembers(_ context: MemberContext) -> [MemberID] {
+        reachableMembers(context).filter { isLinked($0, now: context.now) }
+    }
+
+    /// Returns the voter in between if the peer's reports arrive only on a detour. Votes take no detour, so such a peer
+    /// and this member cannot elect each other.
+    func detour(to peer: MemberID, _ context: MemberContext) -> MemberID? {
+        guard isReachable(peer, now: context.now), !isLinked(peer, now: context.now) else { return nil }
+        return context.routes[peer]
     }
 
     /// Returns the member's newest report, whether it is direct or relayed.

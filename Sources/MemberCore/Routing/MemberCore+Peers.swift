@@ -57,7 +57,27 @@ extension MemberCore {
 
     // MARK: - Frames
 
-    func received(_ frame: PeerFrame, fromVerifier peer: MemberID) {
+    func received(_ frame: PeerFrame, onLinkFrom peer: MemberID, asVerifier: Bool) {
+        switch frame {
+        case .status: reports.noteLink(from: peer, now: context.now)
+        case .raft: if detours.receivedDirectly(from: peer, context) { context.routes = detours.completeRoutes }
+        default: break
+        }
+        if asVerifier { received(frame, fromVerifier: peer) } else { received(frame, from: peer) }
+    }
+
+    /// The frame is handled as if its author had sent it directly, so a verifier gains nothing by a detour.
+    private func received(_ detoured: DetouredFrame, through peer: MemberID) {
+        guard detours.received(detoured, from: peer, context, &effects) else { return }
+        if !context.raft.isLeader { context.routes = detours.completeRoutes }
+        if context.isVerifier(detoured.author) {
+            received(detoured.frame, fromVerifier: detoured.author)
+        } else {
+            received(detoured.frame, from: detoured.author)
+        }
+    }
+
+    private func received(_ frame: PeerFrame, fromVerifier peer: MemberID) {
         // The verifier may have been removed since it opened the connection.
         guard context.isVerifier(peer) else { return }
         switch VerifierFrame(frame, term: context.raft.term) {
@@ -68,14 +88,12 @@ extension MemberCore {
         }
     }
 
-    func received(_ frame: PeerFrame, from peer: MemberID) {
+    private func received(_ frame: PeerFrame, from peer: MemberID) {
         guard context.lifecycle.isRunning else { return }
         switch frame {
         case .raft(let message) where message.from == peer && message.to == context.id:
-            detours.receivedDirectly(from: peer, context)
             step(.received(message))
-        case .detoured(let message):
-            if detours.received(message, from: peer, context, &effects) { step(.received(message)) }
+        case .detoured, .routed: if let detoured = frame.unwrapped { received(detoured, through: peer) }
         case .raft:
             effects.logWarning(
                 "a member sent a message that names a different sender", ["member": context.name(of: peer)])

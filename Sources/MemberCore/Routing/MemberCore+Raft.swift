@@ -19,7 +19,7 @@ extension MemberCore {
         }
         for load in output.loads { effects.append(.load(load)) }
         for work in output.snapshots { effects.append(.snapshot(work)) }
-        for message in output.messages { detours.send(message, &effects) }
+        for message in output.messages { effects.send(.raft(message), to: message.to) }
         sendReport(to: reports.takePeers(toAccompany: output.messages, context))
         committed += output.committed
         for event in output.events { received(event) }

@@ -45,8 +45,9 @@ extension MemberCore {
     private func checkPeers() {
         monitor.observe(
             reads.freshness(context), isTimeKnown: timekeeper.clock.isKnown, reports.table, context, &effects)
-        effects.append(.checkConnections(lastReports: reports.table.direct.mapValues(\.at)))
+        effects.append(.checkConnections(lastReports: reports.table.linkedAt))
         let reroutedPeers = detours.update(reports.table, context, &effects)
+        context.routes = detours.completeRoutes
         for peer in reroutedPeers { step(.connected(peer)) }
     }
 

@@ -48,7 +48,9 @@ extension MemberCore {
     /// An older member closes the connection when it receives an unknown frame. The cluster's feature level is not proof
     /// enough, because an operator can start an older binary by mistake.
     private func understandsUses(_ peer: MemberID) -> Bool {
-        guard context.connections[peer] == .bothWays, let received = reports.table.direct[peer] else { return false }
+        guard context.peerProtocol(to: peer) == .bothWays, let received = reports.table.direct[peer] else {
+            return false
+        }
         return Int64(received.report.featureLevel) >= Feature.useTracking.level
     }
 }

@@ -76,7 +76,10 @@ package final class MemberCore {
     }
 
     /// Replaces the contents of `buffer` with the effects that have accumulated since the last call.
-    package func takeEffects(into buffer: inout [Effect]) { effects.move(into: &buffer) }
+    package func takeEffects(into buffer: inout [Effect]) {
+        effects.move(into: &buffer)
+        detours.reroute(&buffer, from: context.id)
+    }
 
     /// True if the driver must send `Input.applyCommitted` after it has performed all effects.
     package var hasCommittedEntries: Bool { !committed.isEmpty }
@@ -98,8 +101,7 @@ package final class MemberCore {
         case .credentialsUsed(let used): uses.add(used)
         case .connectionChanged(let peer, let peerProtocol): context.connections[peer] = peerProtocol
         case .peerGreeted(let peer): greeted(peer)
-        case .received(let frame, let peer, asVerifier: true): received(frame, fromVerifier: peer)
-        case .received(let frame, let peer, asVerifier: false): received(frame, from: peer)
+        case .received(let frame, let peer, let asVerifier): received(frame, onLinkFrom: peer, asVerifier: asVerifier)
         case .fenced(let reason, let byVerifier): if !byVerifier { fence(reason) }
         case .superseded(let reason): supersede(reason)
         // A frame that never left is equivalent to an offer that the leader did not take.

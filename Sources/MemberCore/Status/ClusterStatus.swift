@@ -59,4 +59,6 @@ package struct MemberStatus: Equatable, Sendable {
     package var useReportedAt: Int64?
     /// Nil if it has none, is offline, or does not report it.
     package var trouble: MemberTrouble?
+    /// The name of the voter in between, if this member reaches it only on a detour.
+    package var reachedThrough: String?
 }

@@ -3,7 +3,7 @@ import Instants
 package import Raft
 import TrustStore
 
-/// The members that this member can reach at one moment.
+/// The members that this member can reach on a direct link at one moment.
 package struct PeerReachability: Equatable, Sendable {
     /// Whether this member is a voter.
     package let isVoter: Bool
@@ -17,14 +17,14 @@ package struct PeerReachability: Equatable, Sendable {
 
     init(_ reports: ReportTable, _ context: MemberContext) {
         isVoter = context.isVoter(context.id)
-        let direct: [MemberID] = context.otherVoters.filter { reports.isReachable($0, now: context.now) }
+        let direct: [MemberID] = context.otherVoters.filter { reports.isLinked($0, now: context.now) }
         let indirect: [MemberID] = direct.flatMap { reports.connectivity(of: $0)?.hears ?? [] }
         runningVoters = Set(direct + indirect).intersection(context.otherVoters)
         let peers: [MemberID] =
-            isVoter ? Array(context.state.members.keys) : context.otherVoters + reports.reachableMembers(context)
+            isVoter ? Array(context.state.members.keys) : context.otherVoters + reports.linkedMembers(context)
         for id in Set(peers).sorted() where id != context.id {
             let addresses: [String] = context.state.members[id]?.addresses ?? []
-            if reports.isReachable(id, now: context.now) {
+            if reports.isLinked(id, now: context.now) {
                 reachable += addresses
             } else if context.isVoter(id) {
                 unreachableVoters += addresses

@@ -41,7 +41,7 @@ struct StatusBuilder {
             clockSkewMilliseconds: 0,
             clockErrorMilliseconds: clock.error(ofWall: context.clocks.wallMilliseconds, at: context.now),
             addresses: member.addresses, certificateExpiresAt: nil, lastContactMilliseconds: 0,
-            hears: names(reports.reachableMembers(context)), judged: judged, useReportedAt: useReportedAt[member.id],
+            hears: names(reports.linkedMembers(context)), judged: judged, useReportedAt: useReportedAt[member.id],
             trouble: MemberTrouble(context, isRecovering: raft.isRecovering))
     }
 
@@ -62,7 +62,8 @@ struct StatusBuilder {
             addresses: member.addresses, certificateExpiresAt: nil,
             lastContactMilliseconds: received.map { (context.now - $0.at).wholeMilliseconds },
             hears: connectivity.map { names($0.hears) }, judged: connectivity?.judged,
-            useReportedAt: useReportedAt[member.id], trouble: isOnline ? received?.report.trouble : nil)
+            useReportedAt: useReportedAt[member.id], trouble: isOnline ? received?.report.trouble : nil,
+            reachedThrough: reports.detour(to: member.id, context).map(context.name(of:)))
     }
 
     private func role(of member: MemberRecord) -> MemberStatus.Role {

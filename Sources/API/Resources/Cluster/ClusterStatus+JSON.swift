@@ -58,6 +58,7 @@ extension MemberStatus {
             $0.refusedTotal = number(judged?.refused)
             $0.useReportedAt = useReportedAt
             $0.trouble = trouble?.name
+            $0.reachedThrough = reachedThrough
         }
     }
 }
