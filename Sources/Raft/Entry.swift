@@ -1,6 +1,6 @@
 /// What an entry is for. The raw values are the wire and disk format.
 package enum EntryKind: UInt8, Sendable {
-    /// Empty; a new leader appends one so that it can commit in its own term (Raft §8).
+    /// Empty; a new leader appends one so that it can commit in its own term (Raft §8). A disk probe has this kind too.
     case noop = 0
     /// An encoded `Configuration`, in force from the moment it is appended (docs/consensus.md §7).
     case configuration = 1

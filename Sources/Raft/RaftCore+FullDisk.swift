@@ -79,7 +79,7 @@ extension RaftCore {
     /// entry proves nothing, because shared storage may have stalled between their writes and this leader's.
     ///
     /// The disk must be stuck.
-    private var othersCommitFaster: Bool {
+    var othersCommitFaster: Bool {
         let stuckTicks: UInt64 = oldestWriteTicks - stuckAfterTicks
         guard let entryAge: UInt64 = disk.age(ofWriting: commitIndex, at: clock.now) else { return false }
         return entryAge * Self.outpacingFactor < stuckTicks

@@ -110,11 +110,13 @@ extension RaftCore {
         reign.peers[slot].load = lastLoad
         let first = reign.peers[slot].next
         let last = min(log.firstHeld.previous, first.advanced(by: settings.maxBatchEntries - 1))
+        beginReading()
         output.loads.append(LoadRequest(
             id: lastLoad, peer: reign.peers[slot].id, first: first, last: last, bytesMax: settings.maxBatchBytes))
     }
 
     mutating func receive(_ loaded: LoadedEntries) {
+        endReading()
         guard let slot = reign.peers.firstIndex(where: { $0.load == loaded.id }) else { return }
         reign.peers[slot].load = nil
         // The peer may have moved meanwhile; then the next heartbeat's answer asks again.

@@ -37,10 +37,12 @@ extension RaftCore {
         lastLoad += 1
         guard reign.snapshots.ask(id: lastLoad, atLeast: atLeast, now: clock.now, patience: settings.snapshotPatienceTicks)
         else { return }
+        beginReading()
         output.snapshots.append(.prepare(id: lastLoad, atLeast: atLeast))
     }
 
     mutating func snapshotReady(_ id: UInt64, _ descriptor: SnapshotDescriptor) {
+        endReading()
         guard isLeader, reign.snapshots.prepared(id, descriptor) else {
             return output.snapshots.append(.release(descriptor.id))
         }
@@ -49,6 +51,7 @@ extension RaftCore {
     }
 
     mutating func snapshotUnavailable(_ id: UInt64) {
+        endReading()
         // The next heartbeat's answer of the peer asks again.
         reign.snapshots.unavailable(id)
     }
@@ -64,12 +67,14 @@ extension RaftCore {
         guard reign.snapshots.isReady(wanted.id), transfer.chunkRead == nil, wanted.byteCountMax > 0 else { return }
         lastLoad += 1
         reign.peers[slot].wants(from: wanted.offset, read: lastLoad, now: clock.now)
+        beginReading()
         output.snapshots.append(.read(ChunkRequest(
             id: lastLoad, snapshot: wanted.id, offset: wanted.offset,
             bytesMax: min(settings.snapshotChunkBytes, Int(wanted.byteCountMax)))))
     }
 
     mutating func chunkRead(_ chunk: LoadedChunk) {
+        endReading()
         guard let slot = reign.peers.firstIndex(where: { $0.transfer?.chunkRead == chunk.id }),
             let transfer = reign.peers[slot].transfer, let id = transfer.offered else { return }
         reign.peers[slot].chunkReadEnded()

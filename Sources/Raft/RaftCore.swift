@@ -114,6 +114,7 @@ package struct RaftCore: Sendable {
         case .readIndex(let id): read(id: id)
         case .persisted(let operation): persisted(upTo: operation)
         case .diskFull(let isFull): isDiskFull = isFull
+        case .probeDisk: probeDiskIfDue()
         case .applied(let index): applied(through: index)
         case .loaded(let loaded): receive(loaded)
         case .transferLeadership(let id, let member): transferLeadership(id: id, to: member)

@@ -20,6 +20,8 @@ package enum RaftInput: Sendable {
     /// The disk has no space, or has some again: then everything that was asked for has been written, and said so. Of what waits
     /// meanwhile only that is written which must be (`StorageOperation.isEssential`), with what was asked for before it.
     case diskFull(Bool)
+    /// Lets a leader test its disk with an entry, if it has a reason to (§3). The shell sends this several times per E.
+    case probeDisk
     case applied(through: LogIndex)
     /// The answer to a `LoadRequest`.
     case loaded(LoadedEntries)

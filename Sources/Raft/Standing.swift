@@ -38,6 +38,7 @@ struct Reign: Sendable {
     var peers: [Progress] = []
     var reads = ReadRounds()
     var snapshots = OutgoingSnapshots()
+    var probes: DiskProbes = DiskProbes()
     /// Payload bytes above the commit index. Exactly zero when everything is committed.
     var uncommittedBytes = 0
     /// When the commit index last moved, or the first entry was proposed that waits for it to move.

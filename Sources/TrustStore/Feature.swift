@@ -84,6 +84,8 @@ package enum Feature: Sendable {
     case verifierBacklogs
     /// A detour carries all frames between the leader and a member, and not only Raft's messages.
     case routedFrames
+    /// A leader whose disk may hang appends an entry to compare the voters' disks.
+    case diskProbes
 
     package var level: Int64 {
         switch self {
@@ -99,7 +101,7 @@ package enum Feature: Sendable {
             .revokedImportOutcomes, .severalPreviousSecrets, .verifierTraces:
             5
         case .clusterListRevisions, .reversibleRevocations, .previousVerifiers, .testCopies, .verifierBacklogs,
-            .routedFrames:
+            .routedFrames, .diskProbes:
             6
         }
     }

@@ -15,6 +15,7 @@ const sentences = {
   record_backup: 'downloaded a backup',
   record_key_export: 'exported the hashes of API keys',
   leader_began: 'A new leader was elected',
+  disk_probe: 'The leader tested the disks of the voters',
   voters_changed: 'The voters are now {voters}',
   raise_feature_level: 'The feature level was raised to {level}',
   change_settings: 'changed the settings: {settings}',
@@ -106,7 +107,7 @@ const revocationSentences = {
 };
 
 const routineKinds = new Set([
-  'leader_began', 'voters_changed', 'note_issued_token', 'note_use', 'forget_revocations', 'forget_broad_revocations', 'forget_issued_certificates',
+  'leader_began', 'disk_probe', 'voters_changed', 'note_issued_token', 'note_use', 'forget_revocations', 'forget_broad_revocations', 'forget_issued_certificates',
   'publish_cluster_list', 'revise_cluster_list', 'begin_revocation_list', 'add_revoked_serials', 'revise_revoked_serials',
   'note_issuer_fetch', 'ask_for_issuer_keys', 'forget_verifiers',
 ]);

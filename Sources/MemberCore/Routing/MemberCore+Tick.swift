@@ -14,7 +14,10 @@ extension MemberCore {
         keepTime()
         for _ in 0..<ticks.ticksPerTurn { step(.tick) }
         expireCalls()
-        if slowChecks.admits(context.now) { checkPeers() }
+        if slowChecks.admits(context.now) {
+            checkPeers()
+            checkDisk()
+        }
         guard context.lifecycle.isRunning else { return }
         retry()
         sendDueReports()
@@ -49,6 +52,10 @@ extension MemberCore {
         let reroutedPeers = detours.update(reports.table, context, &effects)
         context.routes = detours.completeRoutes
         for peer in reroutedPeers { step(.connected(peer)) }
+    }
+
+    private func checkDisk() {
+        if context.raft.isLeader, context.state.supports(.diskProbes) { step(.probeDisk) }
     }
 
     private func expireCalls() {

@@ -21,7 +21,7 @@ struct AuditItem {
 
     var kind: String {
         switch record.entry.kind {
-        case .noop: "leader_began"
+        case .noop: record.entry.isDiskProbe ? "disk_probe" : "leader_began"
         case .configuration: "voters_changed"
         case .command: command?.change.kind.name ?? "unknown"
         }
