@@ -70,6 +70,13 @@ extension Diagnosis {
 
         let exception = impairedNames.isEmpty ? "" : " (\(impairedNames.joined(separator: ", ")) cannot commit)"
         let detail = "\(online.count) of \(voters.count) voters online\(exception), \(needed) needed"
+        let slowNames = online.filter { $0.hasSlowDisk && !$0.cannotCommit }.map { Self.text($0.json["name"]) }
+        if spare >= 0, slowNames.count > spare {
+            return Finding(
+                check: "quorum", outcome: .warning,
+                detail: "\(detail): changes wait for the disks of \(slowNames.joined(separator: ", "))",
+                advice: "see the checks of these members", alarm: "a-disk-is-slow")
+        }
         if spare > 0 { return Finding(check: "quorum", outcome: .good, detail: "\(detail): \(spare) may fail") }
 
         let advice =

@@ -39,12 +39,17 @@ extension Diagnosis {
             return Finding(
                 check: "member \(name)", outcome: .failure, detail: "online, but cannot write to its disk",
                 advice: "free space on its disk, or replace the disk", alarm: "the-disk-is-full")
+        case "slow_disk" where member.hasStalledDisk:
+            return Finding(
+                check: "member \(name)", outcome: .failure, detail: "online, but its disk has stalled",
+                advice: "check its disk and the storage behind it; it rejects tokens while it lacks a committed change",
+                alarm: "a-disk-is-slow")
         case "slow_disk":
             return Finding(
                 check: "member \(name)", outcome: .warning,
                 detail: "online, but a write to its disk has been pending for more than a second",
                 advice:
-                    "check the load and the I/O limits of its disk; it rejects tokens while it cannot store committed changes",
+                    "check the load and the I/O limits of its disk; it rejects tokens if it falls too far behind",
                 alarm: "a-disk-is-slow")
         case "out_of_service":
             return Finding(

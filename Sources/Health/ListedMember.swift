@@ -19,7 +19,12 @@ struct ListedMember {
 
     /// Whether the member reports a problem that keeps it from counting toward a quorum. A member that is out of
     /// service still replicates and votes, so it counts.
-    var cannotCommit: Bool { json["trouble"] == "storage" || json["trouble"] == "recovering" }
+    var cannotCommit: Bool { json["trouble"] == "storage" || json["trouble"] == "recovering" || hasStalledDisk }
+
+    var hasSlowDisk: Bool { json["trouble"] == "slow_disk" }
+
+    /// Below feature level 6, a stalled disk is reported only as slow.
+    var hasStalledDisk: Bool { json["disk_stalled"] == true }
 
     /// Replicas that share a join token are named after their IDs, and are expected to come and go.
     var isReplaceable: Bool {

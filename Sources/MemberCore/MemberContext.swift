@@ -17,6 +17,7 @@ final class MemberContext {
     var lifecycle = Lifecycle()
     /// The reason why the log cannot be written at the moment.
     var storageTrouble: String?
+    var diskPace: DiskPace = .normal
     /// The announcements of a stop that have not been withdrawn. A signal and several callers can each make one.
     var stopAnnouncements: Int = 0
     /// The peers with a direct connection, and the protocol of each. Owners use `canSend` and `connectedPeers`.

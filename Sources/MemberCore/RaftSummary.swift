@@ -10,8 +10,6 @@ struct RaftSummary {
     /// True while the log has entries that are not durable on this member.
     var hasUnwrittenEntries = false
     var incomingSnapshot: SnapshotProgress?
-    /// True if a write has been pending for more than an election timeout.
-    var isDiskSlow: Bool = false
 }
 
 extension RaftSummary {
@@ -21,6 +19,6 @@ extension RaftSummary {
         self.init(
             leader: raft.leader, term: raft.term, isLeader: raft.isLeader, configuration: raft.configuration,
             commitIndex: raft.commitIndex, hasUnwrittenEntries: raft.durableIndex < raft.lastIndex,
-            incomingSnapshot: raft.incomingSnapshot, isDiskSlow: raft.isDiskSlow)
+            incomingSnapshot: raft.incomingSnapshot)
     }
 }

@@ -8,11 +8,8 @@ extension RaftCore {
     /// True if a write has been pending for more than E/2. Later writes cannot be expected to complete soon.
     var isDiskStuck: Bool { oldestWriteTicks > stuckAfterTicks }
 
-    /// True if a write has been pending for more than E, which an operator should know.
-    package var isDiskSlow: Bool { oldestWriteTicks > UInt64(settings.electionTicks) }
-
     /// The age of the oldest pending write.
-    private var oldestWriteTicks: UInt64 { disk.oldestAge(at: clock.now, whenFull: isDiskFull) }
+    package var oldestWriteTicks: UInt64 { disk.oldestAge(at: clock.now, whenFull: isDiskFull) }
 
     private var stuckAfterTicks: UInt64 { UInt64(settings.electionTicks / 2) }
 

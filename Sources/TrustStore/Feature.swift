@@ -86,6 +86,8 @@ package enum Feature: Sendable {
     case routedFrames
     /// A leader whose disk may hang appends an entry to compare the voters' disks.
     case diskProbes
+    /// Status reports distinguish a stalled disk from a slow one.
+    case stalledDiskReports
 
     package var level: Int64 {
         switch self {
@@ -101,7 +103,7 @@ package enum Feature: Sendable {
             .revokedImportOutcomes, .severalPreviousSecrets, .verifierTraces:
             5
         case .clusterListRevisions, .reversibleRevocations, .previousVerifiers, .testCopies, .verifierBacklogs,
-            .routedFrames, .diskProbes:
+            .routedFrames, .diskProbes, .stalledDiskReports:
             6
         }
     }

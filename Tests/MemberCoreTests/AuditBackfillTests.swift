@@ -62,9 +62,9 @@ struct AuditBackfillTests {
         #expect(work == [.store(Self.page)])
         #expect(tick() == [])
         backfill.handle(.stored, context, &effects)
-        context.raft.isDiskSlow = true
+        context.diskPace = .slow
         #expect(tick() == [])
-        context.raft.isDiskSlow = false
+        context.diskPace = .normal
         #expect(tick() == [4])
     }
 

@@ -63,6 +63,10 @@ package struct MemberStatusFields: Fields {
         "trouble", .string,
         "A problem that an online member reports: storage (it cannot write its log), slow_disk, recovering or out_of_service."
     )
+    package let diskStalled = OptionalField(
+        "disk_stalled", .boolean,
+        "True if the trouble is slow_disk, and the member has been unable to take new changes for 4 seconds. Absent otherwise."
+    )
     package let reachedThrough = OptionalField(
         "reached_through", .string,
         "The voter through which the responding member reaches this member. Present only while their direct link is broken."

@@ -167,7 +167,7 @@ struct AuditBackfill {
     }
 
     private static func isDiskHealthy(_ context: MemberContext) -> Bool {
-        !context.raft.isDiskSlow && context.storageTrouble == nil
+        context.diskPace == .normal && context.storageTrouble == nil
     }
 
     /// The reachable voters and replicas that understand `AuditMessage`, sorted by ID.

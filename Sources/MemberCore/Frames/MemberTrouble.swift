@@ -12,6 +12,8 @@ package enum MemberTrouble: UInt8, CaseIterable, Sendable {
     case slowDisk = 4
     /// It is about to stop. The cluster's status does not show this.
     case stopping = 5
+    /// A write has been pending for so long that the member helps to commit nothing (`DiskPace.stalled`).
+    case stalledDisk = 6
 
     /// Members of a lower feature level reject a report with this field.
     static let featureLevel: UInt32 = 4
@@ -30,9 +32,11 @@ package enum MemberTrouble: UInt8, CaseIterable, Sendable {
             self = .recovering
         } else if context.stopAnnouncements > 0, context.state.featureLevel >= Self.stoppingLevel {
             self = .stopping
+        } else if context.diskPace == .stalled, context.state.supports(.stalledDiskReports) {
+            self = .stalledDisk
         } else if context.lifecycle.isQuarantined {
             self = .outOfService
-        } else if context.raft.isDiskSlow, context.state.featureLevel >= Self.slowDiskLevel {
+        } else if context.diskPace != .normal, context.state.featureLevel >= Self.slowDiskLevel {
             self = .slowDisk
         } else {
             return nil

@@ -47,7 +47,7 @@ extension Leadership {
     }
 
     private static func cannotCommit(_ voter: MemberID, _ reports: ReportTable, _ context: MemberContext) -> Bool {
-        if voter == context.id { return context.storageTrouble != nil }
+        if voter == context.id { return context.storageTrouble != nil || context.diskPace == .stalled }
         guard let trouble = reports.recent(of: voter, now: context.now)?.trouble else { return false }
         return !trouble.supportsQuorum
     }

@@ -55,6 +55,9 @@ extension MemberCore {
     }
 
     private func checkDisk() {
+        context.diskPace = DiskPace(
+            awaited: context.setup.tick * raft.oldestWriteTicks, backlogged: backlog.age(now: context.now),
+            electionTimeout: context.setup.tick * raft.settings.electionTicks)
         if context.raft.isLeader, context.state.supports(.diskProbes) { step(.probeDisk) }
     }
 

@@ -58,6 +58,7 @@ extension MemberStatus {
             $0.refusedTotal = number(judged?.refused)
             $0.useReportedAt = useReportedAt
             $0.trouble = trouble?.name
+            if trouble == .stalledDisk { $0.diskStalled = true }
             $0.reachedThrough = reachedThrough
         }
     }
@@ -69,7 +70,7 @@ extension MemberTrouble {
         case .storage: "storage"
         case .recovering: "recovering"
         case .outOfService: "out_of_service"
-        case .slowDisk: "slow_disk"
+        case .slowDisk, .stalledDisk: "slow_disk"
         case .stopping: nil
         }
     }

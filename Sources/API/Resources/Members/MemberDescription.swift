@@ -41,6 +41,7 @@ struct MemberDescription {
 
     private var message: String {
         if record.isLeaving { return "Leaving the cluster" }
+        if own?.trouble == .stalledDisk { return "Not storing changes: its disk has stalled" }
         if isOnline, let age = own?.ageMilliseconds, age > UInt64(clamping: stalenessMax) {
             return "Rejecting tokens and writes: no contact with a quorum for \(age / 1000)s"
         }
