@@ -58,8 +58,10 @@ extension MemberCore {
     // MARK: - Frames
 
     func received(_ frame: PeerFrame, onLinkFrom peer: MemberID, asVerifier: Bool) {
+        // The verifier may have been removed since it opened the connection.
+        if asVerifier, !context.isVerifier(peer) { return }
         switch frame {
-        case .status: reports.noteLink(from: peer, now: context.now)
+        case .status(let report): received(report, onLinkFrom: peer)
         case .raft: if detours.receivedDirectly(from: peer, context) { context.routes = detours.completeRoutes }
         default: break
         }
@@ -78,8 +80,6 @@ extension MemberCore {
     }
 
     private func received(_ frame: PeerFrame, fromVerifier peer: MemberID) {
-        // The verifier may have been removed since it opened the connection.
-        guard context.isVerifier(peer) else { return }
         switch VerifierFrame(frame, term: context.raft.term) {
         case .heard: received(frame, from: peer)
         case .wantsKeys(let issuer): effects.append(.refreshIssuerKeys(issuer: issuer))

@@ -4,6 +4,14 @@ import TrustStore
 
 /// Routes the status reports of the members.
 extension MemberCore {
+    /// Handles the parts of a report that count only on a direct link. The run counter continues the one in that
+    /// connection's hello. On a detour, it may belong to a later run, whose hello would then look like a copy's.
+    func received(_ report: PeerReport, onLinkFrom peer: MemberID) {
+        guard context.lifecycle.isRunning else { return }
+        reports.noteLink(from: peer, now: context.now)
+        integrity.received(lineageCounter: report.lineageCounter, from: peer, context, &effects)
+    }
+
     func received(_ report: PeerReport, from peer: MemberID) {
         let received = ReceivedReport(report: report, at: context.now, wallClock: context.clocks.wallMilliseconds)
         // The first report reveals the peer's version. The peer may be waiting for the cluster's time, which this
@@ -11,7 +19,6 @@ extension MemberCore {
         let wasUnreachable = reports.received(received, from: peer)
         if wasUnreachable { sendReport(to: [peer]) }
         timekeeper.received(received, from: peer, context, &effects)
-        integrity.received(lineageCounter: report.lineageCounter, from: peer, context, &effects)
         let isLastAwaitedReport = propagation.reported(
             report.appliedIndex, by: peer, at: context.now, time: clusterTime(at: context.now))
         // Each update iterates over all members, so the reports of hundreds of replicas share one.
