@@ -62,12 +62,12 @@ extension Diagnosis {
                 alarm: "recovering")
         default: break
         }
-        if let voter = member.json["reached_through"]?.stringValue {
+        if let voter = member.reachedThrough {
             return Finding(
                 check: "member \(name)", outcome: .warning, detail: "online, but reachable only through \(voter)",
                 advice:
                     "check the network and the firewalls between this member and \(name), and keep \(voter) running",
-                alarm: "a-link-is-broken")
+                alarm: "members-do-not-reach-each-other")
         }
         if let lag = member.json["lag"]?.integerValue, lag > Self.lagWarningEntries {
             return Finding(

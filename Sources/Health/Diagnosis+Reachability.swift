@@ -24,8 +24,9 @@ extension Diagnosis {
                     alarm: "members-do-not-reach-each-other")
             case .success(let status):
                 // Replicas that share a join token come and go, so an offline one does not indicate a broken link.
-                let offline = ListedMember.all(in: status).filter { !$0.isOnline && !$0.isReplaceable }
-                return links(of: name, unreachable: offline.compactMap(\.name))
+                let permanent = ListedMember.all(in: status).filter { !$0.isReplaceable }
+                let unlinked = permanent.filter { !$0.isOnline || $0.reachedThrough != nil }
+                return links(of: name, unreachable: unlinked.compactMap(\.name))
             }
         }
     }

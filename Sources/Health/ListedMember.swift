@@ -21,6 +21,9 @@ struct ListedMember {
     /// service still replicates and votes, so it counts.
     var cannotCommit: Bool { json["trouble"] == "storage" || json["trouble"] == "recovering" || hasStalledDisk }
 
+    /// The voter in between, if the responding member has no direct link to this member.
+    var reachedThrough: String? { json["reached_through"]?.stringValue }
+
     var hasSlowDisk: Bool { json["trouble"] == "slow_disk" }
 
     /// Below feature level 6, a stalled disk is reported only as slow.

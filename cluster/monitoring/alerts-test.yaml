@@ -192,6 +192,17 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations: { summary: "The p99 fsync latency on a is 1.04333312 s", alarm: a-disk-is-slow }
+  - name: CredenceDiskNotWriting ignores a short stall
+    interval: 1m
+    input_series:
+      - { series: 'credence_member_disk_trouble{instance="a", member="b"}', values: "1x10" }
+      - { series: 'credence_member_disk_trouble{instance="a", member="c"}', values: "0 0 0 0 1 1 0" }
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: CredenceDiskNotWriting
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a, member: b }
+            exp_annotations: { summary: "The disk of b is stalled or full", alarm: a-disk-is-slow }
   - name: CredenceUndecided fires only for the affected member
     interval: 1m
     input_series:

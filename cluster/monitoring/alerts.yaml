@@ -105,6 +105,13 @@ groups:
         annotations:
           summary: "The p99 fsync latency on {{ $labels.instance }} is {{ $value }} s"
           alarm: a-disk-is-slow
+      - alert: CredenceDiskNotWriting
+        expr: credence_member_disk_trouble == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "The disk of {{ $labels.member }} is stalled or full"
+          alarm: a-disk-is-slow
       - alert: CredenceUndecided
         expr: rate(credence_tokens_undecided_total[5m]) / (rate(credence_tokens_accepted_total[5m]) + sum without (reason) (rate(credence_tokens_refused_total[5m]))) > 0.01
         for: 6m

@@ -23,7 +23,7 @@ import { member } from './transport.js';
 export function assessHealth(findings, status, expiringCount) {
   const error = [findings, status].find(result => result instanceof Error);
   if (error) return { level: 'warn', title: 'The cluster’s health is unknown', summary: sentence(error.message) };
-  const [ready, leader] = ['ready', 'leader'].map(check => findings.find(finding => finding.check === check) ?? {});
+  const [ready, leader, commits] = ['ready', 'leader', 'quorum'].map(check => findings.find(finding => finding.check === check) ?? {});
   const quorum = quorumOf(status), isRejecting = ready.outcome === 'failure';
   const online = `${quorum.online.length} of ${count(quorum.voters.length, 'voter is', 'voters are')} online`;
 
@@ -38,6 +38,12 @@ export function assessHealth(findings, status, expiringCount) {
     return {
       level: 'warn', title: 'The cluster has no leader', explains: ['leader'],
       summary: `Tokens are still verified, but changes are not possible. ${leader.advice && sentence(leader.advice)}`,
+    };
+  }
+  if (commits.outcome === 'failure') {
+    return {
+      level: 'outage', title: 'Outage: the cluster cannot store changes', explains: ['quorum'],
+      summary: `${online}, but too few of them can write. ${member.name} still verifies tokens, but nothing can be revoked.`,
     };
   }
   if (quorum.spare === 0 && quorum.voters.length > 1) {

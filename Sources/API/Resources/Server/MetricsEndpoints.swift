@@ -57,7 +57,10 @@ enum MetricsEndpoints {
         func each(_ value: (MemberStatus) -> Double?) -> [(labels: [(String, String)], value: Double?)] {
             status.members.map { ([("member", $0.name)], value($0)) }
         }
-        text.add("member_online", .gauge, "1 for each member that this member considers online, otherwise 0.", each { $0.state == .online ? 1 : 0 })
+        text.add("member_online", .gauge, "1 for each member that this member considers online and reaches without a detour, otherwise 0.", each { $0.state == .online && $0.reachedThrough == nil ? 1 : 0 })
+        text.add(
+            "member_disk_trouble", .gauge, "1 for each member whose disk is full or has had a write pending for more than a second, otherwise 0.",
+            each { [.storage, .slowDisk, .stalledDisk].contains($0.trouble) ? 1 : 0 })
         text.add("member_lag_entries", .gauge, "Number of committed entries that a member has not applied yet.", each { $0.lag.map { Double($0) } })
         text.add("member_clock_skew_seconds", .gauge, "A member's wall clock minus this member's wall clock, in seconds.", each { $0.clockSkewMilliseconds.map { Double($0) / 1_000 } })
         text.add("member_clock_error_seconds", .gauge, "A member's wall clock minus the cluster's time, in seconds.", each { $0.clockErrorMilliseconds.map { Double($0) / 1_000 } })
