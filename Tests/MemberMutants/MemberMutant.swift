@@ -18,6 +18,9 @@ package enum MemberMutant: String, CaseIterable, Sendable {
     case validWhileStale = "N14"
     case ignoresEarlierLeaders = "N15"
     case ignoresDetouredRequests = "N16"
+    case storesStateBeforeLog = "N17"
+    case voterAppliesEarly = "N18"
+    case servesBeforeConfirmation = "N19"
     case forwardsAgain = "M55"
     case measuresFreshnessFromResponse = "M60"
     /// This bug is in the simulated clock.

@@ -16,6 +16,7 @@ struct Coverage: Sendable {
         case changeFailedAsBusy
         case unknownOutcomeTookEffect
         case changeOfferedAgain
+        case changeTookDetour
         case barrierAnswered
         case callCancelled
         case leadershipTransferred
@@ -24,7 +25,9 @@ struct Coverage: Sendable {
         case freshMemberHalted
         case removedMemberFenced
         case verifierSentHigherTerm
+        case verifierLostAppliedEntries
         case memberJoined
+        case runningVerifierForgotten
         case votersChanged
         case recoveredAfterAllButOneMoved
         case snapshotInstalled

@@ -14,6 +14,8 @@ enum Invariant: String, Sendable {
     case justifiedUnknown = "E12"
     case boundedValidity = "E13"
     case available = "E14"
+    case writable = "E15"
+    case keepsRunningMembers = "E16"
 }
 
 struct Violation: Equatable, Sendable, CustomStringConvertible {

@@ -34,9 +34,11 @@ struct Bootstrap {
     }
 
     static func joinToken(for machine: Machine) -> AddJoinToken {
-        AddJoinToken(
-            id: machine.name, memberName: machine.name, secretHash: secretHash, expiresAt: SimulatedTokens.expiresAt,
-            admission: Admission(isForVerifiers: machine.isVerifier))
+        let suffixLength = machine.isEphemeral ? SimulatedCluster.Member.ephemeralSuffix.count : 0
+        return AddJoinToken(
+            id: machine.name, memberName: String(machine.name.dropLast(suffixLength)), secretHash: secretHash,
+            expiresAt: SimulatedTokens.expiresAt,
+            admission: Admission(isForVerifiers: machine.isVerifier, isEphemeral: machine.isEphemeral))
     }
 
     static func join(_ machine: Machine) -> JoinMember {

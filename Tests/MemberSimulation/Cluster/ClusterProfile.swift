@@ -6,6 +6,7 @@ struct ClusterProfile {
     var voters: Int
     var replicas = 0
     var verifiers = 0
+    var ephemeralVerifiers = 0
     /// True if the cluster has stored tokens, and its members report their use every second.
     var reportsUses: Bool = false
     var settings = ClusterSettings()

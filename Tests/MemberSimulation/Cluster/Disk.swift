@@ -13,6 +13,8 @@ struct Disk {
     /// What the member knew when it saved `lineage`.
     var evidence = Evidence()
 
+    var lastIndex: LogIndex { entries.last?.index ?? base.position.index }
+
     var restored: RestoredState {
         var restored = RestoredState()
         restored.hardState = hardState

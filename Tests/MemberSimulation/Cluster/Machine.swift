@@ -5,8 +5,8 @@ import Raft
 /// One host with its clocks, its disk and its address. These outlive the member's process.
 final class Machine {
     let slot: Int
+    let member: SimulatedCluster.Member
     let name: String
-    let isVerifier: Bool
     var address: String
     var clock: MachineClock
     var disk = Disk()
@@ -20,14 +20,16 @@ final class Machine {
     /// Nil while the member is down.
     var process: MemberProcess?
 
-    init(slot: Int, name: String, isVerifier: Bool, address: String, clock: MachineClock) {
+    init(slot: Int, member: SimulatedCluster.Member, address: String, clock: MachineClock) {
         self.slot = slot
-        self.name = name
-        self.isVerifier = isVerifier
+        self.member = member
+        name = member.description
         self.address = address
         self.clock = clock
     }
 
+    var isEphemeral: Bool { if case .ephemeral = member { true } else { false } }
+    var isVerifier: Bool { if case .verifier = member { true } else { isEphemeral } }
     var id: MemberID { MemberID(high: 1, low: UInt64(slot)) }
     var publicKey: [UInt8] { [UInt8(slot % 256), UInt8(slot / 256 + 1)] }
     var peer: Peer { Peer(id: id, name: name, addresses: [address], publicKey: publicKey) }

@@ -21,6 +21,7 @@ final class MemberProcess {
     /// The events that arrived during a pause.
     private var backlog: [() -> Void] = []
     private var effects: [Effect] = []
+    private var duties = SimulatedDuties()
     private var isPerforming = false
     /// A timer fires only if its generation is still the current one.
     private var tickGeneration = 0
@@ -36,10 +37,12 @@ final class MemberProcess {
         machine.disk.lineage.counter += 1
         let disk = machine.disk
         let state = try machine.disk.state.load()
+        var settings = cluster.profile.raft
+        settings.mayLoseAcknowledgedEntries = machine.isVerifier
         let raft = try RaftCore(
-            id: machine.id, settings: cluster.profile.raft, restored: disk.restored, seed: cluster.random.next())
+            id: machine.id, settings: settings, restored: disk.restored, seed: cluster.random.next())
         digests = SimulatedDigests()
-        view = PublishedView(state: state, applied: disk.state.applied, tokens: cluster.checker.tokens)
+        view = PublishedView(of: machine.id, state: state, applied: disk.state.applied, tokens: cluster.checker.tokens)
         evidence = disk.evidence
         evidence.published(state)
         core = MemberCore(
@@ -133,7 +136,12 @@ final class MemberProcess {
         case .answer(let id, let result): cluster.calls.answer(id, with: result, on: self)
 
         case .send(let frame, let peer):
-            if case .proposal(let encoded) = frame { cluster.checker.sendsProposal(encoded, from: self) }
+            switch frame {
+            case .proposal(let encoded), .routed(.proposal(let encoded), machine.id, _):
+                cluster.checker.sendsProposal(encoded, from: self)
+            case .routed(.proposal, _, _): cluster.coverage.note(.changeTookDetour)
+            default: break
+            }
             transport.send(frame, to: peer)
         case .forward(let id, let encoded, let leader):
             cluster.checker.sendsProposal(encoded, from: self)
@@ -157,9 +165,7 @@ final class MemberProcess {
         case .later(let work): deliver(.deferred(work))
 
         case .performDuties(let inputs):
-            guard let member = inputs.memberToRemove else { return }
-            handle(
-                .proposeAsLeader(RemoveMember(member, keepUntil: SimulatedTokens.expiresAt), cluster.makeRequestID()))
+            for change in duties.changes(inputs, on: self) { handle(.proposeAsLeader(change, cluster.makeRequestID())) }
         case .notifyApplied(let changes): cluster.checker.applied(changes.commands)
         case .flush, .scrub, .audit, .stopDuties, .refreshIssuerKeys, .caughtUp, .notify, .log: break
         }

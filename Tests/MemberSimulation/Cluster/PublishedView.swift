@@ -16,16 +16,24 @@ final class PublishedView {
     var isTimeKnown = false
     /// The number of `Checker.revokedEverywhere` tokens that this state is known to reject.
     var checkedTokenCount = 0
+    private let member: MemberID
     private let tokens: SimulatedTokens
     /// The latest result of `vouches`, which is called at every event.
     private var probed: (condition: SimulatedTokens.Condition, isAccepted: Bool)?
 
-    init(state: TrustState, applied: AppliedPosition, tokens: SimulatedTokens) {
+    init(of member: MemberID, state: TrustState, applied: AppliedPosition, tokens: SimulatedTokens) {
+        self.member = member
         self.tokens = tokens
         self.state = state
         self.applied = applied
-        rule = FreshnessRule(state.settings)
-        refusesWhenStale = state.settings.stalenessPolicy == .refuse
+        rule = Self.rule(of: member, in: state)
+        refusesWhenStale = state.stalenessPolicy(of: member) == .refuse
+    }
+
+    private static func rule(of member: MemberID, in state: TrustState) -> FreshnessRule {
+        FreshnessRule(
+            maxStalenessMilliseconds: state.settings.maxStalenessMilliseconds, policy: state.stalenessPolicy(of: member)
+        )
     }
 
     var index: LogIndex { applied.index }
@@ -33,9 +41,8 @@ final class PublishedView {
     func publish(_ state: TrustState, at applied: AppliedPosition) {
         self.state = state
         self.applied = applied
-        let settings = state.settings
-        rule = FreshnessRule(settings)
-        refusesWhenStale = settings.stalenessPolicy == .refuse
+        rule = Self.rule(of: member, in: state)
+        refusesWhenStale = state.stalenessPolicy(of: member) == .refuse
         checkedTokenCount = 0
         probed = nil
     }

@@ -1,3 +1,4 @@
+import HashTreeCollections
 import MemberCore
 import Raft
 import TrustStore
@@ -10,12 +11,17 @@ final class SimulatedCluster {
         case voter(Int)
         case replica(Int)
         case verifier(Int)
+        case ephemeral(Int)
+
+        /// The cluster appends the start of an ephemeral verifier's ID to the name of its token.
+        static let ephemeralSuffix = "-00000000"
 
         var description: String {
             switch self {
             case .voter(let number): "voter\(number)"
             case .replica(let number): "replica\(number)"
             case .verifier(let number): "verifier\(number)"
+            case .ephemeral(let number): "ephemeral\(number)\(Self.ephemeralSuffix)"
             }
         }
     }
@@ -56,6 +62,7 @@ final class SimulatedCluster {
         for number in 0..<profile.voters { addMachine(.voter(number)) }
         for number in 0..<profile.replicas { addMachine(.replica(number)) }
         for number in 0..<profile.verifiers { addMachine(.verifier(number)) }
+        for number in 0..<profile.ephemeralVerifiers { addMachine(.ephemeral(number)) }
         let bootstrap = Bootstrap(machines, profile)
         checker = Checker(of: self, tokens: SimulatedTokens(bootstrap.state))
         for machine in machines {
@@ -108,9 +115,8 @@ final class SimulatedCluster {
     @discardableResult func addMachine(_ member: Member) -> Machine {
         let error = random.chance(percent: 50) ? profile.clockErrorPerMillion : -profile.clockErrorPerMillion
         let clock = MachineClock(errorPerMillion: error, uptimeSeconds: random.int(in: 100...100_000))
-        let isVerifier = if case .verifier = member { true } else { false }
         let machine = Machine(
-            slot: machines.count, name: member.description, isVerifier: isVerifier, address: makeAddress(), clock: clock
+            slot: machines.count, member: member, address: makeAddress(), clock: clock
         )
         machines.append(machine)
         return machine
@@ -123,9 +129,19 @@ final class SimulatedCluster {
 
     func makeRequestID() -> RequestID { RequestID(high: random.next(), low: random.next()) }
 
-    /// Does nothing if the member is running or its data directory is fenced.
+    /// Starts a machine whose join is in the sponsor's state, with the peers of a join response.
+    func start(_ machine: Machine, joinedThrough sponsor: MemberProcess) {
+        let members = sponsor.view.state.members
+        machine.bootstrapPeers = sponsor.core.peersForJoiner.sorted().compactMap { members[$0] }.map(Peer.init)
+        coverage.note(.memberJoined)
+        start(machine)
+    }
+
+    /// Does nothing if the member is running or its data directory is fenced. An ephemeral verifier starts only once,
+    /// because its next process is a new member.
     func start(_ machine: Machine) {
         guard machine.process == nil, machine.disk.lineage.fenceReason == nil else { return }
+        if machine.isEphemeral, machine.disk.lineage.counter > 0 { return }
         trace.note("\(machine.name) starts at \(machine.address)", at: now)
         do {
             let process = try MemberProcess(on: machine, in: self)
@@ -142,6 +158,10 @@ final class SimulatedCluster {
         guard let process = machine.process.take() else { return }
         trace.note("\(machine.name) crashes", at: now)
         process.storage.crash()
+        if process.view.index > machine.disk.lastIndex {
+            coverage.note(.verifierLostAppliedEntries)
+            if !machine.isVerifier { checker.fail(.healthy, "\(machine.name) has applied entries that its disk lacks") }
+        }
         process.terminate()
         if closesConnections { for socket in process.transport.sockets { network.send(.close, from: socket) } }
     }

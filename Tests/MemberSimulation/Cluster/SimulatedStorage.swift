@@ -13,7 +13,9 @@ final class SimulatedStorage {
     private unowned let machine: Machine
     private var operations: [StorageOperation] = []
     private var unsyncedUpdates: [(changes: [StateChange], applied: AppliedPosition)] = []
+    private var unlogged = UnloggedUpdates<(changes: [StateChange], applied: AppliedPosition)>()
     private var staged: (id: SnapshotID, byteCount: UInt64)?
+    private var queue: [(SimulatedStorage) -> Void] = []
     private var busyUntil: TrueTime = 0
     private var isFull = false
     private var hasReportedFull = false
@@ -46,7 +48,7 @@ final class SimulatedStorage {
 
     /// Writes the first part of the unfinished operations, as a crash may do.
     func crash() {
-        guard !isFull, !hasFailed else { return }
+        guard !isFull, !hasFailed, !isStalled else { return }
         for operation in operations.prefix(cluster.random.int(in: 0...operations.count)) { write(operation) }
     }
 
@@ -90,13 +92,18 @@ final class SimulatedStorage {
     }
 
     private func writeOperations(through id: UInt64) {
-        let last = operations.lastIndex { $0.id <= id && (!isFull || $0.isEssential || $0.needed != nil) }
+        // A verifier's reserve is taken to be used up.
+        let hasReserve = !machine.isVerifier
+        let last = operations.lastIndex {
+            $0.id <= id && (!isFull || $0.isEssential || (hasReserve && $0.needed != nil))
+        }
         let written = Array(operations.prefix(last.map { $0 + 1 } ?? 0))
         operations.removeFirst(written.count)
         for operation in written {
             write(operation)
             if operation.install != nil { announceSnapshot() }
         }
+        recordLoggedChanges()
         if let newest = written.last { process.handle(.storage(.persisted(upTo: newest.id))) }
         if isFull, !hasReportedFull, operations.contains(where: { $0.id <= id }) {
             hasReportedFull = true
@@ -123,8 +130,15 @@ final class SimulatedStorage {
 
     /// Stores the rows of applied entries after a delay, so that a restarted member has to apply some entries again.
     func record(_ changes: [StateChange], through applied: AppliedPosition) {
-        unsyncedUpdates.append((changes, applied))
-        guard unsyncedUpdates.count == 1 else { return }
+        unlogged.add((changes, applied), through: applied.index)
+        recordLoggedChanges()
+    }
+
+    private func recordLoggedChanges() {
+        let isSyncScheduled = !unsyncedUpdates.isEmpty
+        let logged = unlogged.take(loggedThrough: machine.disk.lastIndex)
+        unsyncedUpdates += logged.filter { $0.applied.index > machine.disk.state.applied.index }
+        guard !isSyncScheduled, !unsyncedUpdates.isEmpty else { return }
         process.schedule(after: cluster.random.milliseconds(in: Self.stateSyncDelay)) { [unowned self] in
             enqueue { $0.syncState() }
         }
@@ -192,6 +206,16 @@ final class SimulatedStorage {
     private func enqueue(_ work: @escaping (SimulatedStorage) -> Void) {
         busyUntil =
             max(busyUntil, cluster.now, machine.diskStalledUntil) + cluster.random.int(in: cluster.profile.diskLatency)
-        process.schedule(at: busyUntil) { [unowned self] in if !hasFailed { work(self) } }
+        queue.append(work)
+        completeOldestWork(at: busyUntil)
+    }
+
+    /// A stall also holds the work that was already under way.
+    private func completeOldestWork(at time: TrueTime) {
+        process.schedule(at: time) { [unowned self] in
+            guard !isStalled else { return completeOldestWork(at: machine.diskStalledUntil) }
+            let work = queue.removeFirst()
+            if !hasFailed { work(self) }
+        }
     }
 }

@@ -6,11 +6,11 @@ import TrustStore
 
 /// Provides signed JWTs with the IDs `t0`, `t1` and so on, and verifies them with the production `TokenJudge`.
 final class SimulatedTokens {
-    static let count = 100
+    static let count = 400
     /// The ID of a token that is never revoked.
     static let probe = "t0"
     /// The tokens that have a record, so that the cluster tracks their use.
-    static let stored: [String] = [probe, "t98"]
+    static let stored: [String] = [probe, "t398"]
     static let issuer = "https://auth.example"
     static let issuedAt = MachineClock.epochMilliseconds / 1_000 - 60
     static let expiresAt = issuedAt + 86_400

@@ -75,6 +75,17 @@
                     .boundedValidity,
                     { $0.faults.contains(.isolateFreshMember) && $0.profile.settings.stalenessPolicy == .serve }
                 )
+            case .storesStateBeforeLog:
+                (.healthy, { $0.faults.contains(.cutPowerOfStalledVerifier) && $0.profile.verifiers > 0 })
+            case .voterAppliesEarly: (.healthy, { $0.faults.contains(.fillDisks) && $0.faults.contains(.powerLoss) })
+            case .servesBeforeConfirmation:
+                (
+                    .effectiveEverywhere,
+                    {
+                        $0.faults.contains(.cutPowerOfStalledVerifier) && $0.profile.verifiers > 0
+                            && $0.profile.settings.stalenessPolicy == .serve
+                    }
+                )
             case .forwardsAgain:
                 (.forwardedOnce, { $0.profile.voters > 1 && $0.profile.networkLatency.upperBound > 30_000 })
             case .measuresFreshnessFromResponse: (.boundedStaleness, { $0.profile.networkLatency.upperBound > 10_000 })

@@ -1,8 +1,9 @@
 import MemberCore
 import Raft
+import TrustStore
 
-/// Runs one seed with faults that must not interrupt verification. The cluster has the production settings, and the safety
-/// invariants apply too.
+/// Runs one seed with faults that must not interrupt verification or writes. The cluster has the production settings,
+/// but replaces and forgets offline members early. The safety invariants apply too.
 final class AvailabilityRun {
     private enum Slowness: CaseIterable {
         case none, allDisks, someDisks, network, disksAndNetwork
@@ -11,6 +12,14 @@ final class AvailabilityRun {
     private enum Failure: CaseIterable {
         case none, allDisksStall, someDisksStall, leaderDiskStalls, linkBreaks, linkBreaksWhileDisksStall
         case followerCrashes, leaderCrashes
+        case verifierDisksStall, verifierDisksFill, verifierDisksStallAndLeaderCrashes, stalledVerifierLosesPower
+    }
+
+    /// When a new verifier joins.
+    private enum Join: CaseIterable {
+        case never, duringFailure
+        /// The failure begins after the join is committed, and before the verifier has any state.
+        case beforeFailure
     }
 
     private let cluster: SimulatedCluster
@@ -18,6 +27,8 @@ final class AvailabilityRun {
     private let judge: AvailabilityJudge
     private let slowness: Slowness
     private let failure: Failure
+    private let join: Join
+    private let writes: JudgedWrites
     private var random: SeededRandom
 
     static func outcome(ofSeed seed: UInt64, printsTrace: Bool = false) -> RandomRun.Outcome {
@@ -27,7 +38,7 @@ final class AvailabilityRun {
         let violation: Violation? = cluster.violation.map {
             Violation(
                 invariant: $0.invariant, time: $0.time,
-                detail: "\($0.detail) (slow: \(run.slowness), failure: \(run.failure))")
+                detail: "\($0.detail) (slow: \(run.slowness), failure: \(run.failure), join: \(run.join))")
         }
         return RandomRun.Outcome(
             seed: seed, violation: violation, trace: cluster.trace.hash.value, eventCount: cluster.trace.eventCount,
@@ -36,14 +47,21 @@ final class AvailabilityRun {
 
     private init(seed: UInt64, printsTrace: Bool) {
         random = SeededRandom(seed: seed, purpose: 5)
-        let profile = ClusterProfile(
+        var profile = ClusterProfile(
             voters: random.pick([3, 3, 3, 5]) ?? 3, replicas: random.int(in: 0...1), verifiers: random.int(in: 0...1))
+        profile.ephemeralVerifiers = random.int(in: 0...1)
+        // A new member gets a snapshot, as it does in a cluster with a long log.
+        if random.chance(percent: 50) { profile.raft.maxReplayBytes = 0 }
+        profile.settings.replaceAfterSeconds = 10
+        profile.settings.forgetAfterSeconds = 30
+        join = random.pick(Join.allCases) ?? .never
         slowness = random.pick(Slowness.allCases) ?? .none
         failure = random.pick(Failure.allCases) ?? .none
         cluster = SimulatedCluster(profile, seed: seed, printsTrace: printsTrace)
         workload = Workload(on: cluster, seed: seed)
         workload.transfersLeadership = false
         judge = AvailabilityJudge(of: cluster)
+        writes = JudgedWrites(on: cluster, judge: judge, seed: seed)
     }
 
     private func perform() {
@@ -53,19 +71,42 @@ final class AvailabilityRun {
         guard let leader: Machine = cluster.leader?.machine else {
             return cluster.checker.fail(.available, "there is no leader")
         }
-        let duration: Duration = random.milliseconds(in: 7_000...10_000)
-        // A short workload leaves the cluster idle with a single pending write.
-        workload.run(until: cluster.now + random.milliseconds(in: 2_000...14_000).microseconds)
+        // A long fault outlasts every timer, of which the longest is a minute.
+        let duration: Duration = random.milliseconds(in: random.chance(percent: 35) ? 65_000...70_000 : 7_000...10_000)
+        let joiner: Machine? = invite(through: leader)
+        startWrites(faultDuration: duration)
         slowDown()
         watch(for: random.milliseconds(in: 0...2_000))
-        inject(leader: leader, for: duration)
-        watch(for: duration + .seconds(3))
+        if let joiner, join == .beforeFailure {
+            writes.join(joiner) { [unowned self] in inject(leader: leader, for: duration) }
+        } else {
+            inject(leader: leader, for: duration)
+            if let joiner { writes.join(joiner) {} }
+        }
+        watch(for: duration + .seconds(6))
         // The slowness lasts until every excuse has ended.
         while cluster.violation == nil,
             cluster.membersAccepting(SimulatedTokens.probe).count < cluster.liveProcesses.count
         {
             watch(for: .seconds(1))
         }
+    }
+
+    /// Creates the join token of the verifier that will join, if there is one.
+    private func invite(through leader: Machine) -> Machine? {
+        guard join != .never, let process = leader.process else { return nil }
+        let machine = cluster.addMachine(random.chance(percent: 50) ? .verifier(1) : .ephemeral(1))
+        cluster.calls.propose(Bootstrap.joinToken(for: machine), on: process)
+        watch(for: .milliseconds(100))
+        return machine
+    }
+
+    /// The cluster is quiet, becomes idle with a few pending writes, or takes writes throughout the fault.
+    private func startWrites(faultDuration: Duration) {
+        let periods: [Duration] = [.zero, random.milliseconds(in: 2_000...7_000), faultDuration + .seconds(2)]
+        let end: TrueTime = cluster.now + (random.pick(periods) ?? .zero).microseconds
+        workload.run(until: end)
+        writes.run(until: end)
     }
 
     private func watch(for duration: Duration) {
@@ -90,21 +131,43 @@ final class AvailabilityRun {
     private func inject(leader firstLeader: Machine, for duration: Duration) {
         let leader: Machine = cluster.leader?.machine ?? firstLeader
         let other: Machine = random.pick(cluster.machines.filter { $0 !== leader }) ?? leader
+        // A member needs its disk to start.
+        let running: [Machine] = cluster.liveProcesses.map(\.machine)
+        let verifiers: [Machine] = running.filter(\.isVerifier)
         cluster.trace.note("fault: \(failure), \(other.name), \(duration)", at: cluster.now)
         switch failure {
         case .none: break
-        case .allDisksStall: stall(cluster.machines, leader: leader, for: duration)
+        case .allDisksStall: stall(running, leader: leader, for: duration)
         case .someDisksStall:
-            stall(cluster.machines.filter { _ in random.chance(percent: 50) }, leader: leader, for: duration)
+            stall(running.filter { _ in random.chance(percent: 50) }, leader: leader, for: duration)
         case .leaderDiskStalls: stall([leader], leader: leader, for: duration)
         case .linkBreaks: breakLink(leader, other, for: duration)
         case .linkBreaksWhileDisksStall:
             breakLink(leader, other, for: duration)
-            stall(cluster.machines, leader: leader, for: duration)
+            stall(running, leader: leader, for: duration)
+        case .verifierDisksStall: stall(verifiers, leader: leader, for: duration)
+        case .verifierDisksFill: for machine in verifiers { machine.process?.storage.setFull(true) }
+        case .verifierDisksStallAndLeaderCrashes:
+            stall(verifiers, leader: leader, for: duration)
+            crash(leader: leader)
+        case .stalledVerifierLosesPower:
+            for machine in verifiers where !machine.isEphemeral { cutPower(of: machine, afterStall: duration / 2) }
         case .followerCrashes: cluster.crash(other, closesConnections: random.chance(percent: 50))
-        case .leaderCrashes:
-            cluster.crash(leader, closesConnections: random.chance(percent: 50))
-            if slowness != .none { judge.allowElection() }
+        case .leaderCrashes: crash(leader: leader)
+        }
+    }
+
+    private func crash(leader: Machine) {
+        cluster.crash(leader, closesConnections: random.chance(percent: 50))
+        if slowness != .none { judge.allowElection() }
+    }
+
+    private func cutPower(of machine: Machine, afterStall duration: Duration) {
+        machine.diskStalledUntil = cluster.now + duration.microseconds + 1
+        cluster.events.schedule(after: duration) { [unowned self] in
+            cluster.crash(machine, closesConnections: false)
+            judge.allowRecovery(of: machine)
+            cluster.start(machine)
         }
     }
 

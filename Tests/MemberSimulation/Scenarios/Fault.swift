@@ -3,6 +3,7 @@ enum Fault: CaseIterable {
     case isolate
     case split
     case blockOneDirection
+    case breakLinkToLeader
     case resetConnection
     case crash
     case crashLeader
@@ -27,4 +28,6 @@ enum Fault: CaseIterable {
     case removeIsolatedMember
     /// The leader crashes while a burst of changes is in transit, so that its successor is offered them again.
     case crashLeaderDuringBurst
+    /// A verifier's disk stalls or fills, a token is revoked everywhere, and the verifier then loses power.
+    case cutPowerOfStalledVerifier
 }

@@ -58,13 +58,10 @@ final class FaultInjector {
     /// Starts each joining machine that is a member in the leader's state, with the peers of a join response.
     func startJoinedMembers() {
         guard !joining.isEmpty, let leader = cluster.leader else { return }
-        let state = leader.view.state
-        for machine in joining where state.members[machine.id] != nil {
+        for machine in joining where leader.view.state.members[machine.id] != nil {
             joining.removeAll { $0 === machine }
-            machine.bootstrapPeers = leader.core.peersForJoiner.sorted().compactMap { state.members[$0] }.map(Peer.init)
             machine.seedAddresses = [anchor.address]
-            cluster.coverage.note(.memberJoined)
-            cluster.start(machine)
+            cluster.start(machine, joinedThrough: leader)
         }
     }
 
@@ -82,6 +79,10 @@ final class FaultInjector {
                 ? cluster.network.block(from: [machine], to: others)
                 : cluster.network.block(from: others, to: [machine])
             after(duration) { _ in unblock() }
+        case .breakLinkToLeader:
+            guard let leader = cluster.leader?.machine else { return }
+            let unblock = cluster.network.block(from: [machine, leader], to: [machine, leader])
+            after(duration + .seconds(2)) { _ in unblock() }
         case .resetConnection: if let socket = random.pick(victim.transport.sockets) { cluster.network.reset(socket) }
         case .crash: crash(machine, for: duration)
         case .crashLeader: crash(cluster.leader?.machine ?? machine, for: duration)
@@ -116,6 +117,7 @@ final class FaultInjector {
                 injector.revokeAfterRemoval(of: machine)
             }
         case .crashLeaderDuringBurst: crashLeaderDuringBurst(for: duration)
+        case .cutPowerOfStalledVerifier: cutPowerOfStalledVerifier(after: duration / 3)
         }
     }
 
@@ -154,7 +156,8 @@ final class FaultInjector {
     private func join() {
         let number = cluster.machines.count
         guard number < SimulatedCluster.machinesMax else { return }
-        let machine = cluster.addMachine(random.chance(percent: 30) ? .verifier(number) : .replica(number))
+        let verifier: SimulatedCluster.Member = random.chance(percent: 50) ? .verifier(number) : .ephemeral(number)
+        let machine = cluster.addMachine(random.chance(percent: 40) ? verifier : .replica(number))
         joining.append(machine)
         propose(Bootstrap.joinToken(for: machine)) { [unowned self] result in
             guard case .committed = result else { return }
@@ -215,6 +218,24 @@ final class FaultInjector {
         }
         let delay = random.int(in: 1...4) * cluster.random.int(in: cluster.profile.networkLatency)
         after(.microseconds(delay)) { $0.crash(leader.machine, for: duration) }
+    }
+
+    private func cutPowerOfStalledVerifier(after delay: Duration) {
+        let permanent = cluster.liveProcesses.map(\.machine).filter { $0.isVerifier && !$0.isEphemeral }
+        guard let machine = random.pick(permanent) else { return }
+        if random.chance(percent: 50) {
+            machine.diskStalledUntil = cluster.now + delay.microseconds + 1
+        } else {
+            // The state file can still be written then.
+            machine.process?.storage.setFull(true)
+        }
+        revokeOnLeader()
+        after(delay) { injector in
+            guard injector.cluster.now < injector.end else { return }
+            // In a partition, the restarted verifier has only its disk to go by.
+            if injector.random.chance(percent: 50) { injector.partition([machine], for: .seconds(2)) }
+            injector.crash(machine, for: .milliseconds(100))
+        }
     }
 
     /// Anyone who controls a verifier's machine has its key, and can send any frame.

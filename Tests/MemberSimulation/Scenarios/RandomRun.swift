@@ -43,6 +43,11 @@ final class RandomRun {
 
     private func injectFaults() {
         cluster.run(for: .seconds(3), until: { cluster.leader != nil })
+        if plan.forgetsVerifier {
+            cluster.run(for: .seconds(1))
+            cluster.partition(.ephemeral(0))
+            cluster.run(for: .seconds(28))
+        }
         let end = cluster.now + plan.faultPeriod.microseconds
         workload.run(until: end)
         injector.run(plan.faults, until: end)

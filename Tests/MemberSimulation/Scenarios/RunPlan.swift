@@ -10,6 +10,8 @@ struct RunPlan {
     let faultPeriod: Duration
     /// True if all members except one get a new address when the faults end.
     let movesAllButOne: Bool
+    /// True if an ephemeral verifier is partitioned for so long that the leader forgets it during the faults.
+    let forgetsVerifier: Bool
 
     var isFast: Bool { max(profile.networkLatency.upperBound, profile.diskLatency.upperBound) <= 1_000 }
     var limitsUncommittedEntries: Bool { profile.raft.maxUncommittedEntries < RaftSettings().maxUncommittedEntries }
@@ -38,6 +40,9 @@ struct RunPlan {
                 bound: longestBound ?? profile.settings.maxStalenessMilliseconds)
         }
         profile.reportsUses = random.chance(percent: 25)
+        if random.chance(percent: 30) { profile.raft.maxReplayBytes = 0 }
+        forgetsVerifier = random.chance(percent: 5)
+        if forgetsVerifier || random.chance(percent: 15) { profile.ephemeralVerifiers = 1 }
     }
 
     /// Returns the rate error, in parts per million, that `wait=everywhere` must tolerate on each of two clocks.
