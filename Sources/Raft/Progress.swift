@@ -76,6 +76,9 @@ struct Progress: Sendable {
     /// Nothing is on its way to it, and no answer is missing.
     var isAtRest: Bool { phase == .replicating && transfer == nil && !isHeartbeatOpen }
 
+    /// A learner gets few heartbeats. Its first response as a voter takes a round trip, and the quorum check must wait for it.
+    mutating func promoted(at now: UInt64) { lastContact = now }
+
     mutating func heard(at now: UInt64) {
         lastContact = now
         hasAnswered = true

@@ -68,6 +68,7 @@ extension RaftCore {
             let isVoter = configuration.isVoter(member)
             if let slot = reign.slot(of: member) {
                 var peer = reign.peers[slot]
+                if isVoter, !peer.isVoter { peer.promoted(at: clock.now) }
                 peer.isVoter = isVoter
                 peers.append(peer)
             } else {

@@ -20,6 +20,20 @@ struct AvailabilityTests {
         #expect(cluster.membersAccepting("t0").count == 2 && cluster.violation == nil)
     }
 
+    @Test("replacing an offline voter on a slow network keeps the leader", arguments: UInt64(1)...8)
+    func replacement(seed: UInt64) throws {
+        var profile = ClusterProfile(voters: 3, replicas: 1)
+        profile.settings.replaceAfterSeconds = 10
+        let cluster = SimulatedCluster(profile, seed: seed)
+        cluster.run(for: .seconds(5) + .milliseconds(100 * seed))
+        let leader = try #require(cluster.leader)
+        let term = leader.core.term
+        cluster.network.congestion = 400_000
+        cluster.crash(try #require(cluster.machines.first { $0 !== leader.machine }))
+        cluster.run(for: .seconds(20))
+        #expect(leader.core.term == term && leader.core.voters.contains(cluster[.replica(0)].id))
+    }
+
     @Test("a leader with a stalled disk gives way only if the others can write", arguments: [true, false])
     func stalledLeader(isShared: Bool) throws {
         let cluster = SimulatedCluster(voters: 3, seed: 7)
@@ -33,7 +47,7 @@ struct AvailabilityTests {
         }
         #expect(leader.core.isLeader == isShared && cluster.membersAccepting("t0").count == 2)
         let members = try #require(cluster.leader).query { $0.status(judged: .zero, at: $1) }.members
-        #expect(members.count { $0.trouble == .slowDisk } == (isShared ? 3 : 1))
+        #expect(members.count { $0.trouble == .stalledDisk } == (isShared ? 3 : 1))
     }
 
     @Test(
