@@ -17,11 +17,13 @@ extension Entry {
 /// cluster, it appends an entry without effect for that purpose, which is called a probe.
 extension RaftCore {
     /// A read may take this many election timeouts before the disk is tested. Preparing a large snapshot takes seconds.
-    private static let readTimeoutsMax: Int = 5
+    private static let readTimeoutsMax: Int = 3
 
     mutating func probeDiskIfDue() {
         // An uncommitted entry is a test already. A full disk has its own rule.
         guard isLeader, commitIndex == lastIndex, lastIndex < .max, transfer == nil, !isDiskFull else { return }
+        // A successor with a slow disk may still be campaigning, and would lose against a longer log.
+        guard clock.now >= reign.handOverDueAt else { return }
         let canOthersCommit = reign.peers.count(where: \.isVoter) >= configuration.majority
         guard canOthersCommit else { return }
         if isWriteOverdue {
@@ -49,7 +51,7 @@ extension RaftCore {
 
     /// True if the last entry is still unwritten, and is too old to show how fast the other disks are now.
     private var isWriteOverdue: Bool {
-        guard let age: UInt64 = disk.age(ofWriting: lastIndex, at: clock.now) else { return false }
+        guard isDiskHanging, let age: UInt64 = disk.age(ofWriting: lastIndex, at: clock.now) else { return false }
         guard age >= UInt64(settings.electionTicks), !othersCommitFaster else { return false }
         // On a disk that is merely slow, each probe would otherwise cause the next.
         let areOnlyRepeatsUnwritten = firstTrailingRepeat.map { $0 <= disk.durable.next } ?? false

@@ -8,6 +8,10 @@ extension RaftCore {
     /// True if a write has been pending for more than E/2. Later writes cannot be expected to complete soon.
     var isDiskStuck: Bool { oldestWriteTicks > stuckAfterTicks }
 
+    /// True if a write has been pending for more than 2E. A leader whose disk is only slow stays, because each election
+    /// risks an outage if the other disks stall during it.
+    var isDiskHanging: Bool { oldestWriteTicks > UInt64(2 * settings.electionTicks) }
+
     /// The age of the oldest pending write.
     package var oldestWriteTicks: UInt64 { disk.oldestAge(at: clock.now, whenFull: isDiskFull) }
 
@@ -69,7 +73,7 @@ extension RaftCore {
     /// True if this leader's disk is stuck, and a majority could work without it.
     private var isOutpaced: Bool {
         guard isDiskStuck else { return false }
-        return othersCommitFaster || quorumWaitsForOwnDisk
+        return (isDiskHanging && othersCommitFaster) || quorumWaitsForOwnDisk
     }
 
     /// True if the others have just committed an entry that was proposed after this disk had become stuck. An earlier

@@ -19,7 +19,7 @@ actor TestCluster {
     nonisolated var adminTokenFile: String { "\(directory)/admin.token" }
     private nonisolated var passphraseFile: String { "\(directory)/passphrase" }
 
-    /// A folder in memory, where the machine has one with room. A leader whose write waits for half a second may give way, and on a
+    /// A folder in memory, where the machine has one with room. A leader whose write waits for two seconds may give way, and on a
     /// disk that depends on who else writes to it.
     static var undisturbedFolder: String {
         let free = (try? FileManager.default.attributesOfFileSystem(forPath: "/dev/shm"))?[.systemFreeSize] as? UInt64
