@@ -71,6 +71,12 @@ final class Checker {
         if let other = leaders[term], other != member.id {
             try fail("G1", "members \(other.slot) and \(member.slot) both lead term \(term)")
         }
+        if leaders[term] == nil, let configuration = member.process?.core.configuration {
+            let electors = configuration.voters.filter { $0 == member.id || votes[VoteKey(member: $0, term: term)] == member.id }
+            if electors.count < configuration.majority {
+                try fail("G1", "member \(member.slot) leads term \(term) without the votes of a majority")
+            }
+        }
         leaders[term] = member.id
         guard let newest = committedIn.lastIndex(where: { $0 < term }) else { return }
         let index = LogIndex(UInt64(newest) + 1)

@@ -9,14 +9,15 @@ enum KnownKills {
 
     static let seeds: [Mutant: [UInt64]] = [
         .campaignsUnsynced: [9, 143, 160],
-        .comparesLogsByIndexOnly: [43, 45, 64],
-        .wantsTermAndIndex: [64, 79, 107],
-        .onlyMembersVote: [69, 78, 162],
-        .conflictSurvivesInstall: [322, 355, 379],
+        .comparesLogsByIndexOnly: [64, 79, 81],
+        .wantsTermAndIndex: [79, 107, 441],
+        .onlyMembersVote: [25, 69, 78],
+        .conflictSurvivesInstall: [155, 158, 283],
         .neverOffersAgain: [128, 143, 220],
         .installRacesApplying: [99, 333, 524],
         .ignoresOutdatedLeaders: [42, 284, 525],
         .copiesKeepIdentity: [23, 252, 271],
-        .votesTwiceForTransfer: [18, 43, 97],
+        .votesTwiceForTransfer: [18, 97, 126],
+        .forgetsVoteInPreVote: [45, 47, 63],
     ]
 }

@@ -29,13 +29,13 @@ struct MutantRecord {
     static func of(_ mutant: Mutant) -> MutantRecord {
         switch mutant {
         case .answersVoteBeforeDurable: MutantRecord(.a, "thesis §3.8; willemt DAOS-333", "W1", "W4")
-        case .forgetsVoteInPreVote: MutantRecord(.scripted, "canonical#196", "W4")
+        case .forgetsVoteInPreVote: MutantRecord(.b, "canonical#196", "W4")
         case .countsPreVoteAsVote: MutantRecord(.a, "canonical 0ed45532", "G1")
         case .votesTwiceForTransfer: MutantRecord(.c, "cowsql ad19f79a", "W4")
         case .campaignsUnsynced: MutantRecord(.b, "canonical a54636bf, #386", "W2", "G3")
         case .comparesLogsByIndexOnly: MutantRecord(.b, "thesis §3.6.1", "G3")
         case .wantsTermAndIndex: MutantRecord(.b, "hashicorp 441bd09, openraft a48a3282", "L1")
-        case .countsLateVotes: MutantRecord(.scripted, "cowsql df9cd476, fdce566b", "G1")
+        case .countsLateVotes: MutantRecord(.b, "cowsql df9cd476, fdce566b", "G1")
         case .countsLearners: MutantRecord(.a, "willemt c4de21e", "W10", "W3")
         case .commitsEarlierTerms: MutantRecord(.a, "canonical 524f7354", "W3", "G3")
         case .majorityOffByOne: MutantRecord(.a, "hashicorp 163a55f", "W3")

@@ -30,7 +30,8 @@ struct MutantTable {
         let kills = runs.map { Int($0.seed - options.first) + 1 }
         let invariants = Set(runs.compactMap(\.violation?.invariant))
         let isIntended = !invariants.isDisjoint(with: record.invariants)
-        let isCaught = record.isScripted ? isCaughtByScript(mutant) : kills.count >= 3 && isIntended
+        var isCaught = record.isScripted ? isCaughtByScript(mutant) : kills.count >= 3 && isIntended
+        if ScriptedCases.alsoSearched.contains(mutant), !isCaughtByScript(mutant) { isCaught = false }
         let seen = !searches ? "" : kills.isEmpty ? "no kill in \(seeds)" : "\(kills[0])/\(kills.count > 2 ? "\(kills[2])" : "-")"
         let verdict = isCaught ? (record.isScripted ? "(by script)" : "") : isIntended ? "TOO FEW" : "SURVIVED, expected \(record.invariants)"
         print("\(mutant.rawValue) \(padded("\(mutant)", to: 32)) \(padded(record.seenIn, to: 34)) \(record.grade.rawValue) "

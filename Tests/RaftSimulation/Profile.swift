@@ -22,6 +22,8 @@ struct Profile {
 
     var networkDelayMax: Int
     var delayShape: DelayShape
+    /// The chance that a vote, or a request for one, is delayed by up to eight election timeouts.
+    var lateVotePermille: Int
     var dropPermille: Int
     var duplicatePermille: Int
     var partitionPermille: Int
@@ -156,6 +158,8 @@ struct Profile {
         fillsDisksAtTheEnd = spaceDraw.chance(500)
         var turnDraw = Stream(seed: seed, purpose: 12)
         settings.followersTakeTurns = turnDraw.chance(300)
+        var voteDraw = Stream(seed: seed, purpose: 21)
+        lateVotePermille = voteDraw.chance(focus == .election ? 700 : 150) ? voteDraw.int(in: 200...800) : 0
         lean(&draw)
         // A second loss before the first is made good could take away what was committed; changing voters too.
         if voters < 3 { lossPermille = 0 }

@@ -6,6 +6,7 @@ struct Restriction: Sendable {
     enum Feature: String, CaseIterable, Sendable {
         case drop, duplicate, delay, diskDelay = "disk-delay", diskStall = "disk-stall", applyDelay = "apply-delay"
         case skew, snapshots, transfers, reads, changes, bursts, clients, window, endFaults = "end-faults", fullDisks = "full-disks"
+        case lateVotes = "late-votes"
     }
 
     var without: [Feature] = []
@@ -48,6 +49,7 @@ extension Profile {
         case .drop: dropPermille = 0
         case .duplicate: duplicatePermille = 0
         case .delay: networkDelayMax = 0
+        case .lateVotes: lateVotePermille = 0
         case .diskDelay: diskLatencyMax = 0
         case .diskStall:
             diskStallPermille = 0

@@ -3,6 +3,9 @@ import Raft
 /// Bugs that chance seldom shows, because another rule hides them: each has a script of its own that tells the
 /// rule from its absence.
 enum ScriptedCases {
+    /// Both the search and a script must catch these bugs.
+    static let alsoSearched: [Mutant] = [.forgetsVoteInPreVote, .countsLateVotes]
+
     /// Whether the rule that the mutant breaks is kept. With no mutant switched on it must be.
     static func isKept(_ rule: Mutant, with mutant: Mutant?) throws(RestoreError) -> Bool {
         switch rule {

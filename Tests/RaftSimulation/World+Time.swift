@@ -22,6 +22,7 @@ extension World {
             if timerDraw.chance(isHealed ? 0 : profile.clockSkewPermille) { ticks = timerDraw.chance(500) ? 0 : ticks + 1 }
             if member.disk.queue.isEmpty { try noticeSpace(at: member) }
             for _ in 0..<ticks { try step(member, .tick) }
+            if member.process?.core.isLeader == true { try step(member, .probeDisk) }
         }
         try drain()
     }
