@@ -18268,6 +18268,12 @@ components:
             - string
             - "null"
           description: "A problem that an online member reports: storage (it cannot write its log), slow_disk, recovering or out_of_service."
+        disk_stalled:
+          type: boolean
+          description: "True if the trouble is slow_disk, and the member has been unable to take new changes for 4 seconds. Absent otherwise."
+        reached_through:
+          type: string
+          description: "The voter through which the responding member reaches this member. Present only while their direct link is broken."
       description: "The status of a member. Unknown values are null."
     MemberUseReport:
       type: object
