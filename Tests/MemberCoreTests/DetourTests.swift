@@ -1,5 +1,6 @@
 import Raft
 import Testing
+import TrustStore
 
 @testable import MemberCore
 
@@ -9,15 +10,27 @@ struct DetourTests {
         Message(from: Fixtures.id(from), to: Fixtures.id(to), term: Term(1), body: body)
     }
 
-    /// Member 1 receives the message. Member 2 leads, and members 4 and 5 do not vote.
+    private func routed(_ frame: PeerFrame, from: Int, to: Int) -> PeerFrame {
+        .routed(frame, from: Fixtures.id(from), to: Fixtures.id(to))
+    }
+
+    /// Both formats must have the same outcome.
     private func outcome(_ message: Message, from peer: Int) -> String {
+        let result = outcome(.detoured(message), from: peer)
+        #expect(outcome(.routed(.raft(message), from: message.from, to: message.to), from: peer) == result)
+        return result
+    }
+
+    /// Member 1 receives the frame. Member 2 leads, and members 4 and 5 do not vote.
+    private func outcome(_ frame: PeerFrame, from peer: Int) -> String {
+        guard let detoured = frame.unwrapped else { return "not on a detour" }
         let context = Fixtures.context(members: 5)
         context.raft.leader = Fixtures.id(2)
         context.raft.configuration = Configuration(voters: [1, 2, 3].map(Fixtures.id))
         var detours = Detours()
         var effects = Effects()
-        if detours.received(message, from: Fixtures.id(peer), context, &effects) { return "handled" }
-        return (1...5).flatMap { effects.frames(to: $0) } == [.detoured(message)] ? "passed on" : "dropped"
+        if detours.received(detoured, from: Fixtures.id(peer), context, &effects) { return "handled" }
+        return (1...5).flatMap { effects.frames(to: $0) } == [frame] ? "passed on" : "dropped"
     }
 
     @Test("a voter passes on only a sender's own messages to or from the leader")
@@ -41,6 +54,45 @@ struct DetourTests {
     func verifier() {
         #expect(VerifierFrame(.detoured(message(from: 4, to: 2)), term: Term(1)) == .heard)
         #expect(VerifierFrame(.detoured(message(from: 4, to: 2)), term: .zero) == .ignored)
+    }
+
+    @Test("a verifier's change or request for a transfer is not passed on")
+    func verifierChange() {
+        for frame in [PeerFrame.proposal(Fixtures.revocation(1).encode()), .transfer(to: nil)] {
+            #expect(VerifierFrame(routed(frame, from: 4, to: 2), term: Term(1)) == .ignored)
+        }
+    }
+
+    @Test("a frame that belongs to one connection, or is on a detour already, takes none")
+    func connectionFrames() {
+        #expect(outcome(routed(.relayAsked, from: 2, to: 1), from: 3) == "handled")
+        for frame in [PeerFrame.fenced("no"), .reached(at: []), .detoured(message(from: 4, to: 1))] {
+            #expect(outcome(routed(frame, from: 2, to: 1), from: 3) == "dropped")
+        }
+    }
+
+    @Test("a member sends only Raft's messages on the detour of a leader at feature level 5")
+    func olderLeader() throws {
+        let context = Fixtures.context(of: 2)
+        var detours = Detours()
+        var effects = Effects()
+        let heartbeat = try #require(PeerFrame.detoured(message(from: 1, to: 2)).unwrapped)
+        _ = detours.received(heartbeat, from: Fixtures.id(3), context, &effects)
+        let reply = message(from: 2, to: 1)
+        var list: [Effect] = [.send(.raft(reply), to: Fixtures.id(1)), .send(.relayAsked, to: Fixtures.id(1))]
+        detours.reroute(&list, from: context.id)
+        for effect in list { effects.append(effect) }
+        #expect(effects.frames(to: 3) == [.detoured(reply)] && effects.frames(to: 1) == [.relayAsked])
+        #expect(detours.completeRoutes.isEmpty)
+    }
+
+    @Test("nested routed frames are malformed")
+    func nesting() {
+        var bytes: [UInt8] = []
+        routed(routed(.relayAsked, from: 1, to: 2), from: 1, to: 2).encode(into: &bytes)
+        #expect(throws: PeerFrameError.malformed(kind: 28)) {
+            try PeerFrame(decoding: Array(bytes.dropFirst(PeerFrame.lengthBytes)))
+        }
     }
 
     @Test("the frame survives the wire")

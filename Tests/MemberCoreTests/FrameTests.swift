@@ -44,6 +44,7 @@ struct FrameTests {
         .audit(.gaps(AuditGaps([LogIndex(1)...LogIndex(4), LogIndex(9)...LogIndex.max]))), .audit(.request(LogIndex(2)...LogIndex(7))),
         .audit(.page(AuditBackfillTests.page)), .audit(.unavailable),
         .staleMembers(StaleMembers(commitIndex: LogIndex(7), boundMilliseconds: 5_000, members: [member, other])),
+        .routed(.reportWanted(LogIndex(7)), from: member, to: other), .routed(.relayAsked, from: other, to: member),
     ]
 
     static func encoded(_ frames: [PeerFrame]) -> [UInt8] {
