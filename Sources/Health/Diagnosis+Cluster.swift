@@ -77,6 +77,14 @@ extension Diagnosis {
                 detail: "\(detail): changes wait for the disks of \(slowNames.joined(separator: ", "))",
                 advice: "see the checks of these members", alarm: "a-disk-is-slow")
         }
+        let relays: [String] = online.compactMap(\.reachedThrough)
+        if spare > 0, relays.count >= spare {
+            return Finding(
+                check: "quorum", outcome: .warning,
+                detail:
+                    "\(detail): it depends on \(Set(relays).sorted().joined(separator: ", ")), because a link is broken",
+                advice: "repair the link before you stop or remove a voter", alarm: "members-do-not-reach-each-other")
+        }
         if spare > 0 { return Finding(check: "quorum", outcome: .good, detail: "\(detail): \(spare) may fail") }
 
         let advice =

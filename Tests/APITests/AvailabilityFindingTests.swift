@@ -35,7 +35,7 @@ struct AvailabilityFindingTests {
     @Test("a detour does not hide the broken link")
     func detour() {
         let status = status(1, ["reached_through": "m2"])
-        #expect(outcomes(status) == [.good, .warning])
+        #expect(outcomes(status) == [.warning, .warning])
         #expect(Diagnosis(now: 0).reachability([("m3", .success(status))]).map(\.detail) == ["cannot reach m1"])
     }
 }

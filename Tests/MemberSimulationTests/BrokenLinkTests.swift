@@ -65,6 +65,22 @@ struct BrokenLinkTests {
         #expect(cluster.membersAccepting("t1").isEmpty && cluster.coverage[.changeTookDetour] == 0)
     }
 
+    @Test("the voter of a detour may not stop, and is demoted only after the link works again")
+    func relayStays() {
+        let relay = followers[1]
+        cluster.crash(cluster[.replica(0)])
+        breakLink(to: followers[0].machine)
+        cluster.run(for: .seconds(5))
+        cluster.calls.propose(ChangeMember(relay.machine.id, role: .replica), on: relay)
+        let since = relay.now
+        cluster.run(for: .seconds(10))
+        #expect(leader.core.voters.count == 3 && cluster.membersAccepting("t0").count == 5)
+        #expect(relay.query { $0.obstacleToStopping(reportsSince: since, at: $1) }?.contains("links") == true)
+        cluster.network.heal()
+        cluster.run(for: .seconds(10))
+        #expect(leader.core.voters.count == 2 && cluster.violation == nil)
+    }
+
     @Test("the leader takes no change from a verifier, even if a voter passes it on")
     func changeOfVerifier() {
         for (token, author) in [("t1", cluster[.verifier(0)]), ("t2", cluster[.replica(0)])] {

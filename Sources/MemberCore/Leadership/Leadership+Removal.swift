@@ -7,11 +7,7 @@ extension Leadership {
     /// Returns an explanation if removing a voter would leave no quorum, as far as this member knows. Raft checks the
     /// change again on the leader.
     static func obstacle(toRemoving member: MemberID, _ reports: ReportTable, _ context: MemberContext) -> String? {
-        func isOnline(_ id: MemberID) -> Bool {
-            if id == context.id { return true }
-            // A detour may lead through the member that is removed.
-            return reports.recent(of: id, now: context.now) != nil && reports.detour(to: id, context) == nil
-        }
+        func isOnline(_ id: MemberID) -> Bool { id == context.id || reports.recent(of: id, now: context.now) != nil }
         guard context.isVoter(member) else { return nil }
         let voters = context.raft.configuration.voters
         let offline = voters.filter { !isOnline($0) }
@@ -42,6 +38,12 @@ extension Leadership {
             return
                 "removing \(context.name(of: member)) would leave no quorum, because \(context.names(of: impaired)) cannot "
                 + "commit changes; run `credence doctor`, and repair that first"
+        }
+        let detoured = reachable.filter { !impaired.contains($0) && reports.detour(to: $0, context) != nil }
+        guard member == context.id || reachable.count - impaired.count - detoured.count >= majority else {
+            return
+                "removing \(context.name(of: member)) would leave no quorum, because this member has no direct link to "
+                + "\(context.names(of: detoured)); repair that link first"
         }
         return nil
     }

@@ -23,9 +23,27 @@ extension Leadership {
                 "stopping \(name) would leave \(remaining) of \(voters.count) voters available, which is not a quorum; "
                 + "\(remedy(for: unavailable, reports, context)), or stop the process with SIGTERM"
         }
+        let available: [MemberID] = context.otherVoters.filter { !unavailable.contains($0) }
+        guard canElectLeader(among: available, reports, context) else {
+            return
+                "stopping \(name) would leave no quorum, because \(context.names(of: available)) do not all reach each other; "
+                + "run `credence doctor` and repair their links first, or stop the process with SIGTERM"
+        }
         guard context.state.featureLevel < MemberTrouble.stoppingLevel else { return nil }
         return "until every member is upgraded, \(name) cannot tell whether another voter is stopping too; "
             + "stop the process with SIGTERM"
+    }
+
+    /// An election needs a voter with direct links to a majority. A link counts unless a member reports that it is broken.
+    private static func canElectLeader(among voters: [MemberID], _ reports: ReportTable, _ context: MemberContext)
+        -> Bool
+    {
+        func hears(_ member: MemberID, _ other: MemberID) -> Bool {
+            member == other || reports.connectivity(of: member)?.hears.contains(other) != false
+        }
+        return voters.contains { candidate in
+            voters.count { hears(candidate, $0) && hears($0, candidate) } >= context.raft.configuration.majority
+        }
     }
 
     private static func remedy(for unavailable: [MemberID], _ reports: ReportTable, _ context: MemberContext) -> String

@@ -188,11 +188,12 @@ struct Leadership {
         let lastContact = max(reports.direct[record.id]?.at ?? tenure.since, tenure.since)
         // A member that has stored the log may still be busy applying it, and would then not answer heartbeats.
         let isCaughtUp = peer?.isCaughtUp == true && hasAppliedLog(record.id, reports, context)
-        let couldVote = isCaughtUp && reports.detour(to: record.id, context) == nil
+        // Votes take no detour, and the step may remove the voter in between.
+        let supportsQuorum = peer?.isActive == true && context.routes[record.id] == nil
         let hasCommittedEntries = (peer?.match ?? .zero) >= context.raft.commitIndex
         return VoterPlan.Candidate(
             id: record.id, role: record.role, isLeaving: record.isLeaving, isVoter: context.isVoter(record.id),
-            isLeader: isSelf, isCaughtUp: couldVote, isActive: isSelf || peer?.isActive == true,
+            isLeader: isSelf, isCaughtUp: isCaughtUp, isActive: isSelf || supportsQuorum,
             isInStep: isSelf || hasCommittedEntries, silence: isSelf ? .zero : context.now - lastContact)
     }
 
