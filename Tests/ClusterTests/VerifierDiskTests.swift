@@ -45,6 +45,13 @@ extension ClusterTests {
             #expect(Files.text(verifier.log).contains("no space left"))
             #expect(try await verifier.isReady())
             #expect(try await statuses() == [401, 200])
+            let checked = try await verifier.operate("audit", "verify")
+            #expect(
+                checked.exitCode == 0 && checked.transcript.contains("entries are left out"), "\(checked.transcript)")
+            #expect(try await verifier.callLocally("GET", "/1.0/audit?before=100000&limit=5").status == 200)
+            _ = try await eventually("the member list names the verifier's disk") {
+                try await voter.operate("cluster", "list").output.contains("Verifies tokens from memory") ? true : nil
+            }
 
             try await cluster.kill(verifier)
             try await disk.makeRoom()

@@ -14,6 +14,10 @@ package struct AuditHeadFields: Fields {
     package let trouble = NullableField("trouble", .string)
     /// The number of requests that this member denied because the caller lacked a scope.
     package let refusedCalls = Field("refused_calls", .integer)
+    package let unstored = OptionalField(
+        "unstored", .integer,
+        "The number of later entries that a verifier holds only in memory, because its disk is full. Absent if there are none."
+    )
     package let missing = OptionalField(
         "missing", .objects(AuditGapFields.self), "The entries that this member lacks. Absent if it has all of them.")
 

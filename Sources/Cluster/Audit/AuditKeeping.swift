@@ -128,6 +128,6 @@ extension AuditKeeping {
     func span() -> AuditSpan {
         side.finish()
         let gaps: AuditGaps = archive.gaps(with: log)
-        return AuditSpan(gaps: gaps, archivedThrough: archive.archivedThrough, trouble: trouble)
+        return AuditSpan(gaps: gaps, archivedThrough: archive.archivedThrough, trouble: trouble, stored: ChainPoint(position: log.lastPosition, chain: log.lastChain))
     }
 }

@@ -21,14 +21,18 @@ package struct AuditHead: Sendable, Equatable {
     package let archivedThrough: LogIndex
     /// Why the archive cannot be written at the moment, if so.
     package let trouble: String?
+    /// The number of entries after `end` that a verifier has applied, but cannot store.
+    package let unstoredCount: Int
 }
 
 extension Member {
     package func auditHead() async throws(AuditError) -> AuditHead {
-        let end = await driver.ask { core, _ in ChainPoint(position: core.applied.position, chain: core.applied.digest.chain) }
-        guard let span = await storage.auditSpan() else { throw .stopping }
+        let applied = await driver.ask { core, _ in ChainPoint(position: core.applied.position, chain: core.applied.digest.chain) }
+        guard let span = await storage.auditSpan(through: applied.position.index) else { throw .stopping }
+        let end: ChainPoint = span.stored.position.index < applied.position.index ? span.stored : applied
         return AuditHead(
-            end: end, gaps: span.gaps, archivedThrough: span.archivedThrough, trouble: span.trouble)
+            end: end, gaps: span.gaps, archivedThrough: span.archivedThrough, trouble: span.trouble,
+            unstoredCount: end.position.index.distance(to: applied.position.index))
     }
 
     package func auditLoss(byRemoving member: MemberID) async -> AuditLoss? {

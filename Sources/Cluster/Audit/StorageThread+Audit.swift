@@ -6,6 +6,8 @@ struct AuditSpan: Sendable {
     let gaps: AuditGaps
     let archivedThrough: LogIndex
     let trouble: String?
+    /// The end of the log on disk.
+    let stored: ChainPoint
 }
 
 extension StorageThread {
@@ -14,8 +16,7 @@ extension StorageThread {
         after: LogIndex, through last: LogIndex, countMax: Int, bytesMax: Int
     ) async -> Result<AuditSource, StorageError>? {
         await ask { worker in
-            // A verifier applies entries before it writes them.
-            if last > worker.log.lastIndex { worker.drain() }
+            worker.writeBacklog(through: last)
             do throws(StorageError) {
                 return .success(try worker.audit.source(after: after, through: last, countMax: countMax, bytesMax: bytesMax))
             } catch {
@@ -24,7 +25,17 @@ extension StorageThread {
         }
     }
 
-    func auditSpan() async -> AuditSpan? {
-        await ask { $0.audit.span() }
+    func auditSpan(through applied: LogIndex) async -> AuditSpan? {
+        await ask { worker in
+            worker.writeBacklog(through: applied)
+            return worker.audit.span()
+        }
+    }
+}
+
+extension StorageWorker {
+    /// A verifier applies entries before it writes them. On a full disk, they stay unwritten.
+    fileprivate func writeBacklog(through applied: LogIndex) {
+        if applied > log.lastIndex { drain() }
     }
 }

@@ -28,6 +28,9 @@ extension Member {
     }
 
     private func describeRemoval(at index: LogIndex) async throws(AuditError) -> String {
+        guard try await auditHead().unstoredCount == 0 else {
+            return "this verifier cannot store its newest entries; free space on its disk without restarting it"
+        }
         let run: AuditRun? = try await auditRun(
             after: index.previous, through: index, countMax: 1, bytesMax: Self.bytesPerRead)
         guard let entry = run?.records.first?.entry, let command = try? Command(decoding: entry.payload) else {

@@ -29,6 +29,8 @@ struct WriteBacklog {
     private var entryCount: Int = 0
     private var byteCount: Int = 0
 
+    var isEmpty: Bool { reported.isEmpty }
+
     mutating func add(_ operation: StorageOperation, _ context: MemberContext) {
         guard context.setup.isVerifier else { return }
         awaited.append(

@@ -10,6 +10,11 @@ extension MemberCore {
     func stop() {
         guard !context.lifecycle.isStopped else { return }
         context.lifecycle.isStopped = true
+        if !backlog.isEmpty, context.storageTrouble != nil || context.diskPace != .normal {
+            effects.logWarning(
+                "this verifier is stopping with changes that are not on its disk",
+                ["applied": "\(context.appliedIndex)"])
+        }
         reads.withdrawFreshness(&effects)
         effects.append(.setLifecycle(context.lifecycle))
         failAllCalls(with: .stopping)

@@ -55,9 +55,13 @@ extension MemberCore {
     }
 
     private func checkDisk() {
-        context.diskPace = DiskPace(
+        let pace = DiskPace(
             awaited: context.setup.tick * raft.oldestWriteTicks, backlogged: backlog.age(now: context.now),
             electionTimeout: context.setup.tick * raft.settings.electionTicks)
+        if pace == .stalled, context.diskPace != .stalled {
+            effects.logWarning("the disk has stalled, so this member cannot take new changes")
+        }
+        context.diskPace = pace
         if context.raft.isLeader, context.state.supports(.diskProbes) { step(.probeDisk) }
     }
 

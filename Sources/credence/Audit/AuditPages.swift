@@ -29,6 +29,10 @@ struct AuditPages {
         guard let chain = Hex.decode(head.chain) else {
             throw Self.strange
         }
+        if let count = head.unstored {
+            Terminal.error(
+                "WARNING: the newest \(count) entries are left out, because this verifier cannot write them to its disk. Free space without restarting it, and run this command again.")
+        }
         return Head(index: head.index, chain: chain, missing: MissingAuditEntries(head))
     }
 

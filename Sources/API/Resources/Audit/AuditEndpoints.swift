@@ -37,6 +37,7 @@ enum AuditEndpoints {
             body.fromIndex = Int64(clamping: head.fromIndex.rawValue)
             body.archivedThrough = Int64(clamping: head.archivedThrough.rawValue)
             body.trouble = head.trouble
+            if head.unstoredCount > 0 { body.unstored = Int64(head.unstoredCount) }
             body.refusedCalls = Int64(clamping: exchange.settings.counters.refusedCallsCount)
             body.missing = describe(head.gaps)
             return .sync(body.json)

@@ -39,13 +39,22 @@ struct MemberDescription {
         return own?.isLeader == true ? ["database-leader", "database"] : ["database"]
     }
 
+    private var diskFault: String? {
+        switch own?.trouble {
+        case .storage: "cannot write to its disk"
+        case .stalledDisk: "its disk has stalled"
+        default: nil
+        }
+    }
+
     private var message: String {
         if record.isLeaving { return "Leaving the cluster" }
-        if own?.trouble == .stalledDisk { return "Not storing changes: its disk has stalled" }
         if isOnline, let age = own?.ageMilliseconds, age > UInt64(clamping: stalenessMax) {
-            return "Rejecting tokens and writes: no contact with a quorum for \(age / 1000)s"
+            return "Rejecting tokens and writes: \(diskFault ?? "no contact with a quorum for \(age / 1000)s")"
         }
-        if own?.trouble == .storage { return "Rejecting writes: cannot write to its disk" }
+        if let diskFault { return record.isVerifier ? "Verifies tokens from memory: \(diskFault)" : "Rejecting writes: \(diskFault)" }
+        if record.isVerifier, own?.trouble == .slowDisk { return "Verifies tokens from memory: its disk is slow or has stalled" }
+        if let voter = own?.reachedThrough { return "Reachable only through \(voter)" }
         if isOnline { return record.isVerifier ? "Verifies tokens only" : "Fully operational" }
         guard let silence = own?.lastContactMilliseconds else { return "No heartbeat yet" }
         return "No heartbeat for \(silence / 1000)s"
