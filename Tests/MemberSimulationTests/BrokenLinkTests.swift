@@ -81,6 +81,17 @@ struct BrokenLinkTests {
         #expect(leader.core.voters.count == 2 && cluster.violation == nil)
     }
 
+    @Test("either end of the broken link can be demoted", arguments: [true, false])
+    func demotion(ofLeader: Bool) {
+        let machine = ofLeader ? leader.machine : followers[0].machine
+        cluster.crash(cluster[.replica(0)])
+        breakLink(to: followers[0].machine)
+        cluster.run(for: .seconds(5))
+        cluster.calls.propose(ChangeMember(machine.id, role: .replica), on: leader)
+        cluster.run(for: .seconds(10))
+        #expect(cluster.leader?.core.voters.contains(machine.id) == false && cluster.membersAccepting("t0").count == 5)
+    }
+
     @Test("the leader takes no change from a verifier, even if a voter passes it on")
     func changeOfVerifier() {
         for (token, author) in [("t1", cluster[.verifier(0)]), ("t2", cluster[.replica(0)])] {

@@ -189,12 +189,14 @@ struct Leadership {
         // A member that has stored the log may still be busy applying it, and would then not answer heartbeats.
         let isCaughtUp = peer?.isCaughtUp == true && hasAppliedLog(record.id, reports, context)
         // Votes take no detour, and the step may remove the voter in between.
-        let supportsQuorum = peer?.isActive == true && context.routes[record.id] == nil
+        let isDetoured = peer?.isActive == true && context.routes[record.id] != nil
+        let supportsQuorum = peer?.isActive == true && !isDetoured
         let hasCommittedEntries = (peer?.match ?? .zero) >= context.raft.commitIndex
         return VoterPlan.Candidate(
             id: record.id, role: record.role, isLeaving: record.isLeaving, isVoter: context.isVoter(record.id),
             isLeader: isSelf, isCaughtUp: isCaughtUp, isActive: isSelf || supportsQuorum,
-            isInStep: isSelf || hasCommittedEntries, silence: isSelf ? .zero : context.now - lastContact)
+            isInStep: isSelf || hasCommittedEntries, silence: isSelf ? .zero : context.now - lastContact,
+            isDetoured: isDetoured)
     }
 
     private static func hasAppliedLog(_ member: MemberID, _ reports: ReportTable, _ context: MemberContext) -> Bool {

@@ -22,6 +22,8 @@ struct VoterPlan {
         var isInStep = true
         /// How long nothing was heard of it, as far as this leader can tell.
         var silence: Duration = .zero
+        /// True if it responds only through another voter. It then does not count as active.
+        var isDetoured: Bool = false
 
         fileprivate var maySupport: Bool { !isLeaving && role != .replica }
     }
@@ -102,7 +104,9 @@ struct VoterPlan {
 
     /// Who is away before who is here, and the leader last.
     private func demotion(of candidates: [Candidate]) -> Step? {
-        let sorted = candidates.filter { canDemote(isActive: $0.isActive) }.sorted { rank($0) < rank($1) }
+        // The leader only transfers leadership. Its successor may have a direct link to the voters behind a detour.
+        let detoured: Int = voters.count(where: \.isDetoured)
+        let sorted = candidates.filter { canDemote(isActive: $0.isActive, alsoCounting: $0.isLeader ? detoured : 0) }.sorted { rank($0) < rank($1) }
         guard let first = sorted.first else { return nil }
         guard first.isLeader else { return .demote(first.id) }
         let heirs = voters.filter { !$0.isLeader && $0.isActive && $0.isInStep && $0.maySupport }
@@ -128,8 +132,8 @@ struct VoterPlan {
         }
     }
 
-    private func canDemote(isActive: Bool) -> Bool {
+    private func canDemote(isActive: Bool, alsoCounting others: Int = 0) -> Bool {
         let remaining = votersCount - 1
-        return remaining > 0 && activeVoters - (isActive ? 1 : 0) > remaining / 2
+        return remaining > 0 && activeVoters + others - (isActive ? 1 : 0) > remaining / 2
     }
 }
