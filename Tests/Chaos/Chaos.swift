@@ -55,7 +55,7 @@ struct CommonOptions: ParsableArguments {
     private func makeNetwork() -> TestNetwork? {
         guard getuid() == 0 else { return nil }
         do {
-            return try TestNetwork(count: members + 1)
+            return try TestNetwork(count: members + 2)
         } catch {
             Report.say("SKIPPED: faults of the network; \(error)")
             return nil

@@ -1,6 +1,7 @@
 import Foundation
 
 /// Slows the members' disks with a preloaded library, and their network with a relay in front of each. It needs no netem.
+/// The library also stands in for DNS.
 final class Delays {
     private static let sources: String = URL(filePath: #filePath).deletingPathExtension().path
     private let directory: String
@@ -8,12 +9,18 @@ final class Delays {
 
     init(directory: String) throws {
         self.directory = directory
-        try Shell.run(["clang", "-shared", "-fPIC", "-o", "\(directory)/slow_sync.so", "\(Self.sources)/slow_sync.c"])
+        try Shell.run([
+            "clang", "-shared", "-fPIC", "-o", "\(directory)/slow_sync.so", "\(Self.sources)/slow_sync.c",
+            "\(Self.sources)/names.c",
+        ])
         try setRoundTrip(milliseconds: 0)
     }
 
     func environment(of slot: Int) -> [String: String] {
-        ["LD_PRELOAD": "\(directory)/slow_sync.so", "SYNC_DELAY_FILE": "\(directory)/sync-\(slot)"]
+        [
+            "LD_PRELOAD": "\(directory)/slow_sync.so", "SYNC_DELAY_FILE": "\(directory)/sync-\(slot)",
+            "DNS_FAULT_FILE": "\(directory)/dns-fault",
+        ]
     }
 
     /// Returns the address that the member must advertise.
@@ -29,7 +36,7 @@ final class Delays {
             let probe: String = "until exec 3<>/dev/tcp/\(parts[0])/\(port); do sleep 0.1; done"
             try Shell.run(entering + ["timeout", "120", "bash", "-c", probe])
         }
-        return "\(parts[0]):\(port)"
+        return "\(parts[0]).chaos.test:\(port)"
     }
 
     func setSync(milliseconds: Int, of slots: [Int]) throws {
@@ -37,6 +44,10 @@ final class Delays {
     }
 
     func setRoundTrip(milliseconds: Int) throws { try write(milliseconds, to: "round-trip") }
+
+    func breakDNS() throws { try write(1, to: "dns-fault") }
+
+    func repairDNS() { try? FileManager.default.removeItem(atPath: "\(directory)/dns-fault") }
 
     func end() { for relay in relays.values where relay.isRunning { kill(relay.processIdentifier, SIGKILL) } }
 

@@ -7,6 +7,9 @@ final class Fleet {
     let directory: String
     private(set) var network: TestNetwork?
     private(set) var names: [String] = []
+    private(set) var verifiers: [Int] = []
+    /// An ephemeral verifier joins at every start.
+    private var verifierTokens: [Int: String] = [:]
     private var processes: [Int: Process] = [:]
     private(set) var mounts: [String] = []
     private var onBtrfs: [Int] = []
@@ -58,6 +61,23 @@ final class Fleet {
         try awaitReady(slot)
     }
 
+    func addVerifier(isEphemeral: Bool, hasSmallDisk: Bool) throws {
+        let slot = names.count
+        names.append(isEphemeral ? "ephemeral" : "permanent")
+        verifiers.append(slot)
+        if hasSmallDisk {
+            _ = try SmallDisk.mount(at: data(slot), .tmpfs)
+            mounts.append(data(slot))
+        }
+        let token: String =
+            isEphemeral
+            ? try operate(0, "cluster", "add", names[slot], "--verifier", "--ephemeral")
+            : try operate(0, "cluster", "add", names[slot], "--verifier")
+        verifierTokens[slot] = token.trimmingCharacters(in: .whitespacesAndNewlines)
+        try start(slot)
+        try awaitReady(slot)
+    }
+
     /// Joins one more and does not wait for it.
     func addWithoutWaiting() throws {
         names.append("m\(names.count + 1)")
@@ -90,8 +110,13 @@ final class Fleet {
 
     /// - Parameter isLogRead: false: what it says goes into a pipe that is full soon.
     func start(_ slot: Int, arguments: [String] = [], isLogRead: Bool = true) throws {
-        let advertised: String = try delays?.relay(to: address(slot), in: network?.namespace(slot)) ?? address(slot)
-        var command = ["serve", "--data", data(slot), "--name", names[slot], "--listen", address(slot), "--advertise", advertised, "--encrypt-keystore", "false"]
+        var command = ["serve", "--data", data(slot), "--encrypt-keystore", "false"]
+        if let token = verifierTokens[slot] {
+            command += ["--join", token, "--listen-loopback", String(address(slot).split(separator: ":")[1])]
+        } else {
+            let advertised: String = try delays?.relay(to: address(slot), in: network?.namespace(slot)) ?? address(slot)
+            command += ["--name", names[slot], "--listen", address(slot), "--advertise", advertised]
+        }
         command = [binary] + command + arguments
         if let network { command = ["ip", "netns", "exec", network.namespace(slot)] + command }
         let process = Process()

@@ -1,7 +1,7 @@
 import Foundation
 import JOSE
 
-/// Measures for how long each member rejects a valid token. A member that does not respond is not counted.
+/// Measures for how long each member rejects a valid token.
 final class RejectionMeter {
     private let sockets: [String]
     private let token: String
@@ -28,8 +28,12 @@ final class RejectionMeter {
         }
     }
 
-    /// Returns the number of members that rejected the token during `work`.
-    @discardableResult func measure(_ fault: String, during work: () throws -> Void) rethrows -> Int {
+    /// Returns the members that rejected the token during `work`.
+    ///
+    /// - Parameter running: The members for which a missing response counts as a rejection.
+    @discardableResult func measure(_ fault: String, running: [Int] = [], during work: () throws -> Void) rethrows
+        -> Set<Int>
+    {
         let stop = StopFlag()
         let rejections = Gathered<(slot: Int, nanoseconds: UInt64)>()
         let threads: [DispatchSemaphore] = sockets.enumerated().map { slot, socket in
@@ -40,7 +44,8 @@ final class RejectionMeter {
                         "POST", "/1.0/tokens/verify", ["token": .string(token)], seconds: 1)?.metadata
                     let start: UInt64 = Clock.now()
                     Clock.pause(seconds: 0.1)
-                    if verdict?["valid"] == false { rejections.add((slot, Clock.now() - start)) }
+                    let isRejected: Bool = verdict?["valid"]?.boolValue.map(!) ?? running.contains(slot)
+                    if isRejected { rejections.add((slot, Clock.now() - start)) }
                 }
             }
         }
@@ -52,6 +57,6 @@ final class RejectionMeter {
         let row: Int = seconds.firstIndex { $0.fault == fault } ?? seconds.count
         if row == seconds.count { seconds.append((fault, sockets.map { _ in 0 })) }
         for (slot, nanoseconds) in rejections.all { seconds[row].byMember[slot] += Double(nanoseconds) / 1e9 }
-        return Set(rejections.all.map(\.slot)).count
+        return Set(rejections.all.map(\.slot))
     }
 }
