@@ -15300,6 +15300,10 @@ components:
         refused_calls:
           type: integer
           format: int64
+        unstored:
+          type: integer
+          format: int64
+          description: "The number of later entries that a verifier holds only in memory, because its disk is full. Absent if there are none."
         missing:
           type: array
           items:
