@@ -27,15 +27,25 @@ struct SideWorkTests {
         var state: TrustState
         var point: AppliedPoint
 
-        mutating func apply(_ changes: [any Change], telling worker: StorageWorker) {
+        mutating func apply(_ changes: [any Change], telling worker: StorageWorker, writesLogFirst: Bool = true) {
             var packed = PackedChanges()
+            var entries: [Entry] = []
             for change in changes {
                 let proposal = TrustStore.Proposal(
                     requestID: .random(), proposedAfter: point.position.index, actor: admin, change: change)
                 point.position = LogPosition(term: point.position.term, index: point.position.index.next)
                 let command = Command(proposal, stampedAtMilliseconds: state.appliedAtMilliseconds)
                 packed.append(contentsOf: state.apply(command, at: point.position.index).changes)
+                entries.append(
+                    Entry(
+                        index: point.position.index, term: point.position.term, kind: .command,
+                        payload: command.encode()))
             }
+            // The stopped member's log may already go beyond its state.
+            let operation = StorageOperation(
+                id: point.position.index.rawValue, entries: entries.filter { $0.index > worker.log.lastIndex })
+            worker.append(operation, featureLevel: state.featureLevel, drainLater: {})
+            if writesLogFirst { worker.drain() }
             worker.record(packed, through: point)
         }
 
@@ -71,6 +81,16 @@ struct SideWorkTests {
             let hasWaitedForFew = hasEnded
             applier.apply(Applier.many("many"), telling: worker)
             return !hasWaitedForFew && hasEnded
+        }
+    }
+
+    @Test("rows are stored only after their entries are in the log")
+    func logComesFirst() async throws {
+        try await withWorker { worker, applier, _ in
+            applier.apply(Array(Applier.many("early").prefix(100)), telling: worker, writesLogFirst: false)
+            let isStoredEarly = worker.isStateStored(through: applier.point.position.index)
+            worker.drain()
+            return !isStoredEarly && worker.isStateStored(through: applier.point.position.index)
         }
     }
 
