@@ -48,12 +48,12 @@ package struct Body<Declaration: Fields>: Sendable, Equatable {
     package var json: JSON { .object(object) }
 
     package static func name(of field: KeyPath<Declaration, some NamedField>) -> String {
-        FieldList<Declaration>.shared.declaration[keyPath: field].name
+        FieldList<Declaration>.shared[field].name
     }
 
     /// The JSON of a field. It is nil if the field is absent, and `.null` if the field is null.
     package subscript(field: KeyPath<Declaration, some NamedField>) -> JSON? {
-        object[fields.declaration[keyPath: field].name]
+        object[fields[field].name]
     }
 
     /// The error for a field of a request that breaks a rule, such as "requires with_descendants".
@@ -68,7 +68,7 @@ package struct Body<Declaration: Fields>: Sendable, Equatable {
 
     package subscript<Value>(dynamicMember key: KeyPath<Declaration, Field<Value>>) -> Value {
         get {
-            let field: Field<Value> = fields.declaration[keyPath: key]
+            let field: Field<Value> = fields[key]
             // Both readers reject a body without the field, so only our own code can read it before it is set.
             guard let value = read(field.name, field.kind) ?? field.absent else {
                 preconditionFailure("the field \(field.name) has not been set")
@@ -76,29 +76,29 @@ package struct Body<Declaration: Fields>: Sendable, Equatable {
             return value
         }
         set {
-            let field: Field<Value> = fields.declaration[keyPath: key]
+            let field: Field<Value> = fields[key]
             object[field.name] = field.kind.write(newValue)
         }
     }
 
     package subscript<Value>(dynamicMember key: KeyPath<Declaration, OptionalField<Value>>) -> Value? {
         get {
-            let field: OptionalField<Value> = fields.declaration[keyPath: key]
+            let field: OptionalField<Value> = fields[key]
             return read(field.name, field.kind)
         }
         set {
-            let field: OptionalField<Value> = fields.declaration[keyPath: key]
+            let field: OptionalField<Value> = fields[key]
             object[field.name] = newValue.map(field.kind.write)
         }
     }
 
     package subscript<Value>(dynamicMember key: KeyPath<Declaration, NullableField<Value>>) -> Value? {
         get {
-            let field: NullableField<Value> = fields.declaration[keyPath: key]
+            let field: NullableField<Value> = fields[key]
             return read(field.name, field.kind)
         }
         set {
-            let field: NullableField<Value> = fields.declaration[keyPath: key]
+            let field: NullableField<Value> = fields[key]
             object[field.name] = newValue.map(field.kind.write) ?? .null
         }
     }

@@ -1,7 +1,7 @@
 import JOSE
 
 /// A field of any kind, for code that needs only its JSON name.
-package protocol NamedField: Sendable {
+package protocol NamedField: AnyObject, Sendable {
     var name: String { get }
 }
 

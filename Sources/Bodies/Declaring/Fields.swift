@@ -36,16 +36,28 @@ protocol FieldSource {
 
 /// The fields of one declaration. Reflection finds them once for each type.
 final class FieldList<Declaration: Fields>: Sendable {
-    let declaration = Declaration()
     let all: [FieldDefinition]
+    /// The stored properties in the order in which they are in memory. `Included` takes no space there.
+    private let stored: [any NamedField]
 
     private init() {
-        all = Mirror(reflecting: declaration).children.flatMap { child in
+        let children = Mirror(reflecting: Declaration()).children
+        stored = children.compactMap { $0.value as? any NamedField }
+        precondition(MemoryLayout<Declaration>.size == stored.count * MemoryLayout<AnyObject>.stride)
+        all = children.flatMap { child in
             guard let source = child.value as? any FieldSource else {
                 preconditionFailure("\(Declaration.self).\(child.label ?? "") is not a field")
             }
             return source.definitions
         }
+    }
+
+    /// Finds a field by its offset. Applying the key path would copy the whole declaration, and retain each of its fields.
+    subscript<Kind: NamedField>(key: KeyPath<Declaration, Kind>) -> Kind {
+        guard let offset: Int = MemoryLayout<Declaration>.offset(of: key),
+            let field = stored[offset / MemoryLayout<AnyObject>.stride] as? Kind
+        else { preconditionFailure("the key path does not lead to a stored field of \(Declaration.self)") }
+        return field
     }
 
     static var shared: FieldList {

@@ -5,7 +5,7 @@ package import JOSE
 package enum CSVText {
     /// The names are those of the table, in lower case and with underscores.
     package static func of<Row>(_ columns: [Table.Column<Row>], rows: [Row]) -> String {
-        let names = columns.map { field($0.title.lowercased().replacing(" ", with: "_")) }
+        let names = columns.map { CSVCell.of($0.title.lowercased().replacing(" ", with: "_")) }
         return lines([names] + rows.map { row in columns.map { cell($0.value(row)) } })
     }
 
@@ -14,7 +14,7 @@ package enum CSVText {
     /// An object is one row, a list of objects one row each with the names that any of them has; anything else is one cell.
     package static func of(_ value: JSON) -> String {
         switch value {
-        case .object(let object): lines([object.names.map(field), object.members.map { cell($0.value) }])
+        case .object(let object): lines([object.names.map(CSVCell.of), object.members.map { cell($0.value) }])
         case .array(let rows):
             if rows.allSatisfy({ $0.objectValue != nil }) { table(rows) } else { lines(rows.map { [cell($0)] }) }
         default: cell(value)
@@ -24,7 +24,7 @@ package enum CSVText {
     private static func table(_ rows: [JSON]) -> String {
         var names: [String] = []
         for row in rows { for name in row.objectValue?.names ?? [] where !names.contains(name) { names.append(name) } }
-        return lines([names.map(field)] + rows.map { row in names.map { cell(row[$0]) } })
+        return lines([names.map(CSVCell.of)] + rows.map { row in names.map { cell(row[$0]) } })
     }
 
     private static func lines(_ rows: [[String]]) -> String {
@@ -34,27 +34,9 @@ package enum CSVText {
     private static func cell(_ value: JSON?) -> String {
         switch value {
         case nil, .null: ""
-        case .string(let text): field(text)
-        case .array(let elements) where elements.allSatisfy { $0.stringValue != nil }: field(elements.compactMap(\.stringValue).joined(separator: ","))
-        case let other?: field(other.encodedString)
+        case .string(let text): CSVCell.of(text)
+        case .array(let elements) where elements.allSatisfy { $0.stringValue != nil }: CSVCell.of(elements.compactMap(\.stringValue).joined(separator: ","))
+        case let other?: CSVCell.of(other.encodedString)
         }
-    }
-
-    /// A control character has no business in a cell; who wants the exact text asks for JSON.
-    private static func field(_ text: String) -> String {
-        let printable = Table.printable(text)
-        let safe = isFormula(printable) ? "'" + printable : printable
-        // Bytes, not characters: a comma or a quote followed by a combining mark is still a delimiter.
-        guard safe.utf8.contains(where: ",;\" ".utf8.contains) else { return safe }
-        return "\"" + safe.unicodeScalars.map { $0 == "\"" ? "\"\"" : String($0) }.joined() + "\""
-    }
-
-    /// Whether a spreadsheet would evaluate the cell (OWASP, "CSV Injection").
-    ///
-    /// Negative numbers and IDs that start with a hyphen stay unchanged: scripts read them, and they cannot call a function.
-    private static func isFormula(_ text: String) -> Bool {
-        guard let first = text.unicodeScalars.first(where: { !$0.properties.isWhitespace }) else { return false }
-        if first == "-", Double(text)?.isFinite == true || TokenIDText.isStandard(text) { return false }
-        return "=+-@＝＋－＠".unicodeScalars.contains(first)
     }
 }
