@@ -14154,6 +14154,12 @@ paths:
           schema:
             type: string
         -
+          name: totals
+          in: query
+          description: "Set to false to omit total and weeks, for which the member reads every item. Default: true."
+          schema:
+            type: string
+        -
           name: limit
           in: query
           description: "Maximum number of items to return, 1 to 5000. Default: 1000."
@@ -16775,18 +16781,20 @@ components:
             - string
             - "null"
           description: "The UTC day on which an OAuth client's previous secret was last used."
+        subject:
+          type: string
+          description: "Only for tokens."
       description: "A trusted item and its expiry time."
     ExpiryPage:
       type: object
       required:
-        - total
-        - weeks
         - items
         - next_after
       properties:
         total:
           type: integer
           format: int64
+          description: "Absent only with totals=false."
         weeks:
           type: array
           items:
@@ -16794,7 +16802,7 @@ components:
             items:
               type: integer
               format: int64
-          description: "For each coming week: the number of expiring items that are renewed automatically, and of the others."
+          description: "For each coming week: the number of expiring items that are renewed automatically, and of the others. Absent only with totals=false."
         items:
           type: array
           items:

@@ -30,7 +30,7 @@ struct TableIndexTests {
             #expect(Array(state.tokens(withNameOrID: text, after: expected.first)) == Array(expected.dropFirst()))
         }
         let byExpiry: [NamedTokenRecord] = sorted.sorted { ($0.expiresAt, $0.id) < ($1.expiresAt, $1.id) }
-        #expect(Array(state.tokensByExpiry(after: 20)) == byExpiry.filter { $0.expiresAt > 20 })
+        #expect(Array(state.tokensByExpiry(from: 21)) == byExpiry.filter { $0.expiresAt > 20 })
         #expect(Array(state.namedTokens.records(.expiry, in: .min...19)) == byExpiry.filter { $0.expiresAt < 20 })
     }
 

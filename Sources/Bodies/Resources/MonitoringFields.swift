@@ -45,10 +45,11 @@ package struct MetricsHistoryFields: Fields {
 package struct ExpiryPageFields: Fields {
     package static let summary: String = "One page of trusted items, by expiry time."
 
-    package let total = Field("total", .integer)
-    package let weeks = Field(
+    package let total = OptionalField("total", .integer, "Absent only with totals=false.")
+    package let weeks = OptionalField(
         "weeks", .array(.array(.integer)),
-        "For each coming week: the number of expiring items that are renewed automatically, and of the others.")
+        "For each coming week: the number of expiring items that are renewed automatically, and of the others. Absent only with totals=false."
+    )
     package let items = Field("items", .objects(ExpiringItemFields.self))
     package let nextAfter = NullableField(
         "next_after", .string, "The value of after for the next page, or null on the last page.")
@@ -68,6 +69,7 @@ package struct ExpiringItemFields: Fields {
     package let renewalStatus = OptionalField(
         "renewal_status", .values(RenewalStatus.self), "Only for client certificates.")
     package let use = Included<ClientUseFields>()
+    package let subject = OptionalField("subject", .string, "Only for tokens.")
 
     package init() {}
 }

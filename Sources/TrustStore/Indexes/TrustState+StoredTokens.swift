@@ -15,10 +15,11 @@ extension TrustState {
         return tokensByCreation(after: last)
     }
 
-    /// Stored tokens that expire after `time`, sorted by expiry time and then by ID. Keys without an expiry are omitted.
-    package func tokensByExpiry(after time: Int64) -> AnySequence<NamedTokenRecord> {
-        let nextSecond: Int64 = time == .max ? .max : time + 1
-        return namedTokens.records(.expiry, in: nextSecond...Int64.max)
+    /// Stored tokens that expire at or after `time`, sorted by expiry time and then by ID. Keys without an expiry are omitted.
+    ///
+    /// - Parameter id: skips the tokens up to this ID among those that expire exactly at `time`.
+    package func tokensByExpiry(from time: Int64, afterID id: String = "") -> AnySequence<NamedTokenRecord> {
+        namedTokens.records(.expiry, from: time, afterID: id)
     }
 
     /// False if no stored token has this name or subject. This costs much less than building an empty list.

@@ -98,6 +98,15 @@ package struct TokenTable: Sendable {
         return AnySequence(walk.lazy.prefix { ranks.contains($0.rank) }.compactMap { packed[$0.slot] })
     }
 
+    /// The records that follow this rank and ID in an index that `ignoresCreation`. The sequence is lazy.
+    func records(_ index: TokenIndex, from rank: Int64, afterID id: String) -> AnySequence<NamedTokenRecord> {
+        let walk = tree(index).ascending { entry in
+            guard entry.rank == rank else { return entry.rank > rank }
+            return id.utf8.lexicographicallyPrecedes(packed.sortKey(of: entry.slot).id)
+        }
+        return AnySequence(walk.lazy.compactMap { packed[$0.slot] })
+    }
+
     func has(_ index: TokenIndex, in ranks: ClosedRange<Int64>) -> Bool {
         guard let entry = tree(index).first(from: { $0.rank >= ranks.lowerBound }) else { return false }
         return ranks.contains(entry.rank)

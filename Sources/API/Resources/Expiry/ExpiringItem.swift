@@ -17,6 +17,8 @@ struct ExpiringItem: Sendable {
     var isRenewed = false
     /// Set only for a client certificate.
     var renewal: Renewal?
+    /// Set only for a token.
+    var subject: String?
 
     struct Renewal: Sendable {
         /// Nil unless the certificate is renewable.
@@ -49,6 +51,7 @@ struct ExpiringItem: Sendable {
                 RenewalStatus(lifetime: $0.lifetime, hasConflict: $0.hasConflict, expiresAt: endsAt ?? .max, at: now)
                     .rawValue
             }
+            $0.subject = subject
         }
     }
 

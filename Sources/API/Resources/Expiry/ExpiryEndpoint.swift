@@ -1,7 +1,7 @@
 import Bodies
 import Cluster
 import JOSE
-import Notation
+import Tokens
 import TrustStore
 
 /// Serves `GET /1.0/expiries`, which lists everything that the cluster trusts by expiry time. Expired and revoked items
@@ -10,22 +10,17 @@ enum ExpiryEndpoint {
     static let all: [Endpoint] = [
         .getWaiting("/1.0/expiries", document) { (exchange) async throws(Problem) in
             let page = try Page(exchange.query)
-            let about = try exchange.query.value("about")?.lowercased()
-            let kind = try kind(in: exchange.query)
-            let now = exchange.member.time.roughSeconds
-            let view = exchange.view
-            let cache = exchange.settings.expiries
-            let readsAll: Bool = exchange.caller.holds(.read)
-            let visible: VisibleRoles = RoleAccess(exchange: exchange).visibleRoles(.certificates, unless: .read)
+            let last: ExpiringItem.Place? = try cursor(of: page)
+            let hasTotals: Bool = try hasTotals(exchange.query)
+            let filter = ExpiryList.Filter(
+                kind: try kind(in: exchange.query), about: try exchange.query.value("about")?.lowercased(),
+                roleIDs: RoleAccess(exchange: exchange).visibleRoles(.certificates, unless: .read).ids)
+            let list = ExpiryList(
+                filter: filter, view: exchange.view.tokens, now: exchange.member.time.roughSeconds,
+                cache: exchange.settings.expiries)
             return try await exchange.list {
-                var selection: ExpirySelection = cache.selection(kind, about, in: view, at: now)
-                if !readsAll {
-                    let own: [ExpiringItem] = selection.items.filter {
-                        visible.includes($0.enrollingRoleID(in: view.state))
-                    }
-                    selection = ExpirySelection(of: own, kind: nil, about: nil, at: now)
-                }
-                return try answer(selection, page, in: view.state, at: now)
+                let totals: ExpiryTotals? = hasTotals ? list.cache.totals(of: list, at: exchange.view.index) : nil
+                return describe(list, after: last, limit: page.limit, totals: totals)
             }
         }
     ]
@@ -42,6 +37,9 @@ enum ExpiryEndpoint {
             ),
             EndpointDocument.Parameter(
                 name: "about", summary: "Return only items whose name or ID contains this string."),
+            EndpointDocument.Parameter(
+                name: "totals",
+                summary: "Set to false to omit total and weeks, for which the member reads every item. Default: true."),
         ] + EndpointDocument.Parameter.page)
 
     private static func kind(in query: QueryParameters) throws(Problem) -> ExpiringItem.Kind? {
@@ -53,27 +51,31 @@ enum ExpiryEndpoint {
         return kind
     }
 
-    /// The position of the page's first item.
-    private static func start(of page: Page, in items: [ExpiringItem]) throws(Problem) -> Int {
-        guard let text = page.after else { return 0 }
+    private static func hasTotals(_ query: QueryParameters) throws(Problem) -> Bool {
+        guard let value = Bool(try query.value("totals")?.lowercased() ?? "true") else {
+            throw .badRequest("query parameter totals must be true or false")
+        }
+        return value
+    }
+
+    private static func cursor(of page: Page) throws(Problem) -> ExpiringItem.Place? {
+        guard let text = page.after else { return nil }
         guard let place = ExpiringItem.Place(text) else {
             throw .badRequest("query parameter after must be the next_after value of the previous page")
         }
-        // Binary search, because the list can have 100,000 items.
-        return items.partitioningIndex { place < $0.place }
+        return place
     }
 
-    private static func answer(_ selection: ExpirySelection, _ page: Page, in state: TrustState, at now: Int64)
-        throws(Problem) -> JSON
+    private static func describe(_ list: ExpiryList, after last: ExpiringItem.Place?, limit: Int, totals: ExpiryTotals?)
+        -> JSON
     {
-        let found = selection.items
-        let start = try start(of: page, in: found)
-        let items = found[start...].prefix(page.limit)
+        // One more item shows whether another page follows.
+        let found = Array(list.items(after: last).prefix(limit + 1))
         return Body<ExpiryPageFields> {
-            $0.total = Int64(found.count)
-            $0.weeks = selection.weeks.map { [$0.renewed, $0.other] }
-            $0.items = items.map { $0.body(in: state, at: now) }
-            $0.nextAfter = items.endIndex < found.endIndex ? items.last?.place.text : nil
+            $0.total = totals?.count
+            $0.weeks = totals?.weeks.map { [$0.renewed, $0.other] }
+            $0.items = found.prefix(limit).map { $0.body(in: list.view.state, at: list.now) }
+            $0.nextAfter = found.count > limit ? found[limit - 1].place.text : nil
         }.json
     }
 }
