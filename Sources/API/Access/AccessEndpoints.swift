@@ -91,7 +91,7 @@ enum AccessEndpoints {
         }
         let view = exchange.view.tokens
         let now = exchange.member.time.roughSeconds
-        return try await exchange.list {
+        return try await exchange.lookUp {
             var items = items(of: holder, since: since, in: view, at: now)
             items.removeAll(where: \.isDeleted)
             let warning = AccessReport.untracedWarning(since: since, in: view, at: now)

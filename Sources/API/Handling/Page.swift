@@ -8,6 +8,8 @@ struct Page: Sendable {
     static let limitDefault = 1000
     /// An answer is built and queued whole, so its length needs a bound.
     static let limitMax = 5000
+    /// A list that reads no more records than this is a lookup, and not a scan.
+    static let lookupRecordsMax: Int = 256
 
     let after: String?
     let limit: Int
@@ -81,6 +83,31 @@ extension Exchange {
     func list(_ make: @escaping @Sendable () throws -> JSON) async throws(Problem) -> Answer {
         let loop = workspace.loop
         return try await Self.outcome { try await loop.runLong { try Answer.json(Envelope.sync(Self.convertingErrors(of: make))) } }.get()
+    }
+
+    /// As `list`, for a few records from an index. It does not wait for long lists.
+    func lookUp(_ make: @escaping @Sendable () throws -> JSON) async throws(Problem) -> Answer {
+        try await offLoop { try Answer.json(Envelope.sync(make())) }
+    }
+
+    /// Returns the first `limit` candidates that `isListed` selects. It waits for long lists only if it must read more than
+    /// `Page.lookupRecordsMax` candidates.
+    func list<Candidate>(
+        limit: Int, of candidates: @escaping @Sendable () -> AnySequence<Candidate>,
+        where isListed: @escaping @Sendable (Candidate) -> Bool, as describe: @escaping @Sendable (Candidate) -> JSON
+    ) async throws(Problem) -> Answer {
+        @Sendable func page(readingAtMost countMax: Int) -> JSON? {
+            var listed: [Candidate] = []
+            for (count, candidate) in candidates().enumerated() {
+                guard count < countMax else { return nil }
+                if isListed(candidate) { listed.append(candidate) }
+                if listed.count == limit { break }
+            }
+            return .array(listed.map(describe))
+        }
+        let short: Answer? = try await offLoop { page(readingAtMost: Page.lookupRecordsMax).map { Answer.json(Envelope.sync($0)) } }
+        if let short { return short }
+        return try await list { page(readingAtMost: .max) ?? .null }
     }
 
     /// Converts on the worker thread, so that `outcome` can tell an error of the work from a full worker pool.

@@ -103,12 +103,12 @@ struct CertificateLookup {
     }
 
     /// The entries and member certificates that pass the filter, sorted by fingerprint. The sequence is lazy.
-    func certificates(_ filter: CertificateFilter, after last: String?) -> AnySequence<CertificateDescription> {
-        let view = exchange.view.tokens, start = last ?? "", visible = visibleRoles
+    func candidates(_ filter: CertificateFilter, after last: String?) -> AnySequence<CertificateDescription> {
+        let view = exchange.view.tokens, start = last ?? ""
         let entries = filter.candidates(in: view.state, from: start).lazy.map { CertificateDescription($0, in: view) }
         let members = view.state.members.values.map(CertificateDescription.init).sorted { $0.fingerprint < $1.fingerprint }
         let all = MergedSequence([AnySequence(entries), AnySequence(members)]) { $0.fingerprint < $1.fingerprint }
-        return AnySequence(all.lazy.filter { $0.fingerprint > start && visible.includes($0.roleID) && filter.admits($0) })
+        return AnySequence(all.lazy.filter { $0.fingerprint > start })
     }
 
     /// The one certificate whose fingerprint begins with what the path names. Nothing in it is a wildcard.

@@ -17,10 +17,10 @@ enum CertificateEndpoints {
                 exchange.query, supporting: CredentialFilter.Parameter.ofCertificates, state: exchange.state, now: exchange.member.time.roughSeconds)
             // Incus clients expect the whole list.
             let limit = exchange.query.isGiven("limit") ? page.limit : .max
-            return try await exchange.list {
-                let certificates = CertificateLookup(exchange: exchange).certificates(filter, after: page.after)
-                return .array(Array(certificates.lazy.filter { narrowing.admits($0) }.prefix(limit)).map { isRecursive ? $0.json : .string($0.url) })
-            }
+            let visible: VisibleRoles = CertificateLookup(exchange: exchange).visibleRoles
+            return try await exchange.list(
+                limit: limit, of: { CertificateLookup(exchange: exchange).candidates(filter, after: page.after) },
+                where: { visible.includes($0.roleID) && filter.admits($0) && narrowing.admits($0) }, as: { isRecursive ? $0.json : .string($0.url) })
         },
         .getWaiting("/1.0/certificates/{fingerprint}", EndpointDocument(
             id: "getCertificate", tag: .certificates, access: .scopeOrRestricted(.read), role: .certificates, result: CertificateFields.schema,

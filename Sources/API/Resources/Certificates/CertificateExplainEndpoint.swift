@@ -16,7 +16,7 @@ enum CertificateExplainEndpoint {
             guard let leaf = chain.first else { throw .field("certificate", "does not contain a certificate") }
             let view = exchange.view
             let member = exchange.member
-            return try await exchange.list {
+            return try await exchange.lookUp {
                 let freshness = member.freshness(of: view)
                 // A rejection is final if it holds regardless of the changes that a stale member has missed.
                 let isFinal: Bool = FinalRejection.applies(to: leaf, at: member.time.roughSeconds)

@@ -19,11 +19,11 @@ enum RevocationEndpoints {
             let page = try Page(exchange.query)
             let state = exchange.state
             let visible = VisibleRevocations(exchange)
-            return try await exchange.list {
-                guard page.after == nil || page.after.flatMap({ RevocationPlace($0) }) != nil else { return .array([]) }
-                let place = page.after.flatMap { RevocationPlace($0) }
-                return Array(RevocationDescription.all(in: state, past: place).lazy.filter(visible.includes).prefix(page.limit)).map { $0.body(in: state) }.json()
-            }
+            let place = page.after.flatMap { RevocationPlace($0) }
+            guard page.after == nil || place != nil else { return .sync(.array([])) }
+            return try await exchange.list(
+                limit: page.limit, of: { AnySequence(RevocationDescription.all(in: state, past: place)) }, where: visible.includes,
+                as: { $0.body(in: state).json })
         },
         Endpoint(method: .post, path: PathPattern("/1.0/revocations"), document: creation, work: .waiting(TypedRevocation.respond))
             .acceptingLongBodies(RevocationRequest.bodyBytesMax),

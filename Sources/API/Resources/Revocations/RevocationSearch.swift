@@ -32,12 +32,13 @@ extension RevocationEndpoints {
         let limit = page.limit
         let state = exchange.state
         let visible = VisibleRevocations(exchange)
-        return try await exchange.list { [cursor] in
-            let matcher = about.map { RevocationMatcher($0, in: state) }
-            let all = RevocationDescription.all(in: state, past: cursor, newestFirst: isNewestFirst)
-            let matching: LazyFilterSequence = all.lazy.filter { visible.includes($0) && (matcher?.takes($0) ?? true) }
-            return Array(matching.prefix(limit)).map { $0.body(in: state) }.json()
-        }
+        let matcher = about.map { RevocationMatcher($0, in: state) }
+        return try await exchange.list(
+            limit: limit,
+            of: { [cursor] in
+                AnySequence(RevocationDescription.all(in: state, past: cursor, newestFirst: isNewestFirst))
+            },
+            where: { visible.includes($0) && (matcher?.takes($0) ?? true) }, as: { $0.body(in: state).json })
     }
 
     /// Returns one revocation, and whether it is in effect on every member yet.

@@ -119,15 +119,10 @@ enum SuspensionEndpoints {
             if exchange.query.isGiven("subject") { try exchange.query.value("subject") ?? "" } else { nil }
         // Nil for a caller with the read scope, who sees every subject.
         let patterns: [String]? = RoleAccess(exchange: exchange).limitingRoles(.credentials)?.flatMap(\.limits.subjects)
-        return try await exchange.list {
-            var items: [Body<SuspensionFields>] = []
-            for record in suspensions(of: subject, on: page, in: state) {
-                if let patterns, !RolePattern.matches(record.subject, anyOf: patterns) { continue }
-                items.append(describe(record, in: state))
-                if items.count == page.limit { break }
-            }
-            return items.json()
-        }
+        return try await exchange.list(
+            limit: page.limit, of: { suspensions(of: subject, on: page, in: state) },
+            where: { record in patterns.map { RolePattern.matches(record.subject, anyOf: $0) } ?? true },
+            as: { describe($0, in: state).json })
     }
 
     /// - Parameter subject: Nil for all subjects.

@@ -42,15 +42,9 @@ struct TokenListing: Sendable {
     }
 
     func respond() async throws(Problem) -> Answer {
-        try await exchange.list {
-            // In a chain of `filter`, `prefix` and `map`, the compiler chooses the eager `filter`, which reads every token.
-            var items: [JSON] = []
-            for token in candidates where isListed(token) {
-                items.append(TokenEndpoints.describe(token, in: view, at: now).json)
-                if items.count == page.limit { break }
-            }
-            return .array(items)
-        }
+        try await exchange.list(
+            limit: page.limit, of: { candidates }, where: isListed,
+            as: { TokenEndpoints.describe($0, in: view, at: now).json })
     }
 
     private func isListed(_ token: NamedTokenRecord) -> Bool {
