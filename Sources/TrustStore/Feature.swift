@@ -88,6 +88,12 @@ package enum Feature: Sendable {
     case diskProbes
     /// Status reports distinguish a stalled disk from a slow one.
     case stalledDiskReports
+    /// The table of subject and certificate revocations has ten times the capacity.
+    case manyBroadRevocations
+    /// Revoked API keys are deleted to make room, a deleted key stays revoked, and no limit prevents revoking a key.
+    case keyReclamation
+    /// The audit archive stores reports of last use in a packed form. An older binary cannot open it.
+    case packedUseReports
 
     package var level: Int64 {
         switch self {
@@ -103,7 +109,7 @@ package enum Feature: Sendable {
             .revokedImportOutcomes, .severalPreviousSecrets, .verifierTraces:
             5
         case .clusterListRevisions, .reversibleRevocations, .previousVerifiers, .testCopies, .verifierBacklogs,
-            .routedFrames, .diskProbes, .stalledDiskReports:
+            .routedFrames, .diskProbes, .stalledDiskReports, .manyBroadRevocations, .keyReclamation, .packedUseReports:
             6
         }
     }

@@ -38,6 +38,7 @@ enum Registry {
         Thing(UseTrackingRecord.self, changes: NoteUse.self),
         Thing(NamedTokenRecord.self, changes: RecordToken.self, RemoveNamedToken.self),
         Thing(changes: RotateAPIKey.self, ImportAPIKeys.self, EditAPIKeys.self, RecordKeyExport.self),
+        Thing(KeyDeletionRecord.self, changes: ForgetAPIKeys.self),
         Thing(SuspensionRecord.self, changes: SuspendSubject.self, ResumeSubject.self),
         Thing(
             TrustedCertificateRecord.self, changes: NewCertificate.self, ChangeCertificate.self, RemoveCertificate.self),

@@ -30,13 +30,14 @@ package struct TableUsage: Sendable, Equatable {
             ),
             TableUsage(
                 "subject, session, key and certificate revocations", state.broadRevocations.count,
-                of: StateLimits.broadRevocationsMax,
+                of: state.broadRevocationsMax,
                 remedy:
-                    "Withdraw revocations that you no longer need. Back-channel logouts are rejected while the table is full."
+                    RoleQuota.Table.broadRevocations.remedy
+                    + " Back-channel logouts are rejected while the table is full."
             ),
             TableUsage(
                 "suspended subjects", state.suspensions.count, of: SuspensionRecord.countMax,
-                remedy: "Revoke the subjects that will not return, and then resume them."),
+                remedy: RoleQuota.Table.suspensions.remedy),
             TableUsage(
                 "revocations with descendants", state.descendantRevocations.count,
                 of: DescendantRevocationRecord.countMax,
@@ -55,7 +56,7 @@ package struct TableUsage: Sendable, Equatable {
         [
             TableUsage(
                 "named tokens", state.namedTokens.count, of: state.namedTokensMax,
-                remedy: "Delete the records of tokens that you no longer use, with DELETE /1.0/tokens/ID."),
+                remedy: RoleQuota.Table.storedTokens.remedy),
             TableUsage(
                 "trusted certificates", state.certificates.count, of: StateLimits.certificatesMax,
                 remedy: "Remove certificates that you no longer use."),

@@ -53,12 +53,12 @@ struct APIKeyCommandTests {
         }
     }
 
-    private static func hash(_ number: Int) -> APIKeyHash {
+    static func hash(_ number: Int) -> APIKeyHash {
         let bytes = (0..<32).map { UInt8(truncatingIfNeeded: number >> ($0 % 4 * 8)) }
         return APIKeyHash(bytes.span) ?? APIKeyHash()
     }
 
-    private static func created(_ number: Int, issuedAt: Int64 = Fixtures.startSeconds) -> RecordToken {
+    static func created(_ number: Int, issuedAt: Int64 = Fixtures.startSeconds) -> RecordToken {
         var token = RecordToken(
             id: hash(number).tokenID, name: "key", subject: "ann", scopes: ["orders"], keyID: "", issuedAt: issuedAt,
             expiresAt: StoredAPIKey.neverExpiresAt)
@@ -67,12 +67,12 @@ struct APIKeyCommandTests {
         return token
     }
 
-    private static func rotation(of first: Int, to next: Int, overlap: Int64) -> RotateAPIKey {
+    static func rotation(of first: Int, to next: Int, overlap: Int64) -> RotateAPIKey {
         RotateAPIKey(
             id: hash(first).tokenID, hash: hash(next), prefix: "crd", lastFour: "wxyz", overlapSeconds: overlap)
     }
 
-    private static func key(_ number: Int, subject: String = "bob", expiresAt: Int64 = StoredAPIKey.neverExpiresAt)
+    static func key(_ number: Int, subject: String = "bob", expiresAt: Int64 = StoredAPIKey.neverExpiresAt)
         -> ImportAPIKeys.Key
     {
         ImportAPIKeys.Key(
@@ -80,7 +80,7 @@ struct APIKeyCommandTests {
             scopes: ["orders"], audiences: ["api"], expiresAt: expiresAt)
     }
 
-    private static func importing(_ keys: [ImportAPIKeys.Key]) -> ImportAPIKeys { ImportAPIKeys.parts(of: keys)[0] }
+    static func importing(_ keys: [ImportAPIKeys.Key]) -> ImportAPIKeys { ImportAPIKeys.parts(of: keys)[0] }
 
     private static func log() -> Log {
         var log = Log.founded()

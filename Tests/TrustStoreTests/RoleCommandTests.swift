@@ -191,7 +191,7 @@ struct RoleCommandTests {
     @Test("with half of the revocations used, a role is refused and an administrator is not")
     func revocationQuota() throws {
         var (log, holder) = try withRole()
-        for number in 1..<StateLimits.broadRevocationsMax / 2 {
+        for number in 1..<StateLimits.earlierBroadRevocationsMax / 2 {
             let record = BroadRevocationRecord(target: .subject("shop/\(number)", before: 1))
             log.insert(record)
         }

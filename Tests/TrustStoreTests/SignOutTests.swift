@@ -28,7 +28,7 @@ struct SignOutTests {
     @Test("administrators can revoke when logouts have filled the table")
     func reserve() {
         var full = TreeDictionary<String, BroadRevocationRecord>()
-        for number in 0..<StateLimits.broadRevocationsMax { full[String(number)] = BroadRevocationRecord() }
+        for number in 0..<StateLimits.earlierBroadRevocationsMax { full[String(number)] = BroadRevocationRecord() }
         func refusal(_ change: Revoke, by actor: Actor, level: Int64) -> RefusalCode? {
             var state = Self.log(level: level).state
             state.broadRevocations = full
@@ -42,7 +42,7 @@ struct SignOutTests {
         #expect(
             refusal(stolen, by: Fixtures.actor, level: 2) == .limitReached,
             "members of 0.2.0 must reach the same result")
-        for number in full.count..<SignOuts.tableSizeWithReserve { full[String(number)] = BroadRevocationRecord() }
+        for number in full.count..<full.count + SignOuts.reservedRows { full[String(number)] = BroadRevocationRecord() }
         #expect(refusal(stolen, by: Fixtures.actor, level: 3) == .limitReached)
     }
 

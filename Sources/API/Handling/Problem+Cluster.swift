@@ -151,6 +151,11 @@ extension Problem {
         isNewest = true
     }
 
+    /// Whether a change was refused because a table has no room for it.
+    var isAboutCapacity: Bool {
+        [RefusalCode.limitReached, .roleShareFull, .roleReserveReached].contains { $0.rawValue == code?.rawValue }
+    }
+
     init(_ error: JSONFieldError) {
         self = .badRequest(error.message)
     }
@@ -176,7 +181,7 @@ extension RefusalCode {
         case .invalid, .memberNameInvalid, .memberIsLast, .revocationListOlder, .signingKeyTooEarly, .requestTooOld, .exchangeNeedsAudiences: .badRequest
         case .joinTokenUnknown, .joinTokenUsed, .joinTokenExpired, .joinTokenMismatch, .addTokenUnknown, .addTokenExpired, .roleForbids: .forbidden
         case .certificateChanged, .memberChanged, .settingsChanged, .versionChanged, .roleChanged: .preconditionFailed
-        case .roleShareFull, .roleReserveReached: .conflict
+        case .roleShareFull, .roleReserveReached, .revocationsFull: .conflict
         case .certificateSuperseded: .conflict
         case .apiKeyUnknown: .notFound
         case .apiKeyEnded, .apiKeyTraceFull, .apiKeyRevoked, .apiKeySubjectRevoked, .apiKeyLifetime, .overlapsFull: .conflict

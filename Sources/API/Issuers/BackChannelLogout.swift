@@ -50,7 +50,8 @@ enum BackChannelLogout {
     ///
     /// The subject is already revoked, so this entry is skipped when it could use up capacity that other logouts need.
     private static func revokeSession(of token: LogoutToken, _ exchange: Exchange) async throws(ProposeError) {
-        guard let session = token.session, exchange.state.broadRevocations.count < StateLimits.broadRevocationsMax / 2
+        guard let session = token.session,
+            exchange.state.broadRevocations.count < exchange.state.broadRevocationsMax / 2
         else { return }
         try await revoke(session, of: token, exchange)
     }

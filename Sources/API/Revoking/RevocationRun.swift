@@ -28,6 +28,8 @@ struct RevocationRun {
     /// The ID of the first revocation that is not of a stored item.
     private(set) var revocationID: String?
     private var itemChangesCount: Int = 0
+    /// The refusal of a subject's revocation for lack of room. Later rounds then revoke its stored tokens by their IDs.
+    private var capacityProblem: Problem?
 
     /// Performs the whole run. A dry run only plans, and commits nothing.
     init(_ revocation: AccessRevocation, isDryRun: Bool = false, _ exchange: Exchange) async throws(Problem) {
@@ -47,12 +49,25 @@ struct RevocationRun {
         for _ in 0..<Self.roundsMax {
             // The limit applies only to the changes of stored items.
             for action in round.actions where action.items.isEmpty || hasRoomForItemChange {
-                try await apply(action)
+                do throws(Problem) {
+                    try await apply(action)
+                } catch {
+                    guard error.isAboutCapacity, case .subject? = (action.change as? Revoke)?.target else {
+                        throw error
+                    }
+                    capacityProblem = error
+                }
             }
             round = try await Self.round(of: round.next, isApplied: true, exchange)
             after = round.plan
             if round.actions.isEmpty || !hasRoomForItemChange { break }
         }
+        guard var problem: Problem = capacityProblem else { return }
+        let count: Int = revoked.count { $0.kind == .token }
+        problem.message =
+            "\(count) API keys and stored tokens were revoked permanently by their IDs, but JWTs that are not stored still work. "
+            + "The subject itself could not be revoked: \(problem.message)"
+        throw problem
     }
 
     /// A new value for `AccessRevocation`'s `groupID`. Nil while a member would not understand it.

@@ -12,7 +12,7 @@ struct Duties {
         ActivateSigningKeys(), RotateSigningKeys(), SettleSigningKeys(),
         SweepTokens(), ForgetEndedRevocations(), SweepRevocationLists(), FetchRevocationLists(), FetchIssuerKeys(),
         SweepIssuedCertificates(), SignClusterList(), EndOverlap(), RenewCertificates(), FollowFeatureLevel(),
-        ForgetReplicas(), SweepBroadRevocations(),
+        ForgetReplicas(), SweepBroadRevocations(), ForgetRevokedKeys(),
     ]
 
     init(term: Term) { self.term = term }

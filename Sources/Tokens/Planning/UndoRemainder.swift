@@ -14,6 +14,7 @@ package struct UndoRemainder {
         self.view = view
         self.now = now
         addPermanentLoss(undone.hasRemovedClusterKey ? CredentialLoss.clusterKeyTokens : undone.group?.permanentLoss)
+        if undone.target.kind != .certificate { addDeletedKeys(revokedAt: undone.createdAt) }
         if let other: BroadRevocationRecord = view.state.broadRevocations[undone.target.name] {
             let undoID: String? = other.canBeWithdrawn ? view.state.undoID(of: other) : nil
             warnings.append("Another revocation still applies. " + Self.advice(undoID: undoID))
@@ -39,6 +40,7 @@ package struct UndoRemainder {
         self.view = view
         self.now = now
         addPermanentLoss(undone.group?.permanentLoss)
+        addDeletedKeys(revokedAt: undone.createdAt)
         addRevocationOfDescendants(of: undone.name)
         let graph = AccessGraph(of: .holder(undone.name), since: undone.periods.first?.since ?? 0, in: view, at: now)
         addRevoked(among: graph.items.filter(\.isMade), "the stored credentials that it issued")
@@ -52,6 +54,13 @@ package struct UndoRemainder {
     private mutating func addPermanentLoss(_ loss: String?) {
         guard let loss else { return }
         warnings.append("The same command permanently ended \(loss). The undo does not change that.")
+    }
+
+    private mutating func addDeletedKeys(revokedAt: Int64) {
+        guard view.state.mayHaveDeletedKeys(revokedAt: revokedAt) else { return }
+        warnings.append(
+            "API keys that were revoked this long ago may have been deleted to make room. "
+                + "The undo restores only those that `credence token list` shows.")
     }
 
     private mutating func addRevocationOfDescendants(of name: String) {

@@ -56,7 +56,7 @@ extension Step {
     {
         let now = now
         guard let until, until >= now else { return }
-        if state.broadRevocations.count >= StateLimits.broadRevocationsMax {
+        if state.broadRevocations.count >= state.broadRevocationsMax {
             removeAll(in: BroadRevocationRecord.formerCertificatesByEnd, below: now)
         }
         try putRevocation(of: .formerCertificate(fingerprint: fingerprint, until: until), roleID: roleID)

@@ -49,7 +49,9 @@ package enum StateLimits {
     package static let projectBytesMax = 128
     package static let revocationsMax = 10_000_000
     /// Of subjects, keys and certificates.
-    package static let broadRevocationsMax = 100_000
+    package static let broadRevocationsMax = 1_000_000
+    /// The limit below feature level 6.
+    package static let earlierBroadRevocationsMax: Int = 100_000
 
     /// Certificates that the cluster's CA issued and that have not expired.
     package static let issuedCertificatesMax = 100_000

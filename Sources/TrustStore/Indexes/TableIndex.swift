@@ -94,6 +94,13 @@ extension TrustState {
         AnySequence(records(index) { $0.rank.major >= major }.lazy.prefix { index.rank($0)?.major == major })
     }
 
+    /// Counts the records with exactly this rank without reading them, and stops at `limit`.
+    func count<Record: TableRow>(_ index: TableIndex<Record>, at rank: IndexRank, upTo limit: Int) -> Int {
+        indexes[index.name].ascending { $0.rank >= rank }.lazy.prefix { $0.rank == rank }.prefix(limit).count { _ in
+            true
+        }
+    }
+
     /// The records whose rank is below `limit`, in the order of the index.
     func records<Record: TableRow>(_ index: TableIndex<Record>, below limit: Int64) -> AnySequence<Record>
     where Record.Key == String {

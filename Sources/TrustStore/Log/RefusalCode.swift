@@ -60,6 +60,7 @@ package enum RefusalCode: String, Sendable, Hashable, CaseIterable, FieldValue {
     case roleForbids = "role_forbids"
     case roleShareFull = "role_share_full"
     case roleReserveReached = "role_reserve_reached"
+    case revocationsFull = "revocations_full"
     case importedKeyUnknown = "imported_key_unknown"
     case authorityUnknown = "authority_unknown"
     case authorityOverlaps = "authority_overlaps"
@@ -85,8 +86,9 @@ extension RefusalCode {
         case .exchangeNeedsAudiences: "a client with exchange_from needs audiences, which limit what it can exchange a token for"
         case .secretRevoked: "this secret was revoked; generate a new secret and import that"
         case .certificateSuperseded: "a renewal has replaced this certificate, so it cannot be made renewable; issue a new one"
+        case .revocationsFull: "the table of revoked tokens is too full to guarantee that another API key can be revoked; run `credence doctor`"
         case .roleShareFull where arguments.count == 2:
-            "the role has used its share of \(arguments[1]) \(arguments[0]), and the part that all roles have in common is full; remove entries that the role no longer needs"
+            "the role has used its share of \(arguments[1]) \(arguments[0]), and the part that all roles have in common is full. \(RoleQuota.Table(rawValue: arguments[0])?.remedy ?? "")"
         case .roleReserveReached where arguments.count == 2:
             "roles cannot raise the number of \(arguments[0]) above \(arguments[1]); the rest is reserved for administrators"
         default: arguments.joined(separator: " ")

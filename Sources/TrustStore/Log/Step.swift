@@ -11,6 +11,8 @@ struct Step {
     private(set) var changes: [StateChange] = []
     let command: Command
     let index: LogIndex
+    /// The number of single tokens that this entry has revoked.
+    var revokedTokenCount: Int = 0
 
     init(state: consuming TrustState, command: Command, index: LogIndex) {
         self.state = state

@@ -55,6 +55,13 @@ extension BroadRevocationRecord: TableRow {
     }
 }
 
+extension TrustState {
+    /// The capacity of the table, without `SignOuts.reservedRows`.
+    package var broadRevocationsMax: Int {
+        supports(.manyBroadRevocations) ? StateLimits.broadRevocationsMax : StateLimits.earlierBroadRevocationsMax
+    }
+}
+
 extension Step {
     /// Removes expired session revocations. They accumulate, because each sign-out adds one.
     mutating func forgetEndedSessions() {
@@ -88,7 +95,7 @@ extension Step {
         guard state.broadRevocations[target.name] == nil else { return }
         // Back-channel logouts cannot use the reserve, so they cannot take all the room from other revocations.
         let mayUseReserve = state.supports(.signOutLimits) && command.actor.method != SignOuts.method
-        let limit: Int = mayUseReserve ? SignOuts.tableSizeWithReserve : StateLimits.broadRevocationsMax
+        let limit: Int = state.broadRevocationsMax + (mayUseReserve ? SignOuts.reservedRows : 0)
         try checkRoom(state.broadRevocations.count, below: limit, "revocations of subjects, keys and certificates")
     }
 }

@@ -38,14 +38,21 @@ extension RevocationRecord: Row {
 }
 
 extension Step {
-    /// Stores the revocation of a token that is not revoked yet. Throws if the table is full.
-    mutating func revokeToken(
-        _ tokenID: String, expiresAt: Int64?, reason: String?, ordinal: UInt16 = 0
-    ) throws(CommandRefusal) {
-        try checkRoom(state.revokedTokens.count, below: StateLimits.revocationsMax, "revocations")
+    /// Stores the revocation of a token that is not revoked yet. Throws if the table has no room for it.
+    mutating func revokeToken(_ tokenID: String, expiresAt: Int64?, reason: String?) throws(CommandRefusal) {
+        let isFull: Bool = state.revokedTokens.count >= StateLimits.revocationsMax
+        if isFull, !state.hasReservedRevocation(tokenID) {
+            try checkRoom(state.revokedTokens.count, below: StateLimits.revocationsMax, "revocations")
+        }
+        putRevocation(ofToken: tokenID, expiresAt: expiresAt, reason: reason)
+    }
+
+    /// As `revokeToken`, regardless of the table's size.
+    mutating func putRevocation(ofToken tokenID: String, expiresAt: Int64?, reason: String?) {
         let record = RevocationRecord(
             tokenID: tokenID, reason: reason, expiresAt: revocationExpiry(ofToken: tokenID, requested: expiresAt),
-            createdAt: now, createdBy: author, index: index, ordinal: ordinal)
+            createdAt: now, createdBy: author, index: index, ordinal: UInt16(clamping: revokedTokenCount))
+        revokedTokenCount += 1
         put(record, origin: RowOrigin(index: index, isNew: true))
     }
 

@@ -61,16 +61,14 @@ package struct RevokeTokens: AppliedChange {
     ///
     /// The result's ID is the number of tokens that were newly revoked.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        var ordinal: UInt16 = 0
         for token in tokens {
             if step.state.revokedTokens.contains(token.id), let earlier = step.state.revokedTokens[token.id] {
                 step.prolong(earlier, until: token.expiresAt)
                 continue
             }
-            try step.revokeToken(token.id, expiresAt: token.expiresAt, reason: reason, ordinal: ordinal)
+            try step.revokeToken(token.id, expiresAt: token.expiresAt, reason: reason)
             step.assignRevocation(ofToken: token.id, issuedThrough: nil)
-            ordinal += 1
         }
-        return step.done(String(ordinal))
+        return step.done(String(step.revokedTokenCount))
     }
 }

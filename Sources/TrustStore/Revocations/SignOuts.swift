@@ -2,9 +2,9 @@ import HashTreeCollections
 
 /// Revocations that come from back-channel logouts. They share a table with the revocations that administrators create.
 package enum SignOuts {
-    /// Logouts may fill the table up to `broadRevocationsMax`. Other revocations may use 20,000 more rows, so that logouts
+    /// Logouts may fill the table up to `broadRevocationsMax`. Other revocations may use this many more rows, so that logouts
     /// cannot crowd them out. The rows are additional, so a table that an earlier version filled has them too.
-    package static let tableSizeWithReserve = StateLimits.broadRevocationsMax + 20_000
+    package static let reservedRows: Int = 20_000
     /// The authentication method of a logout in the log.
     package static let method = "logout-token"
 

@@ -64,7 +64,7 @@ extension Step {
         let narrowestFirst: [BroadRevocationRecord] = state.revocations(named: new.target.name)
         guard let widest: BroadRevocationRecord = narrowestFirst.last else { return nil }
         // A full table must not prevent a revocation that can replace the previous one.
-        guard state.broadRevocations.count < StateLimits.broadRevocationsMax else { return nil }
+        guard state.broadRevocations.count < state.broadRevocationsMax else { return nil }
         // Users sign out daily, so their logouts share one record.
         let areBothLogouts: Bool = SignOuts.issuer(of: widest) != nil && SignOuts.issuer(of: new) != nil
         guard !areBothLogouts else { return nil }

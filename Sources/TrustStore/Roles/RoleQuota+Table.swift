@@ -9,7 +9,7 @@ extension RoleQuota.Table {
         case .addTokens: StateLimits.addTokensMax
         case .revokedTokens: StateLimits.revocationsMax
         case .roleRevocations: RoleRevocationRecord.countMax
-        case .broadRevocations: StateLimits.broadRevocationsMax
+        case .broadRevocations: state.broadRevocationsMax
         case .suspensions: SuspensionRecord.countMax
         case .clusterList: state.clusterListBytesMax
         }
@@ -26,6 +26,20 @@ extension RoleQuota.Table {
         case .storedTokens: .tokens
         case .certificates, .issuedCertificates, .addTokens: .certificates
         case .revokedTokens, .roleRevocations, .broadRevocations, .clusterList, .suspensions: .revoke
+        }
+    }
+
+    /// What to do when the table is full. It never suggests an undo, which would make credentials valid again.
+    var remedy: String {
+        switch self {
+        case .storedTokens: "Delete the tokens and API keys that are no longer needed, with DELETE /1.0/tokens/ID."
+        case .certificates, .addTokens: "Remove those that are no longer needed."
+        case .issuedCertificates, .clusterList: "Issue certificates with shorter lifetimes."
+        case .revokedTokens, .roleRevocations:
+            "Issue JWTs with shorter lifetimes, so that their revocations expire sooner."
+        case .broadRevocations:
+            "Revoke API keys and tokens by their IDs instead. Do not undo revocations to make room, because their credentials would work again."
+        case .suspensions: "Revoke the subjects that will not return, and then resume them."
         }
     }
 

@@ -54,7 +54,7 @@ package enum RoleQuota {
         } else if change is RecordToken {
             guard Table.storedTokens.isCommonHalfFull(in: step.state) else { return }
             let obsolete: Set<String> = obsoleteTokens(in: step.state, at: now, countMax: step.state.tokenRemovalsMax)
-            for id in obsolete.sorted() { step.removeToken(id) }
+            for id in obsolete.sorted() { step.evictToken(id) }
         }
     }
 
@@ -67,11 +67,10 @@ package enum RoleQuota {
             } else {
                 "only administrators can add entries."
             }
-        let remedy: String = "Remove entries that are no longer needed. At this limit, " + consequence
         return Table.allCases.map { table in
             TableUsage(
                 "\(table.rawValue) (limit for roles)", table.count(in: state), of: table.commonLimit(in: state),
-                remedy: remedy)
+                remedy: table.remedy + " At this limit, " + consequence)
         }
     }
 
@@ -90,9 +89,9 @@ package enum RoleQuota {
         return ids
     }
 
-    /// What a revocation of these tokens adds. Tokens that are already revoked add nothing.
+    /// What a revocation of these tokens adds. Tokens that are already revoked add nothing, and API keys do not count.
     static func additions(revoking ids: [String], in state: TrustState) -> [Addition] {
-        let count: Int = ids.count { !state.revokedTokens.contains($0) }
+        let count: Int = ids.count { !state.revokedTokens.contains($0) && !state.hasReservedRevocation($0) }
         return [Addition(to: .revokedTokens, count: count), Addition(to: .roleRevocations, count: count)]
     }
 }

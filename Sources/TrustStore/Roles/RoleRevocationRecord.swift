@@ -6,6 +6,8 @@ import HashTreeCollections
 /// This is a table of its own, because `RevocationTable` packs millions of revocations and few of them have a role.
 struct RoleRevocationRecord: Sendable, Equatable {
     static let countMax: Int = 1_000_000
+    /// Revocations of API keys never expire. Beyond this size, they get no record, so that roles can still revoke JWTs.
+    static let countWithKeysMax: Int = countMax * 3 / 8
 
     var tokenID: String = ""
     var roleID: String = ""
@@ -37,7 +39,9 @@ extension Step {
         let responsibleRoleID: String? = roleID ?? issuingRoleID ?? state.namedTokens[id]?.roleID
         guard let owner: String = shareOwner(responsibleRoleID) else { return }
         // A full table never prevents a revocation. `RoleQuota` stops roles before that.
-        guard state[RoleRevocationRecord.self].count < RoleRevocationRecord.countMax else { return }
+        let limit: Int =
+            state.hasReservedRevocation(id) ? RoleRevocationRecord.countWithKeysMax : RoleRevocationRecord.countMax
+        guard state[RoleRevocationRecord.self].count < limit else { return }
         put(RoleRevocationRecord(tokenID: id, roleID: owner))
     }
 }

@@ -45,7 +45,9 @@ package enum RoleShare {
         case .issuedCertificates: return count(IssuedCertificateRecord.byRole) { $0.roleID == id }
         case .addTokens: return state.addTokens.values.count { $0.roleID == id && !$0.isExpired(at: now) }
         case .revokedTokens, .roleRevocations: return count(RoleRevocationRecord.byRole) { $0.roleID == id }
-        case .broadRevocations: return count(BroadRevocationRecord.byRole) { $0.roleID == id }
+        case .broadRevocations:
+            // Reading a quarter of a million records would stall every member.
+            return state.count(BroadRevocationRecord.byRole, at: IndexRank(hashing: id), upTo: limit)
         case .clusterList:
             let entryCount: Int = count(BroadRevocationRecord.byRole) { record in
                 guard record.roleID == id, case .certificate(let fingerprint) = record.target else { return false }

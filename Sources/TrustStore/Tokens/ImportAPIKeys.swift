@@ -173,6 +173,7 @@ package struct ImportAPIKeys: AppliedChange {
             counts[outcome.rawValue] += 1
             guard outcome == .imported else { continue }
             try key.check(against: role, at: step.now)
+            try step.checkRoomToRevokeKey()
             try step.makeRoomForToken()
             let record = NamedTokenRecord(
                 token: key.token(importedAt: step.now), createdAt: step.now, createdBy: step.author, trace: step.trace,

@@ -61,7 +61,7 @@ extension Step {
         let limit: Int = state.namedTokensMax
         if state.namedTokens.count >= limit {
             let expired = state.namedTokens.records(.expiry, in: .min...now).prefix(state.tokenRemovalsMax)
-            for id in expired.map(\.id).sorted() { removeToken(id) }
+            for id in expired.map(\.id).sorted() { evictToken(id) }
         }
         let mayUseReserve: Bool = isAdministrator && state.supports(.administratorTokenReserve)
         let reserve: Int = mayUseReserve ? StateLimits.adminTokensReserved : 0

@@ -79,6 +79,7 @@ package struct RecordToken: AppliedChange {
         if isSigned, !hasKnownSigner(in: step.state) {
             throw CommandRefusal(.signingKeyUnknown, "the key that signed the token is not in the cluster any more")
         }
+        if !isSigned { try step.checkRoomToRevokeKey() }
         try step.makeRoomForToken(isAdministrator: scopes.contains("admin"))
 
         var record = NamedTokenRecord(

@@ -52,6 +52,7 @@ package struct RemoveNamedToken: AppliedChange, ConditionalTokenChange {
         }
         try checkValues(of: token)
         let result = try RevokeToken(tokenID: id, expiresAt: token.expiresAt, reason: reason).apply(to: &step)
+        step.revokeSecrets(of: token)
         step.removeToken(id)
         return result
     }

@@ -19,17 +19,33 @@ extension TrustState {
 
     /// Whether a revocation covers the API key, or its role has been removed.
     package func isRevoked(apiKey key: NamedTokenRecord) -> Bool {
-        if revokedTokens.contains(key.id) { return true }
-        if revocation(covering: key.trace) != nil { return true }
+        isPermanentlyRevoked(apiKey: key) || !broadRevocationTimes(ofAPIKey: key).isEmpty
+    }
+
+    /// Whether the API key is revoked by its ID, or its role has been removed.
+    func isPermanentlyRevoked(apiKey key: NamedTokenRecord) -> Bool {
         if let roleID: String = key.roleID, !roles.keys.contains(roleID) { return true }
+        return revokedTokens.contains(key.id)
+    }
+
+    /// When the revocations were made that cover the API key together with other credentials.
+    func broadRevocationTimes(ofAPIKey key: NamedTokenRecord) -> [Int64] {
+        var times: [Int64] = []
+        if let ofAncestor = revocation(covering: key.trace) { times.append(ofAncestor.createdAt) }
 
         let ofSubject: BroadRevocationRecord? = broadRevocations[RevocationTarget.name(ofSubject: key.subject)]
-        if let ofSubject, ofSubject.target.covers(issueTime: key.issuedAt) { return true }
+        if let ofSubject, ofSubject.target.covers(issueTime: key.issuedAt) { times.append(ofSubject.createdAt) }
         let ofEverything: BroadRevocationRecord? = revocationOfEverything(forAPIKey: true)
-        if let ofEverything, ofEverything.target.covers(issueTime: key.issuedAt) { return true }
+        if let ofEverything, ofEverything.target.covers(issueTime: key.issuedAt) {
+            // The record combines several revocations, and only the latest one may cover the key.
+            times.append(revocationsOfEverything.map(\.createdAt).reduce(ofEverything.createdAt, max))
+        }
 
         // The key's subject can be the fingerprint of a revoked certificate.
-        return broadRevocations[RevocationTarget.name(ofCertificate: key.subject)] != nil
+        if let ofCertificate = broadRevocations[RevocationTarget.name(ofCertificate: key.subject)] {
+            times.append(ofCertificate.createdAt)
+        }
+        return times
     }
 }
 

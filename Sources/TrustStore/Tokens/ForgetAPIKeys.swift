@@ -1,0 +1,66 @@
+import HashTreeCollections
+
+/// Deletes the records of revoked API keys, which stay revoked permanently. The leader proposes it to make room.
+package struct ForgetAPIKeys: AppliedChange {
+    static let kind = ChangeKind("forget_api_keys", event: "tokens-forgotten", since: Feature.keyReclamation.level)
+    var facts: ChangeFacts { .removal }
+
+    package static let countMax: Int = ImportAPIKeys.countMax
+
+    private var tokenIDs: [String] = []
+
+    init() {}
+
+    package init(tokenIDs: [String]) { self.tokenIDs = tokenIDs }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("token_ids", &tokenIDs, .keys(1...Self.countMax), max: Self.countMax)
+    }
+
+    func summarize(to writer: inout RecordWriter) { writer.putTokenIDs(tokenIDs) }
+
+    func subject(_ result: CommandResult?) -> Subject { Subject("tokens") }
+
+    /// A restore from an earlier backup revokes the keys by their IDs, so that no undo brings them back.
+    func repetition(in state: TrustState) -> Repetition {
+        let keys: [NamedTokenRecord] = tokenIDs.compactMap { state.namedTokens[$0] }.filter(state.isRevoked(apiKey:))
+        guard !keys.isEmpty else { return .implied }
+        return Repetition(changes: [RevokeTokens(keys.map { .init(id: $0.id, expiresAt: nil) }, reason: nil)])
+    }
+
+    /// Checks each key again, because its revocation may have been undone since the leader selected it.
+    func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        for id in tokenIDs {
+            guard let key: NamedTokenRecord = step.state.namedTokens[id], key.apiKey != nil else { continue }
+            if step.state.isPermanentlyRevoked(apiKey: key) {
+                step.evictToken(id)
+            } else if let revokedAt = KeyReclamation.oldRevocationTime(of: key, in: step.state, at: step.now) {
+                step.evictToken(id)
+                if !step.state.mayHaveDeletedKeys(revokedAt: revokedAt) {
+                    step.put(KeyDeletionRecord(revokedThrough: revokedAt))
+                }
+            }
+        }
+        return step.done("")
+    }
+}
+
+/// The time of the latest revocation whose API keys were deleted, although an undo would have restored them.
+struct KeyDeletionRecord: TableRow {
+    static let collection = StateCollection("key_deletions")
+    fileprivate static let onlyKey: String = "latest"
+
+    var revokedThrough: Int64 = 0
+
+    var key: String { Self.onlyKey }
+
+    mutating func fields(_ visit: inout some FieldVisitor) { visit("revoked_through", &revokedThrough) }
+}
+
+extension TrustState {
+    /// Whether undoing a revocation from this time may restore fewer API keys than it revoked.
+    package func mayHaveDeletedKeys(revokedAt: Int64) -> Bool {
+        guard let record = self[KeyDeletionRecord.self][KeyDeletionRecord.onlyKey] else { return false }
+        return revokedAt <= record.revokedThrough
+    }
+}

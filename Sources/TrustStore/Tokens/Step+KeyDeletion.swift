@@ -1,0 +1,39 @@
+// A deleted API key leaves a revocation of each of its secrets, because an import could otherwise store it again.
+
+extension TrustState {
+    /// Whether no limit prevents the revocation of this token. The room is checked when an API key is stored.
+    func hasReservedRevocation(_ tokenID: String) -> Bool {
+        supports(.keyReclamation) && namedTokens[tokenID]?.apiKey != nil
+    }
+}
+
+extension Step {
+    /// Throws if the table of revoked tokens is too full for a new API key. Roles leave a quarter to administrators.
+    func checkRoomToRevokeKey() throws(CommandRefusal) {
+        guard state.supports(.keyReclamation) else { return }
+        let limit: Int = roleID == nil ? StateLimits.revocationsMax : StateLimits.revocationsMax / 4 * 3
+        guard state.revokedTokens.count < limit else { throw CommandRefusal(.revocationsFull) }
+    }
+
+    /// Revokes each ID that an import would give to a secret of this API key. Does nothing for a JWT.
+    mutating func revokeSecrets(of record: NamedTokenRecord) {
+        guard state.supports(.keyReclamation), let key: StoredAPIKey = record.apiKey else { return }
+        let ids: [String] = [record.id, key.hash.tokenID] + key.previousSecrets.map(\.hash.tokenID)
+        for id in ids where !state.revokedTokens.contains(id) {
+            putRevocation(ofToken: id, expiresAt: nil, reason: "the record of this API key was deleted")
+        }
+    }
+
+    /// Deletes the record of an expired or revoked token to make room.
+    ///
+    /// An expired key that the cluster generated leaves nothing behind, because short-lived keys would fill the table
+    /// of revocations. Its hash exists only in exports, which have its expiry.
+    mutating func evictToken(_ id: String) {
+        if let record: NamedTokenRecord = state.namedTokens[id], let key: StoredAPIKey = record.apiKey {
+            // A rotation gives an imported key a prefix.
+            let mayBeImported: Bool = key.prefix == nil || key.hash.tokenID != id
+            if mayBeImported || state.isRevoked(apiKey: record) { revokeSecrets(of: record) }
+        }
+        removeToken(id)
+    }
+}
