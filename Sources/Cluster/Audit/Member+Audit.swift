@@ -43,14 +43,19 @@ extension Member {
     ///
     /// The archive is read on a thread of the pool, and the log in the storage thread's turn: no more of either than the bounds say.
     package func auditRun(
-        after: LogIndex, through last: LogIndex, countMax: Int, bytesMax: Int
+        after: LogIndex, through last: LogIndex, countMax: Int, bytesMax: Int, useReports: UseReportDetail = .complete
     ) async throws(AuditError) -> AuditRun? {
-        try await auditRunOutcome(after: after, through: last, countMax: countMax, bytesMax: bytesMax).get()
+        try await auditRunOutcome(after: after, through: last, countMax: countMax, bytesMax: bytesMax, useReports: useReports).get()
+    }
+
+    /// Returns one applied entry, or nil if this member lacks it. A report of last use may be partial.
+    package func auditRecord(at index: LogIndex) async throws(AuditError) -> AuditRecord? {
+        try await auditRun(after: index.previous, through: index, countMax: 1, bytesMax: .max, useReports: .partial)?.records.first
     }
 
     /// As `auditRun`, for whoever has something to do on a loop afterwards, whatever comes of it.
     package func auditRunOutcome(
-        after: LogIndex, through last: LogIndex, countMax: Int, bytesMax: Int
+        after: LogIndex, through last: LogIndex, countMax: Int, bytesMax: Int, useReports: UseReportDetail = .complete
     ) async -> Result<AuditRun?, AuditError> {
         // The archive may be cut between the two questions; the second answer is then the right one.
         var after = after
@@ -59,7 +64,7 @@ extension Member {
             case .success(.log(let run)): return .success(run)
             case .success(.end): return .success(nil)
             case .success(.archive(let end)):
-                let archived = await archived(after: after, through: last, countMax: countMax, bytesMax: bytesMax)
+                let archived = await archived(after: after, through: last, countMax: countMax, bytesMax: bytesMax, useReports: useReports)
                 guard case .success(nil) = archived else { return archived }
                 after = end
             case .failure(let error): return .failure(.unreadable(error.description))
@@ -70,13 +75,13 @@ extension Member {
     }
 
     private func archived(
-        after: LogIndex, through last: LogIndex, countMax: Int, bytesMax: Int
+        after: LogIndex, through last: LogIndex, countMax: Int, bytesMax: Int, useReports: UseReportDetail = .complete
     ) async -> Result<AuditRun?, AuditError> {
         let path = directory.archivePath
         do {
             return .success(
                 try await loop.runBlocking {
-                    try AuditArchive.read(path: path, after: after, through: last, countMax: countMax, bytesMax: bytesMax)
+                    try AuditArchive.read(path: path, after: after, through: last, countMax: countMax, bytesMax: bytesMax, useReports: useReports)
                 })
         } catch let error as StorageError {
             return .failure(.unreadable(error.description))

@@ -24,6 +24,8 @@ package final class AuditArchive {
     package private(set) var archivedThrough = LogIndex.zero
     /// The newest entry that this run has deleted or declined because of the retention.
     package internal(set) var expiredThrough: LogIndex = .zero
+    /// Whether new rows may have the form of `PackedUseReport`.
+    package var packsUseReports: Bool = false
 
     package init(path: String, identity: StoreIdentity) {
         self.path = path
@@ -45,7 +47,7 @@ package final class AuditArchive {
                 guard case .missing = error else { throw error }
                 file = try SQLiteFile.create(path: path, durability: .full, letsReadersIn: true) { try ArchiveSchema.create($0, identity) }
             }
-            try file.read { try FileHeader.check(FileHeader.read($0, file: path), identity, file: path) }
+            try file.read { try FileHeader.check(FileHeader.read($0, file: path, formats: FileHeader.archiveFormats), identity, file: path) }
             // What an earlier run only wrote must not make this one cut the log.
             try file.settle()
             tail = try file.read { try ArchiveSchema.tail($0, file: path) }
@@ -107,7 +109,7 @@ package final class AuditArchive {
     ) throws(StorageError) {
         guard let first = records.first, let last = records.last else { return }
         let answers = try outcomes(first.entry.index...last.entry.index)
-        try write { try AuditRows.insert($0, records, outcomes: answers) }
+        try write { try AuditRows.insert($0, records, outcomes: answers, packsUseReports: packsUseReports) }
         tail = LogTail(position: last.entry.position, chain: last.chain)
         archivedThrough = last.entry.index
     }
@@ -183,7 +185,7 @@ package final class AuditArchive {
                     "SELECT \(AuditRows.archiveColumns) FROM entries ORDER BY idx LIMIT ?",
                     [.counter(Self.forgottenMax)])
                 while let row = try rows.next(), let index = row.counter(0).map({ LogIndex($0) }) {
-                    let record = try AuditRows.record(row, at: index, file: path)
+                    let record = try AuditRows.record(UsedIDTable.omittingItems.unpacking(row, file: path), at: index, file: path)
                     count += 1
                     switch Self.isUnwanted(record.entry, retention, newest: newest, now: now) {
                     case true?: last = LogTail(position: record.entry.position, chain: record.chain)
@@ -209,7 +211,7 @@ package final class AuditArchive {
         let rows = try db.cursor(
             "SELECT \(AuditRows.archiveColumns) FROM entries ORDER BY idx DESC LIMIT ?", [.counter(newestLookedAtMax)])
         while let row = try rows.next(), let index = row.counter(0).map({ LogIndex($0) }) {
-            let entry = try AuditRows.record(row, at: index, file: file).entry
+            let entry = try AuditRows.record(UsedIDTable.omittingItems.unpacking(row, file: file), at: index, file: file).entry
             if entry.kind == .command, let command = try? Command(decoding: entry.payload) { return command.stampedAtMilliseconds / 1_000 }
         }
         return 0
@@ -230,7 +232,7 @@ package final class AuditArchive {
 
     /// The next consecutive records behind `after`, through another connection; nil when the archive has none.
     package static func read(
-        path: String, after: LogIndex, through last: LogIndex, countMax: Int, bytesMax: Int
+        path: String, after: LogIndex, through last: LogIndex, countMax: Int, bytesMax: Int, useReports: UseReportDetail = .complete
     ) throws(StorageError) -> AuditRun? {
         try inArchive { () throws(StorageError) in
             try SQLiteFile.reading(path: path) { db in
@@ -241,7 +243,8 @@ package final class AuditArchive {
                     throw StorageError.corrupt(file: path, index: first.previous, what: "the entry is missing")
                 }
                 let records = try AuditRows.read(
-                    db, columns: AuditRows.archiveColumns, file: path, from: first, through: last, countMax: countMax, bytesMax: bytesMax)
+                    db, columns: AuditRows.archiveColumns, file: path, from: first, through: last, countMax: countMax, bytesMax: bytesMax,
+                    usedIDs: useReports == .complete ? .reading(db) : .omittingItems)
                 return records.isEmpty ? nil : AuditRun(base: base.position, baseChain: base.chain, records: records)
             }
         }

@@ -28,8 +28,11 @@ package struct AuditFileCheck {
         let kind: Kind? = try reading(path) { db in
             guard try db.tableExists(FileHeader.table) else { return nil }
             let isState = try db.tableExists("applied")
+            if try db.tableExists("starts") {
+                _ = try FileHeader.read(db, file: path, formats: FileHeader.archiveFormats)
+                return .archive
+            }
             _ = try isState ? FileHeader.read(db, file: path, formats: FileHeader.stateFormats) : FileHeader.read(db, file: path)
-            if try db.tableExists("starts") { return .archive }
             if try db.tableExists("hard_state") { return .log }
             return isState ? .state : nil
         }
@@ -68,9 +71,11 @@ package struct AuditFileCheck {
     // MARK: - audit.db
 
     private mutating func archive(_ db: Database, file: String) throws {
+        let usedIDs: UsedIDTable = try .loadAll(db)
         var starts = try ArchiveSchema.starts(db, file: file)[...]
         let rows = try db.cursor("SELECT \(AuditRows.archiveColumns) FROM entries ORDER BY idx")
-        while let row = try rows.next() {
+        while let stored = try rows.next() {
+            let row: Row = try usedIDs.unpacking(stored, file: file)
             let index = row.counter(0) ?? 0
             while let start = starts.first, start.position.index.rawValue < index {
                 try begin(at: ChainWalk(start))

@@ -16,14 +16,14 @@ package struct AuditPageReader {
 
     /// Returns nil if the archive lacks the last entry.
     package func read(from archive: AuditArchive) throws(StorageError) -> AuditRun? {
-        let base: LogIndex = try archive.read(baseOfPage)
+        let base: LogIndex = try archive.read { try baseOfPage(in: $0, file: archive.path) }
         return try AuditArchive.read(
             path: archive.path, after: base, through: range.upperBound, countMax: countMax, bytesMax: .max)
     }
 
     /// Returns nil if the log lacks the last entry. The records have no outcomes.
     package func read(from log: LogStore, archiveEnd: ChainPoint?) throws(StorageError) -> AuditRun? {
-        let base: LogIndex = try log.file.read(baseOfPage)
+        let base: LogIndex = try log.file.read { try baseOfPage(in: $0, file: log.file.path) }
         return try log.auditRun(
             after: base, through: range.upperBound, archiveEnd: archiveEnd, countMax: countMax, bytesMax: .max)
     }
@@ -43,15 +43,15 @@ package struct AuditPageReader {
     }
 
     /// The index that precedes the page. The log and the archive have the same table.
-    private func baseOfPage(in db: Database) throws -> LogIndex {
+    private func baseOfPage(in db: Database, file: String) throws -> LogIndex {
         let rows = try db.cursor(
-            "SELECT idx, length(payload) FROM entries WHERE idx BETWEEN ? AND ? ORDER BY idx DESC LIMIT ?",
+            "SELECT \(LogSchema.columns) FROM entries WHERE idx BETWEEN ? AND ? ORDER BY idx DESC LIMIT ?",
             [.counter(range.lowerBound.rawValue), .counter(range.upperBound.rawValue), .counter(countMax)])
         var base: LogIndex = range.upperBound
-        var bytes: UInt64 = 0
+        var bytes: Int = 0
         // The page grows backward from the end of the range, until an entry is missing or a limit is reached.
         while let row = try rows.next(), row.counter(0) == base.rawValue {
-            bytes += row.counter(1) ?? 0
+            bytes += try UsedIDTable.reading(db).unpacking(row, file: file).blob(3)?.count ?? 0
             let hasEntry = base < range.upperBound
             if bytes > bytesMax, hasEntry { break }
             base = base.previous

@@ -10,7 +10,8 @@ enum AuditRows {
 
     /// Consecutive rows from `first` on: at least one if it exists, and no more than both bounds allow.
     static func read(
-        _ db: Database, columns: String, file: String, from first: LogIndex, through last: LogIndex, countMax: Int, bytesMax: Int
+        _ db: Database, columns: String, file: String, from first: LogIndex, through last: LogIndex, countMax: Int, bytesMax: Int,
+        usedIDs: UsedIDTable? = nil
     ) throws -> [AuditRecord] {
         guard first <= last, countMax > 0 else { return [] }
         let rows = try db.cursor(
@@ -21,7 +22,7 @@ enum AuditRows {
         var expected = first
         while let row = try rows.next() {
             guard row.counter(0) == expected.rawValue else { break }
-            let record = try record(row, at: expected, file: file)
+            let record = try record(usedIDs?.unpacking(row, file: file) ?? row, at: expected, file: file)
             bytes += record.entry.payload.count
             if bytes > bytesMax, !records.isEmpty { break }
             records.append(record)
@@ -46,12 +47,14 @@ enum AuditRows {
     }
 
     /// - Parameter outcomes: in JSON; those of the records are not looked at.
-    static func insert(_ db: Database, _ records: [AuditRecord], outcomes: [LogIndex: [UInt8]]) throws {
+    static func insert(_ db: Database, _ records: [AuditRecord], outcomes: [LogIndex: [UInt8]], packsUseReports: Bool) throws {
         let statement = try db.repeated(insertion)
         for record in records {
             let outcome = outcomes[record.entry.index]
             let own: [SQLValue] = [outcome.map(SQLValue.text) ?? .null, .blob(checksum(outcome: outcome, chain: record.chain))]
-            try statement.execute(LogSchema.values(record.entry, chain: record.chain) + own)
+            var values: [SQLValue] = LogSchema.values(record.entry, chain: record.chain) + own
+            if packsUseReports { try UsedIDTable.pack(&values, of: record.entry, in: db) }
+            try statement.execute(values)
         }
     }
 

@@ -8,6 +8,9 @@ enum FileHeader {
     /// That of a state from its first bundle on (`BundleTable`).
     static let formatWithBundles = 5
     static let stateFormats = format...formatWithBundles
+    /// That of an audit archive from its first `PackedUseReport` on.
+    static let formatWithPackedReports: Int = 5
+    static let archiveFormats: ClosedRange<Int> = format...formatWithPackedReports
 
     static func write(_ db: Database, _ fields: [String: String]) throws {
         try db.execute("CREATE TABLE \(table) (name TEXT PRIMARY KEY, value TEXT NOT NULL) WITHOUT ROWID")
@@ -42,8 +45,10 @@ enum FileHeader {
         try db.firstRow("SELECT value FROM \(table) WHERE name = 'format'")?.text(0) == String(formatWithBundles)
     }
 
-    static func noteBundles(_ db: Database) throws {
-        try db.execute("UPDATE \(table) SET value = ? WHERE name = 'format'", [.string(String(formatWithBundles))])
+    static func noteBundles(_ db: Database) throws { try setFormat(formatWithBundles, db) }
+
+    static func setFormat(_ format: Int, _ db: Database) throws {
+        try db.execute("UPDATE \(table) SET value = ? WHERE name = 'format'", [.string(String(format))])
     }
 
     static func check(_ fields: [String: String], clusterID: String, file: String) throws {

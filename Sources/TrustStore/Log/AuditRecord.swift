@@ -28,6 +28,13 @@ package struct AuditRun: Sendable, Equatable {
     }
 }
 
+/// How much of the reports of last use a reader of the audit log needs.
+package enum UseReportDetail: Sendable {
+    case complete
+    /// Faster, but a report may lack credentials, and then does not match its hash.
+    case partial
+}
+
 /// How long a member keeps what its log no longer holds.
 package enum AuditRetention: Sendable, Equatable {
     case everything
