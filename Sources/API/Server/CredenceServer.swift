@@ -142,6 +142,7 @@ package final class CredenceServer: Sendable {
                 Task { await http.endConnections(ofClients: fingerprints) }
             }
             settings.history.keep(member, settings.counters, on: loops[0])
+            member.startAuditUpkeep(options.member)
             settings.memory.start(on: loops[0])
             // Proxies retry a refused connection, but pass a 503 on. A verifier therefore catches up before it opens its port.
             if member.isVerifier { await member.waitUntilReady(atMost: verifierStartWaitMax) }

@@ -27,6 +27,9 @@ package final class Member: Sendable {
     /// The cluster's own imported key, in the version that is known to be everywhere.
     let settledImportedKey = Mutex(LogIndex.zero)
     let backupsRunning = BackupPlace.Register()
+    let subjectIndex: SharedSubjectIndex
+    let latestForecast: Mutex<DiskForecast?> = Mutex(nil)
+    let auditUpkeep: Mutex<Task<Void, Never>?> = Mutex(nil)
     var uses: UseRecorder { shared.uses }
     private let onTLSChange = HandlerBox<Bool>()
 
@@ -36,6 +39,7 @@ package final class Member: Sendable {
         loop = shared.loop
         self.storage = storage
         self.directory = directory
+        subjectIndex = SharedSubjectIndex(path: directory.auditIndexPath)
         do {
             tlsIdentity = Mutex(try await driver.outcome { (driver: isolated MemberDriver) async throws in try driver.serverIdentity() }.get())
         } catch {
@@ -259,6 +263,7 @@ package final class Member: Sendable {
     package func stop() async {
         await driver.stop()
         await saveUses()
+        await stopAuditUpkeep()
         await storage.close()
         loop.shutdown()
         directory.release()

@@ -15,7 +15,7 @@ final class DataDirectory: Sendable {
     private var lineageSparePath: String { PrivateFile.spare(of: lineagePath) }
     var usesPath: String { path + "/uses.json" }
     var addressesPath: String { path + "/addresses.json" }
-    private var optionalFiles: [String] { [usesPath, addressesPath].flatMap { [$0, PrivateFile.temporary(of: $0)] } }
+    private var optionalFiles: [String] { [usesPath, addressesPath].flatMap { [$0, PrivateFile.temporary(of: $0)] } + SubjectIndex.files(at: auditIndexPath) }
     /// Exists once the member has found its cluster's successor, and names it.
     var supersededPath: String { path + "/superseded" }
     /// Exists if a version before 0.6.0 restored the member as a test copy.
@@ -27,6 +27,7 @@ final class DataDirectory: Sendable {
     var statePath: String { path + "/state.db" }
     /// What the log no longer holds of the audit record.
     var archivePath: String { path + "/audit.db" }
+    var auditIndexPath: String { path + "/audit-index.db" }
     var reservePath: String { path + "/reserve" }
     var snapshotPath: String { path + "/snapshots" }
     private var socketPath: String { path + "/credence.sock" }

@@ -56,19 +56,21 @@ struct AuditBackwards {
             return
         }
         let last = LogIndex(end.rawValue - 1)
-        let start = LogIndex(last.rawValue - min(last.rawValue, size))
-        var after = start
-        var records: [AuditRecord] = []
-        while after < last {
-            let run: AuditRun? = try await exchange.member.auditRun(
-                after: after, through: last, countMax: Int(size), bytesMax: AuditQuery.bytesMax)
-            guard let run, let newest = run.records.last?.entry.index else { break }
-            records += run.records
-            after = newest
+        if let indexed = try await IndexedAuditRead(query, in: LogIndex(1)...last, exchange) {
+            items += indexed.items
+            scanned += indexed.scanned
+            return moveEnd(to: indexed.reached)
         }
-        scanned += Int(size)
-        end = gaps.range(containing: start)?.lowerBound ?? start.next
-        isAtBeginning = end <= LogIndex(1)
+        var start = LogIndex(last.rawValue - min(last.rawValue, size))
+        if query.subject != nil { start = max(start, await exchange.member.lastIndexedAuditEntry(before: last)) }
+        let records = try await exchange.member.auditRecords(in: start.next...last, useReports: query.useReports)
         items += try await AuditPage.shown(records, query, exchange, exchange.view.state).reversed()
+        scanned += start.distance(to: last)
+        moveEnd(to: start.next)
+    }
+
+    private mutating func moveEnd(to oldestScanned: LogIndex) {
+        end = gaps.range(containing: oldestScanned.previous)?.lowerBound ?? oldestScanned
+        isAtBeginning = end <= LogIndex(1)
     }
 }

@@ -20,7 +20,7 @@ enum AuditEndpoints {
             if let before = query.before {
                 page = try await AuditBackwards(query, before: before, gaps: gaps, exchange).read()
             } else {
-                page = try await AuditPage(query, exchange).read()
+                page = try await AuditPage(query, gaps: gaps, exchange).read()
             }
             page.missing = describe(gaps)
             return .sync(page.json)
@@ -64,6 +64,7 @@ enum AuditEndpoints {
 /// One answer to `GET /1.0/audit`, put together from as many reads as its bounds allow.
 struct AuditPage {
     private let query: AuditQuery
+    private let gaps: AuditGaps
     private let exchange: Exchange
     private var after: LogIndex
     private var items: [Body<AuditEntryFields>] = []
@@ -71,7 +72,8 @@ struct AuditPage {
     private var scanned = 0
     private var isAtEnd = false
 
-    init(_ query: AuditQuery, _ exchange: Exchange) {
+    init(_ query: AuditQuery, gaps: AuditGaps, _ exchange: Exchange) {
+        self.gaps = gaps
         self.query = query
         self.exchange = exchange
         after = query.after
@@ -85,13 +87,19 @@ struct AuditPage {
         repeat {
             if after < view.index { after = try await search.skip(from: after.next, to: view.index, on: exchange.member).previous }
             try await read(through: view.index, view.state)
-        } while !isAtEnd && items.isEmpty && scanned < AuditQuery.scannedMax
+        } while !isAtEnd && needsMore && scanned < AuditQuery.scannedMax
         var page = Body<AuditPageFields>()
         page.entries = items
         page.base = base
         page.through = Int64(clamping: after.rawValue)
         page.nextAfter = isAtEnd ? nil : page.through
         return page
+    }
+
+    /// The newest entries are not indexed yet, so a search by subject continues until its page is full or meets a gap.
+    private var needsMore: Bool {
+        guard query.subject != nil, gaps.range(containing: after.next) == nil else { return items.isEmpty }
+        return items.count < query.limit
     }
 
     private func waitForMore() async throws(Problem) {
@@ -106,23 +114,41 @@ struct AuditPage {
 
     /// One stretch without a gap: a page must not hide one.
     private mutating func read(through last: LogIndex, _ state: TrustState) async throws {
+        if query.subject != nil, try await readIndexed(through: last) { return }
         let run: AuditRun? = try await exchange.member.auditRun(
             after: after, through: last, countMax: query.isFilter ? AuditQuery.limitMax : query.limit,
-            bytesMax: AuditQuery.bytesMax)
+            bytesMax: AuditQuery.bytesMax, useReports: query.useReports)
         guard let run, let end = run.records.last?.entry.index else { return isAtEnd = true }
-        if base == nil {
-            base = Body {
-                $0.index = Int64(clamping: run.base.index.rawValue)
-                $0.term = Int64(clamping: run.base.term.rawValue)
-                $0.chain = Hex.encode(run.baseChain)
-            }
-        }
-        let found = try await Self.shown(run.records, query, exchange, state)
-        items = found.prefix(query.limit).map(\.body)
+        if base == nil { base = Self.base(of: run) }
         scanned += run.records.count
+        take(try await Self.shown(run.records, query, exchange, state), searchedThrough: end, of: last)
+    }
+
+    /// Returns false if the next entry is not indexed.
+    private mutating func readIndexed(through last: LogIndex) async throws -> Bool {
+        guard after < last else { return false }
+        let stored = AuditGaps([after.next...last]).subtracting(gaps)
+        guard let range = stored.ranges.first, let indexed = try await IndexedAuditRead(query, in: range, exchange) else { return false }
+        if base == nil { base = try await exchange.member.auditRun(after: after, through: last, countMax: 1, bytesMax: 0, useReports: .partial).map(Self.base) }
+        scanned += indexed.scanned
+        take(indexed.items, searchedThrough: indexed.reached, of: last)
+        return true
+    }
+
+    private mutating func take(_ found: [(index: LogIndex, body: Body<AuditEntryFields>)], searchedThrough end: LogIndex, of last: LogIndex) {
+        let room: Int = query.limit - items.count
+        items += found.prefix(room).map(\.body)
         // What did not fit is for the next page.
-        after = found.count > query.limit ? found[query.limit - 1].index : end
+        after = found.count > room ? found[room - 1].index : end
         isAtEnd = after >= last
+    }
+
+    private static func base(of run: AuditRun) -> Body<AuditPositionFields> {
+        Body {
+            $0.index = Int64(clamping: run.base.index.rawValue)
+            $0.term = Int64(clamping: run.base.term.rawValue)
+            $0.chain = Hex.encode(run.baseChain)
+        }
     }
 
     /// Commands are parsed to be shown, which for a thousand of them takes too long on the request loop.

@@ -98,6 +98,15 @@ struct AuditQuery: Sendable {
         return history.visiblePart(of: item, state)
     }
 
+    var useReports: UseReportDetail { takes(kind: NoteUse.kindName) ? .complete : .partial }
+
+    private func takes(kind name: String) -> Bool {
+        // The raw form is for verifying the hash chain, which needs every entry.
+        guard let kind else { return isRaw || name != NoteUse.kindName }
+        // A prefix selects a group: `revoke` matches `revoke_token` and every other kind of revocation.
+        return name == kind || name.hasPrefix(kind + "_")
+    }
+
     /// Whether the entry passes all filters.
     ///
     /// - Parameter state: Resolves names, such as a certificate's name, to actors.
@@ -106,12 +115,10 @@ struct AuditQuery: Sendable {
             guard let id = item.command?.actor.id, deletedActors.contains(id) || actor.matches(actor: id, in: state)
             else { return false }
         }
-        // The raw form is for verifying the hash chain, which needs every entry.
-        if kind == nil, !isRaw, item.kind == NoteUse.kindName { return false }
-        // A prefix selects a group: `revoke` matches `revoke_token` and every other kind of revocation.
-        if let kind, item.kind != kind, !item.kind.hasPrefix(kind + "_") { return false }
+        guard takes(kind: item.kind) else { return false }
         if let about, !item.mentions(about, state) { return false }
-        if let subject, !item.subjects(state).contains(subject) { return false }
+        // Subjects with different bytes are distinct, even if Unicode considers them equivalent.
+        if let subject, !item.subjects(state).contains(where: { $0.utf8.elementsEqual(subject.utf8) }) { return false }
         // An entry that is not a command has no time. It counts as too late for `until`, and as -1 for `since`.
         if let until, (item.seconds ?? .max) > until { return false }
         if let since { return (item.seconds ?? -1) >= since }

@@ -13,9 +13,7 @@ extension AuditTimeSearch {
     /// Returns the first entry from `first` towards `last` that must be read, by probing this member's audit log.
     mutating func skip(from first: LogIndex, to last: LogIndex, on member: Member) async throws -> LogIndex {
         try await skip(from: first, to: last) { (index) async throws -> Probe? in
-            let run: AuditRun? = try await member.auditRun(
-                after: index.previous, through: index, countMax: 1, bytesMax: AuditQuery.bytesMax)
-            guard let record: AuditRecord = run?.records.first, record.entry.index == index else { return nil }
+            guard let record: AuditRecord = try await member.auditRecord(at: index) else { return nil }
             return Probe(term: record.entry.term, seconds: AuditItem(record).seconds)
         }
     }
