@@ -76,8 +76,9 @@ package enum StateCheck {
     package static let administrators: String = "administrators"
     package static let testCopy: String = "test copy"
     package static let keptChanges: String = "kept changes"
+    package static let diskSpace: String = "disk space"
     package static let all: [String] = [
         issuerURL, capacity, issuerName, renewal, expiry, previousMember, peerList, serviceNames, libraries, backup,
-        memory, clusterList, administrators, testCopy, keptChanges,
+        memory, clusterList, administrators, testCopy, keptChanges, diskSpace,
     ]
 }

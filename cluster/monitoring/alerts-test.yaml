@@ -203,6 +203,17 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, member: b }
             exp_annotations: { summary: "The disk of b is stalled or full", alarm: a-disk-is-slow }
+  - name: CredenceDiskFilling fires 30 days before the disk is full
+    interval: 1m
+    input_series:
+      - { series: 'credence_disk_full_in_seconds{instance="a"}', values: "2505600x90" }
+      - { series: 'credence_disk_full_in_seconds{instance="b"}', values: "2678400x90" }
+    alert_rule_test:
+      - eval_time: 70m
+        alertname: CredenceDiskFilling
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "The audit log will fill the disk of a in 29d 0h 0m 0s", alarm: the-disk-will-be-full }
   - name: CredenceUndecided fires only for the affected member
     interval: 1m
     input_series:

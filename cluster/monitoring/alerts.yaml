@@ -112,6 +112,13 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.member }} is stalled or full"
           alarm: a-disk-is-slow
+      - alert: CredenceDiskFilling
+        expr: credence_disk_full_in_seconds < 30 * 86400
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "The audit log will fill the disk of {{ $labels.instance }} in {{ $value | humanizeDuration }}"
+          alarm: the-disk-will-be-full
       - alert: CredenceUndecided
         expr: rate(credence_tokens_undecided_total[5m]) / (rate(credence_tokens_accepted_total[5m]) + sum without (reason) (rate(credence_tokens_refused_total[5m]))) > 0.01
         for: 6m

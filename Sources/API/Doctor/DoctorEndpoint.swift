@@ -22,6 +22,7 @@ enum DoctorEndpoint {
             findings += UnusableValues(exchange).findings
             findings += await certificateFindings(exchange)
             findings += StateFindings.memory(.current)
+            if let forecast = exchange.member.diskForecast { findings.append(StateFindings.diskSpace(forecast)) }
             return exchange.markingAge(.sync(.array(findings.map(\.json))))
         }
     ]

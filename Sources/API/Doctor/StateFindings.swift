@@ -1,3 +1,4 @@
+import Cluster
 import HashTreeCollections
 import Health
 import TrustStore
@@ -5,6 +6,9 @@ import TrustStore
 /// The doctor's checks that read the replicated state directly. The CLI gets them from `GET /1.0/doctor`.
 enum StateFindings {
     static let warningPercent = 80
+    private static let diskWarningDays: Double = 30
+    /// A forecast beyond ten years is not shown.
+    private static let forecastDaysMax: Double = 3_650
 
     static func all(in state: TrustState) -> [Finding] {
         capacity(TableUsage.all(in: state)) + issuerNames(in: state)
@@ -39,6 +43,23 @@ enum StateFindings {
                 check: StateCheck.memory, outcome: .warning, detail: detail,
                 advice: "Raise the memory limit of every member and verifier.", alarm: "a-member-is-short-of-memory")
         ]
+    }
+
+    static func diskSpace(_ forecast: DiskForecast) -> Finding {
+        let free: String = "this member has \(forecast.freeBytes >> 20) MiB free"
+        guard let days: Double = forecast.daysLeft, days < forecastDaysMax else {
+            return Finding(check: StateCheck.diskSpace, outcome: .good, detail: free)
+        }
+        let mebibytes = Int((forecast.bytesPerDay / Double(1 << 20)).rounded(.up))
+        let when: String = days < 2 ? "within 2 days" : "in about \(Int(days)) days"
+        let detail: String = "\(free); at \(mebibytes) MiB a day, the audit log fills that \(when)"
+        guard days < diskWarningDays else {
+            return Finding(check: StateCheck.diskSpace, outcome: .good, detail: detail)
+        }
+        return Finding(
+            check: StateCheck.diskSpace, outcome: .warning, detail: detail,
+            advice: "Enlarge the disk of every member, or export the audit log and limit it with --audit-keep.",
+            alarm: "the-disk-will-be-full")
     }
 
     static func clusterList(in state: TrustState, at now: Int64) -> [Finding] {

@@ -45,6 +45,9 @@ enum MetricsEndpoints {
         text.add("state_age_seconds", .gauge, "Seconds since this member's state was last confirmed up to date.", freshness.ageMilliseconds.map { Double($0) / 1_000 })
         text.add("memory_bytes", .gauge, "Resident memory of this member, in bytes.", ProcessLimits.current.residentBytes.map { Double($0) })
         text.add("memory_limit_bytes", .gauge, "Memory limit of this member's cgroup, or the memory of the machine if that is less, in bytes.", ProcessLimits.current.memoryBytes.map { Double($0) })
+        let disk: DiskForecast? = exchange.member.diskForecast
+        text.add("disk_free_bytes", .gauge, "Free space on the file system of the data directory, in bytes.", disk.map { Double($0.freeBytes) })
+        text.add("disk_full_in_seconds", .gauge, "Seconds until the audit log fills the disk, at the rate of the last 7 days. Absent if it never does.", disk?.daysLeft.map { ($0 * 86_400).rounded() })
         text.add("raft_term", .gauge, "Current Raft term.", Double(status.term.rawValue))
         text.add("raft_commit_index", .gauge, "Index of the latest log entry known to be committed.", Double(status.commitIndex.rawValue))
         text.add("raft_applied_index", .gauge, "Index of the latest log entry applied on this member.", Double(status.appliedIndex.rawValue))
