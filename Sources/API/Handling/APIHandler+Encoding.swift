@@ -131,7 +131,15 @@ extension APIHandler {
         hasOwnDetail: Bool, _ credential: RejectedCredential? = nil
     ) {
         let isRefused = status.code == 401 || status.code == 403 || status.code == 400 && hasOwnDetail
-        let level: Logger.Level = status.code >= 500 ? .warning : isRefused || status.code == 201 ? .info : .debug
+        var level: Logger.Level = status.code >= 500 ? .warning : isRefused || status.code == 201 ? .info : .debug
+        if isRefused || status.code >= 500, level >= logger.logLevel {
+            var fields: [String: String] = metadata(request, label, caller, detail, credential).mapValues(\.description)
+            fields["request"] = nil
+            fields["peer"] = request.connection.peerAddress?.hostText
+            // The log must show each thing that an authenticated caller was denied.
+            if isRefused, caller?.isTrusted == true { fields["target"] = "\(request.head.method.rawValue) \(loggedTarget(request.head))" }
+            if !settings.repeatedFailures.isFirst(.init(level: level, status: status.code, fields: fields)) { level = .debug }
+        }
         logger.log(
             level: level, "\(request.head.method.rawValue) \(loggedTarget(request.head)) \(status.code)",
             metadata: metadata(request, label, caller, detail, credential))

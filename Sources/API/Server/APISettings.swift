@@ -21,6 +21,7 @@ package struct APISettings: Sendable {
     let clusterList: ClusterListCache = ClusterListCache()
     var shutdown = ShutdownState()
     let handshakeFailures = HandshakeFailures()
+    let repeatedFailures: RepeatedFailures = RepeatedFailures()
     let history = History()
     let memory: MemoryTrimmer = MemoryTrimmer()
     let providers = ProviderConnections()

@@ -150,6 +150,7 @@ package final class CredenceServer: Sendable {
             // A change between the two lines above reached no listener.
             await http.replaceTLSContext { member.serverTLS.context }
             var tasks: [Task<Void, Never>] = [Task { await search.run() }]
+            tasks.append(Task { [settings] in await settings.repeatedFailures.reportPeriodically(to: logger) })
             if let voters = options.member.voters { tasks.append(Task { await member.raiseVoters(to: voters) }) }
             return CredenceServer(member, address, loops, http, logger, endNotice, settings.shutdown, tasks)
         } catch {
