@@ -59,14 +59,18 @@ final class ServedMember: Sendable {
     ///
     /// - Parameter strangers: the rate limit, where the usual one would make a test depend on how fast it runs.
     static func with(
-        events: EventHub = EventHub(), strangers: RequestRateLimit.Settings? = nil, _ body: (ServedMember) async throws -> Void
+        events: EventHub = EventHub(), strangers: RequestRateLimit.Settings? = nil,
+        logKeptEntries: Int? = nil, holdsFeatureLevel: Bool = false, _ body: (ServedMember) async throws -> Void
     ) async throws {
         let directory = "\(TemporaryDirectory.undisturbed)/credence-api-test-\(Hex.encode(SecureRandom.bytes(8)))"
         defer { TemporaryDirectory.remove(directory) }
         let log = RecordedLog()
         let loop = try EventLoop(name: "api-test")
         defer { loop.shutdown() }
-        let started = try await Member.start(options(directory), logger: events.tap(log.logger)) { Issue.record("halted: \($0)") }
+        var options = options(directory)
+        if let logKeptEntries { options.logKeptEntries = logKeptEntries }
+        options.holdsFeatureLevel = holdsFeatureLevel
+        let started = try await Member.start(options, logger: events.tap(log.logger)) { Issue.record("halted: \($0)") }
         do {
             let served = try ServedMember(started, loop, log, events, strangers)
             try await served.untilFresh()
