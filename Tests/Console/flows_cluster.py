@@ -1,5 +1,6 @@
 """Backups, member failures and long lists."""
 
+import json
 import pathlib
 import signal
 import tempfile
@@ -49,6 +50,22 @@ def outage(desk, cluster):
         for member in cluster.members[1:]:
             member.signal(signal.SIGCONT)
     page.sees("Certificate soon expires")
+
+
+@flow("voters that are online but cannot write are reported as an outage")
+def cannot_store(desk, cluster):
+    status = cluster.members[0].get("/1.0/cluster/status")
+    page = desk.admin("settings")
+
+    def assess(quorum):
+        findings = [{"check": check, "outcome": outcome} for check, outcome in (("ready", "ok"), ("leader", "ok"), ("quorum", quorum))]
+        return page.run(f"""import(document.querySelector('script').src.replace('main.js', 'health.js'))
+            .then(({{ assessHealth }}) => assessHealth({json.dumps(findings)}, {json.dumps(status)}, 0))""")
+
+    health = assess("failure")
+    assert (health["level"], health["title"]) == ("outage", "Outage: the cluster cannot store changes"), health
+    assert "m1 still verifies tokens, but nothing can be revoked" in health["summary"] and health["explains"] == ["quorum"], health
+    assert assess("ok")["level"] != "outage"
 
 
 @flow("when the connected member stops responding, the console links to the healthy ones", long=True, may_fail=True)
