@@ -61,7 +61,7 @@ function peakTable(series, length, timeAt, format) {
     const known = values.slice(start, start + size).filter(value => value != null);
     return known.length ? Math.max(...known) : null;
   };
-  return table(Array.from({ length: Math.ceil(length / size) }, (_, row) => row * size), {
+  return table(Array.from({ length: Math.ceil(length / size) }, (_, row) => row * size), start => start, {
     'From (UTC)': start => clockTime(timeAt(start)),
     ...Object.fromEntries(series.map(({ name, values }) => [`${name} (peak)`, start => format(peak(values, start))])),
   });

@@ -1,7 +1,8 @@
 // Every change goes through a dialog that explains its effect, shows the equivalent command, and reports the result.
 
-import { h, morphChildren } from './dom.js';
+import { h } from './dom.js';
 import { initialValue, readControl, renderField } from './fields.js';
+import { morphChildren } from './morph.js';
 import { hasScope } from './session.js';
 import { sentence } from './text.js';
 import { isUpToDate, member } from './transport.js';
@@ -22,7 +23,9 @@ export const changeButton = (label, open, style) => changeButtonIf(hasScope('adm
 export function changeButtonIf(isAllowed, label, open, style = '') {
   if (!isAllowed) return null;
   const disabled = Boolean(member.lostAt) || !isUpToDate();
-  return h(`button.change.${style}`, { type: 'button', disabled, 'aria-describedby': disabled && 'connection', onclick: () => open() }, label);
+  return h(`button.change.${style}`, {
+    type: 'button', 'data-key': label, disabled, 'aria-describedby': disabled && 'connection', onclick: () => open(),
+  }, label);
 }
 
 /**
@@ -37,6 +40,7 @@ export function changeButtonIf(isAllowed, label, open, style = '') {
  * @param {(values: object, changed: object) => string} options.command
  * @param {string} options.button
  * @param {boolean} [options.isDestructive]
+ * @param {boolean} [options.keepsRows] the change adds no row to a list, so the user keeps their place in it
  * @param {boolean} [options.isEdit] keeps the button disabled until a value has changed
  * @param {(values: object, key: string, changed: object) => Promise<any>} options.submit `key` is an idempotency key
  * @param {(result: any, values: object) => void} [options.then] runs on success. By default, the dialog closes.
@@ -78,7 +82,7 @@ export function openDialog(options) {
     draw();
     try {
       then(await submit(values, key, changed()), values);
-      dispatchEvent(new Event('credence-changed'));
+      dispatchEvent(new CustomEvent('credence-changed', { detail: { reloads: !options.keepsRows } }));
     } catch (error) {
       // Unless the request was rejected, it may have taken effect. Keeping the key makes the retry the same change.
       if (error.status >= 400 && error.status < 500) key = crypto.randomUUID();

@@ -1,7 +1,6 @@
-// Builds and updates elements. Strings always become text nodes, never HTML.
+// Builds elements. Strings always become text nodes, never HTML.
 
 const svgNamespace = 'http://www.w3.org/2000/svg';
-const handlers = ['onclick', 'onsubmit', 'oninput', 'onchange', 'onpaste'];
 
 // Control and bidirectional characters are shown as code points, so that one name cannot look like another.
 const invisible = /[\0-\x08\x0b-\x1f\x7f-\x9f\xad\u061c\u200b-\u200f\u2028-\u202e\u2060-\u206f\ufeff]/g;
@@ -34,28 +33,3 @@ export const link = (href, ...content) => h('a', { href }, ...content);
 /** An icon from the sprite in index.html. Pass a label if no text next to it says the same. */
 export const icon = (name, label) =>
   svg(`svg.icon.icon-${name}`, label ? { role: 'img', 'aria-label': label } : { 'aria-hidden': 'true' }, svg('use', { href: `#icon-${name}` }));
-
-/** Updates `node` to match `target`. Focus, selection, typed text and open `<details>` are preserved. */
-export function morph(node, target) {
-  if (node.nodeName !== target.nodeName || node.id !== target.id) return node.replaceWith(target);
-  if (node.nodeType === Node.TEXT_NODE) {
-    if (node.data !== target.data) node.data = target.data;
-    return;
-  }
-  for (const { name } of [...node.attributes]) {
-    if (name !== 'open' && !target.hasAttribute(name)) node.removeAttribute(name);
-  }
-  for (const { name, value } of target.attributes) {
-    if (name !== 'style' && name !== 'open' && node.getAttribute(name) !== value) node.setAttribute(name, value);
-  }
-  // The content security policy forbids setting the style attribute, but allows this.
-  if (node.style.cssText !== target.style.cssText) node.style.cssText = target.style.cssText;
-  for (const name of handlers) node[name] = target[name];
-  morphChildren(node, [...target.childNodes]);
-}
-
-export function morphChildren(parent, targets) {
-  const nodes = [...parent.childNodes];
-  targets.forEach((target, i) => (nodes[i] ? morph(nodes[i], target) : parent.append(target)));
-  for (const extra of nodes.slice(targets.length)) extra.remove();
-}

@@ -1,7 +1,8 @@
 // The parts around every page: the navigation, the connection status and the account controls.
 
 import { present } from './dialog.js';
-import { h, icon, link, morphChildren } from './dom.js';
+import { h, icon, link } from './dom.js';
+import { morphChildren } from './morph.js';
 import { address, canOpen, sections } from './routes.js';
 import { hasScope, session, signOut } from './session.js';
 import { dateTime, duration, now } from './text.js';

@@ -30,7 +30,7 @@ export function invitationPanel(kind, result) {
   if (result instanceof Error) return panel(title, null, unavailable(result));
   const { items, total } = result;
   return panel(title, total > items.length && h('span.small.muted', `First ${items.length} of ${number(total)}`),
-    table(items, {
+    table(items, item => item.id, {
       Name: item => item.name,
       Expires: item => expiry(item.ends_at),
       Actions: item => changeButtonIf(kind === 'add_token' ? may('certificates', item.name) : hasScope('admin'), 'Revoke', () => revokeInvitation(item), 'small'),

@@ -14,10 +14,11 @@ const listAddress = (view, query) => `#/${view.name}?${queryString(query)}`;
 /**
  * On a narrow screen each row becomes a block of labeled values.
  *
+ * @param {(item: object) => string | number} keyOf identifies the item of a row from one refresh to the next
  * @param {Record<string, (item: object) => any>} columns a cell for each heading. The column `Actions` has no visible heading.
  * @param {string} [whenEmpty] shown instead of a table without rows
  */
-export function table(items, columns, whenEmpty) {
+export function table(items, keyOf, columns, whenEmpty) {
   if (!items.length) return empty(whenEmpty);
   const entries = Object.entries(columns);
   const heading = ([label]) => h('th', { scope: 'col' }, label === 'Actions' ? h('span.visually-hidden', label) : label);
@@ -27,7 +28,8 @@ export function table(items, columns, whenEmpty) {
   };
   return h('div.table', h('table',
     h('thead', h('tr', entries.map(heading))),
-    h('tbody', items.map(item => h('tr', entries.map((column, i) => cell(item, column, i)))))));
+    h('tbody', { 'data-list': Object.keys(columns).join() },
+      items.map(item => h('tr', { 'data-key': keyOf(item) }, entries.map((column, i) => cell(item, column, i)))))));
 }
 
 /** @param {...{ name: string, label: string, placeholder?: string, options?: string[][] }} fields each is a query parameter of the page */

@@ -78,6 +78,6 @@ addEventListener('hashchange', () => session.user && showCurrentRoute());
 addEventListener('credence-signed-in', enter);
 addEventListener('credence-signed-out', () => showSignIn(session.signedOut));
 addEventListener('credence-connection', drawConnection);
-addEventListener('credence-changed', noteChange);
+addEventListener('credence-changed', event => noteChange(event.detail));
 setInterval(tick, tickMs);
 start();

@@ -16,6 +16,8 @@ const kinds = [
   ['remove_member', 'Members removed'], ['change_settings', 'Settings changed'],
 ];
 
+export const holdsRows = true;
+
 /** @param {import('./router.js').View} view */
 export default async view => {
   const { query, state } = view;
@@ -33,7 +35,7 @@ export default async view => {
     panel(null, null,
       searchForm(view, { name: 'actor', label: 'Actor' }, { name: 'subject', label: 'Subject' }, { name: 'kind', label: 'Type', options: kinds },
         { name: 'since', label: 'Since', placeholder: '12h, yesterday or 2026-01-31' }),
-      table(page.entries, {
+      table(page.entries, entry => entry.index, {
         'Time (UTC)': entry => timestamp(entry.time) || none('Unknown'),
         Change: entry => describeEntry(entry, names),
         Index: entry => h('span.muted.unbroken', entry.index),

@@ -30,7 +30,7 @@ function crlStatus({ crl, crl_fetch: lastFetch }) {
 const all = async (view, expires) => [
   pageHeader(view.title, 'Members accept every client certificate that one of these certificate authorities issues.',
     changeButton('Add CA', addAuthority, 'primary')),
-  panel(null, null, table(await get('/authorities', { recursion: 1 }), {
+  panel(null, null, table(await get('/authorities', { recursion: 1 }), authority => authority.fingerprint, {
     Name: authority => link(address('authorities', authority.fingerprint), authority.name || shortId(authority.fingerprint)),
     Fingerprint: authority => h('code.unbroken', shortId(authority.fingerprint)),
     'Client access': accessBadge,

@@ -20,6 +20,8 @@ import { badge, detailsHeader, expiry, facts, pageHeader, panel, pemPanel, tags 
 /** A shorter list is easier to read than a chart of it. */
 const chartedMin = 20;
 
+export const holdsRows = true;
+
 /** @param {import('./router.js').View} view */
 export default view => (view.id ? details(view) : all(view));
 
@@ -36,7 +38,7 @@ async function all(view) {
     h('div', { hidden: page.total < chartedMin }, page.total >= chartedMin && expiryChart(page.weeks)),
     panel(count(page.total, 'certificate'), null,
       searchForm(view, { name: 'about', label: 'Search certificates', placeholder: 'Name or fingerprint' }),
-      table(page.items, {
+      table(page.items, item => item.id, {
         Name: item => link(address('certificates', item.id), item.name || shortId(item.id)),
         Fingerprint: item => h('code.unbroken', shortId(item.id)),
         Access: item => accessBadge({ type: item.may, restricted: item.may !== 'admin' }),

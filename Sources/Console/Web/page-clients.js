@@ -20,7 +20,7 @@ async function all(view) {
     pageHeader(view.title, 'Applications that get tokens with an OAuth 2.0 client ID and secret, newest first.', changeButton('Create client', createClient, 'primary')),
     panel(null, null,
       searchForm(view, { name: 'about', label: 'Search clients', placeholder: 'Name or client ID' }, unusedField),
-      table(items, {
+      table(items, client => client.client_id, {
         Name: client => link(address('clients', client.client_id), client.name),
         'Client ID': client => h('code', client.client_id),
         Scopes: client => tags(client.scopes),

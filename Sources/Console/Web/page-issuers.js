@@ -19,7 +19,7 @@ const conditions = rule => tags(Object.entries(rule.match).map(([claim, values])
 const all = async view => [
   pageHeader(view.title, 'External identity providers whose tokens this cluster accepts. Rules decide which scopes those tokens get.',
     changeButton('Add issuer', addIssuer, 'primary')),
-  panel(null, null, table(await get('/issuers', { recursion: 1 }), {
+  panel(null, null, table(await get('/issuers', { recursion: 1 }), issuer => issuer.name, {
     Name: issuer => link(address('issuers', issuer.name), issuer.name),
     'Issuer URL': issuer => issuer.issuer,
     Audiences: issuer => tags(issuer.audiences),
@@ -53,7 +53,7 @@ async function details(view) {
       Created: timestamp(issuer.created_at),
       'Created by': principal(issuer.created_by, issuer.created_by_name),
     })),
-    panel('Rules', changeButton('Add rule', () => addRule(issuer), 'small'), table(issuer.rules, {
+    panel('Rules', changeButton('Add rule', () => addRule(issuer), 'small'), table(issuer.rules, rule => rule.name, {
       Name: rule => rule.name,
       Conditions: conditions,
       Scopes: rule => tags(rule.scopes),

@@ -42,7 +42,7 @@ async function all(view, keys) {
     pageHeader(view.title, 'The keys that sign and verify tokens. Their public keys are published as a JWKS.',
       changeButton('Set default algorithm', () => setDefaultAlgorithm(settings.token_algorithm)), changeButton('Import key', importKey),
       changeButton('Rotate key', () => rotateKey(keys.find(key => key.default)?.algorithm), 'primary')),
-    panel(null, null, table(keys, {
+    panel(null, null, table(keys, key => key.id, {
       Key: key => link(address('keys', key.id), key.name ?? h('code', label(key))),
       Algorithm: key => key.algorithm,
       State: status,

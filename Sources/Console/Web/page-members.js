@@ -40,7 +40,7 @@ function quorumSummary(status) {
 
 const all = (view, status, joinTokens) => [
   pageHeader(view.title, quorumSummary(status), changeButton('Download backup', downloadBackup), changeButton('Add member', addMember, 'primary')),
-  panel(null, null, table(status.members, {
+  panel(null, null, table(status.members, peer => peer.name, {
     Name: peer => link(address('members', peer.name), peer.name),
     State: stateBadge,
     Role: role,

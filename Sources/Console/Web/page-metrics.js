@@ -49,7 +49,7 @@ function rejections({ refused }) {
     .map(([code, counts]) => ({ code, total: counts.reduce((sum, value) => sum + (value ?? 0), 0) }))
     .filter(({ total }) => total > 0)
     .sort((a, b) => b.total - a.total);
-  return panel('Rejections by reason', null, table(totals, {
+  return panel('Rejections by reason', null, table(totals, ({ code }) => code, {
     Reason: ({ code }) => capitalize(describeReason(code)),
     Code: ({ code }) => h('code', code),
     Tokens: ({ total }) => number(total),

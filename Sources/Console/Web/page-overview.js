@@ -89,19 +89,21 @@ const isShortLived = ({ kind, name }) => (kind === 'token' && name === 'console'
 
 const expiresSoon = item => Boolean(item.ends_at) && msUntil(item.ends_at) < expiryWarningMs;
 
-function upcoming({ items, hasMore }, { state, refresh }) {
+function upcoming({ items, hasMore }, { state, reload }) {
   const all = items.filter(item => !isShortLived(item) && expiresSoon(item)), shown = state.showsAllExpiries ? all : all.slice(0, listedMax);
   // Only the first page of the list is read.
   const isPartial = hasMore && expiresSoon(items.at(-1)), hidden = all.length - shown.length;
   if (!all.length && !isPartial) return empty('Nothing expires in the next 30 days.');
   const showAll = () => {
     state.showsAllExpiries = true;
-    refresh();
+    reload();
   };
   const rest = hidden
-    ? h('li', h('span.muted', `${isPartial ? 'At least ' : ''}${number(hidden)} more`), h('button.small', { onclick: showAll }, 'Show more'))
-    : isPartial && h('li', h('span.muted', 'More may expire. See ', link('#/tokens', 'Tokens'), ' and ', link('#/certificates', 'Certificates'), '.'));
-  return h('ul.rows', shown.map(item => h('li',
+    ? h('li', { 'data-key': 'rest' },
+      h('span.muted', `${isPartial ? 'At least ' : ''}${number(hidden)} more`), h('button.small', { onclick: showAll }, 'Show more'))
+    : isPartial && h('li', { 'data-key': 'rest' },
+      h('span.muted', 'More may expire. See ', link('#/tokens', 'Tokens'), ' and ', link('#/certificates', 'Certificates'), '.'));
+  return h('ul.rows', { 'data-list': 'expiring' }, shown.map(item => h('li', { 'data-key': `${item.kind} ${item.id}` },
     h('span', h('span.muted', `${kindLabel(item.kind)} `), itemLink(addressOfItem(item), item.name || shortId(item.id))),
     h('span.muted', { title: `${dateTime(item.ends_at)} UTC` }, relative(item.ends_at), item.renews && (item.renewal_status === 'overdue' ? ', renewal overdue' : ', renewed automatically')))), rest);
 }
@@ -109,5 +111,6 @@ function upcoming({ items, hasMore }, { state, refresh }) {
 function recent(entries, status) {
   const shown = entries.filter(entry => !isRoutine(entry)).slice(0, listedMax), names = memberNames(status);
   if (!shown.length) return empty('There has only been routine activity recently.');
-  return h('ul.rows', shown.map(entry => h('li', h('span', describeEntry(entry, names)), entry.time && h('span.muted', relative(entry.time)))));
+  return h('ul.rows', { 'data-list': 'recent' }, shown.map(entry => h('li', { 'data-key': entry.index },
+    h('span', describeEntry(entry, names)), entry.time && h('span.muted', relative(entry.time)))));
 }

@@ -15,6 +15,8 @@ import { detailsHeader, facts, none, pageHeader, panel, storedToken, timestamp }
 
 const kindLabels = { everything: 'All tokens', key: 'Signing key', descendants: 'Everything issued by' };
 
+export const holdsRows = true;
+
 /** @param {import('./router.js').View} view */
 export default view => (view.id ? details(view) : all(view));
 
@@ -35,7 +37,7 @@ async function all(view) {
       changeButton('Revoke all tokens', revokeEverything), changeButtonIf(may('revoke'), 'Revoke access', revokeAccess, 'primary')),
     panel(null, null,
       searchForm(view, { name: 'about', label: 'Search revocations', placeholder: 'Token ID, subject, fingerprint or key ID' }),
-      table(items, {
+      table(items, item => item.id, {
         'Time (UTC)': item => link(address('revocations', item.id), timestamp(item.created_at)),
         Type: kind,
         Target: target,

@@ -22,7 +22,7 @@ async function all(view) {
       changeButton('Create role', createRole, 'primary')),
     panel(null, null,
       searchForm(view, { name: 'about', label: 'Search roles', placeholder: 'Name' }),
-      table(items, {
+      table(items, role => role.name, {
         Name: role => link(address('roles', role.name), role.name),
         Permissions: role => tags(role.allow),
         Subjects: role => tags(role.subjects),

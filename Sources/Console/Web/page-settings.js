@@ -20,7 +20,7 @@ export default async view => {
   }));
   return [
     pageHeader(view.title, ['These settings apply to the whole cluster. To configure one member, use the options of ', h('code', 'credence serve'), '.']),
-    panel(null, null, table(settings, {
+    panel(null, null, table(settings, setting => setting.name, {
       Setting: setting => [h('code', setting.name), h('p.description', setting.description)],
       Value: setting => [h('code.tag', String(setting.value)), ' ', readableDuration(setting)],
       Actions: setting => changeButton('Edit', () => editSetting(setting), 'small'),

@@ -16,6 +16,8 @@ import { hasScope } from './session.js';
 import { principal, sentence } from './text.js';
 import { badge, detailsHeader, expiry, facts, itemLink, notice, pageHeader, panel, tags, timestamp } from './widgets.js';
 
+export const holdsRows = true;
+
 /** @param {import('./router.js').View} view */
 export default view => (view.id ? details(view) : all(view));
 
@@ -54,7 +56,7 @@ async function all(view) {
     panel(null, null,
       searchForm(view, { name: 'about', label: 'Search tokens', placeholder: 'Name, subject, ID, last 4' },
         { name: 'scope', label: 'Grants scope', placeholder: 'Any scope' }, statusField, unusedField),
-      table(items, {
+      table(items, token => token.id, {
         Name: token => [link(address('tokens', token.id), token.name || token.id), token.api_key && h('div.small.muted', 'API key ', keyHint(token))],
         Subject: token => token.subject,
         Scopes: token => tags(token.scopes),

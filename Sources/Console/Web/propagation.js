@@ -2,7 +2,8 @@
 
 import { get, path } from './api.js';
 import { presentResult } from './dialog.js';
-import { h, icon, morph } from './dom.js';
+import { h, icon } from './dom.js';
+import { morph } from './morph.js';
 import { duration, list, sentence } from './text.js';
 import { member } from './transport.js';
 

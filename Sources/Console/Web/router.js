@@ -1,9 +1,12 @@
 // Shows the page for the current address, refreshes it, and reports when it cannot be loaded.
 //
 // A page module exports a default function that takes a view and returns the page's elements. It may export `refreshMs`.
+// A page whose list changes all the time exports `holdsRows`. Its rows then move only when the user refreshes it or makes a change.
 
-import { h, icon, morph, morphChildren } from './dom.js';
+import { h, icon } from './dom.js';
 import { drawNavigation } from './frame.js';
+import { holdRows, isListInUse } from './held-rows.js';
+import { morph, morphChildren } from './morph.js';
 import { address, canOpen, homePage, parseAddress } from './routes.js';
 import { clockTime, now } from './text.js';
 
@@ -13,7 +16,9 @@ import { clockTime, now } from './text.js';
  * @property {string} [id] the item whose details are shown
  * @property {URLSearchParams} query
  * @property {object} state kept for the page until the user leaves it; `state.leave` is called then
- * @property {() => void} refresh
+ * @property {object} kept like `state`, but `reload` empties it
+ * @property {() => void} refresh updates the page, without moving rows that are held
+ * @property {() => void} reload reads everything again, and lets rows move
  * @property {number} [changedAt] when the cluster last reported a change
  */
 
@@ -22,6 +27,11 @@ const refreshMsMin = 250;
 const retryMs = 4_000;
 const placeholderDelayMs = 300;
 const main = document.getElementById('main');
+const reloadButton = document.getElementById('reload');
+reloadButton.onclick = () => {
+  main.focus({ preventScroll: true });
+  reload();
+};
 
 /** @type {View | null} */
 let current = null;
@@ -47,8 +57,10 @@ export function showStartupError(error, retry) {
   main.replaceChildren(h('h1', 'Cannot load the console'), errorNotice(error, retry));
 }
 
-export function noteChange() {
+/** @param {{ reloads?: boolean }} [options] `reloads` is for a change that the user made, and expects to see */
+export function noteChange({ reloads } = {}) {
   if (!current) return;
+  if (reloads) current.startsOver = true;
   current.changedAt = now();
   // A dialog that removes an item leaves its page, which must not load the item again.
   if (parseAddress(location.hash).id === current.id) refresh();
@@ -62,7 +74,8 @@ export function refreshIfDue() {
 
 function show(route) {
   current?.state.leave?.();
-  const view = current = { ...route, state: {}, refresh };
+  const view = current = { ...route, state: {}, kept: {}, refresh, reload };
+  reloadButton.hidden = true;
   document.title = `${view.title} | Credence`;
   main.ariaBusy = 'true';
   setTimeout(() => {
@@ -72,14 +85,20 @@ function show(route) {
   refresh();
 }
 
+function reload() {
+  current.startsOver = true;
+  refresh();
+}
+
 /** Loads the page again. Calls that arrive during a load cause one more load, not one each. */
 async function refresh() {
   const view = current;
   if (view.isLoading) {
-    view.needsReload = true;
+    view.needsRefresh = true;
     return;
   }
-  Object.assign(view, { isLoading: true, needsReload: false, requestedAt: Date.now() });
+  if (view.startsOver) Object.assign(view, { startsOver: false, kept: {}, mayMoveRows: true });
+  Object.assign(view, { isLoading: true, needsRefresh: false, requestedAt: Date.now() });
   try {
     view.module ??= await import(`./page-${view.name}.js`);
     const content = await view.module.default(view);
@@ -93,7 +112,7 @@ async function refresh() {
   } finally {
     view.isLoading = false;
   }
-  if (view === current && view.needsReload) setTimeout(refresh, refreshMsMin);
+  if (view === current && view.needsRefresh) setTimeout(refresh, refreshMsMin);
 }
 
 function draw(view, content) {
@@ -101,10 +120,19 @@ function draw(view, content) {
   main.classList.remove('outdated');
   main.ariaBusy = null;
   document.getElementById('load-error')?.remove();
-  if (view.isShown) return morphChildren(main, elements);
+  if (view.isShown) return update(view, h('div', elements));
   view.isShown = true;
+  view.mayMoveRows = false;
   main.replaceChildren(...elements);
   (main.querySelector('.sign-in #token') ?? main.querySelector('h1')).focus({ preventScroll: true });
+}
+
+function update(view, next) {
+  const mustHold = !view.mayMoveRows && (view.module.holdsRows || isListInUse(main));
+  const isHeld = mustHold && holdRows(main, next);
+  view.mayMoveRows = false;
+  reloadButton.hidden = !isHeld;
+  morphChildren(main, [...next.childNodes]);
 }
 
 /** Shows the error above the last content that loaded. */

@@ -16,14 +16,15 @@ export const detailsHeader = (view, title, status, ...actions) => h('header.page
   h('div', h('a.back', { href: `#/${view.name}` }, `← ${view.title}`), h('div.titled', h('h1', title), status)), actionBar(actions));
 
 /** A card with a heading. `aside` is shown next to the heading. */
-export const panel = (title, aside, ...content) => h('section.panel', title && h('header', h('h2', title), aside), content);
+export const panel = (title, aside, ...content) =>
+  h('section.panel', { 'data-key': title ?? 'panel' }, title && h('header', h('h2', title), aside), content);
 export const empty = text => h('p.empty', text);
 export const unavailable = error => empty(`Not available. ${sentence(error.message)}`);
 
 /** @param {'ok' | 'warn' | 'bad' | 'neutral'} tone */
 export const badge = (tone, text) => h(`span.badge.${tone}`, text);
 /** @param {'ok' | 'warn' | 'bad'} tone */
-export const notice = (tone, title, ...content) => h(`section.notice.${tone}`, icon(tone), h('div', h('h2', title), content));
+export const notice = (tone, title, ...content) => h(`section.notice.${tone}`, { 'data-key': title }, icon(tone), h('div', h('h2', title), content));
 export const none = (text = 'None') => h('span.muted', text);
 export const tags = (values, whenEmpty) => (values?.length ? h('span.tags', values.map(value => h('code.tag', value))) : none(whenEmpty));
 export const itemLink = (href, ...text) => (href ? link(href, ...text) : text);
