@@ -9,8 +9,10 @@ import { isUpToDate, member } from './transport.js';
 import { copyable, notice } from './widgets.js';
 
 const dialog = document.getElementById('dialog');
-const heading = title => h('h2', { id: 'dialog-heading' }, title);
-const errorText = error => sentence(error.message) + (error.requestId ? ` (Request ID: ${error.requestId})` : '');
+export const errorText = error => sentence(error.message) + (error.requestId ? ` (Request ID: ${error.requestId})` : '');
+
+/** Only the body scrolls, so the title and the footer are visible in a window of any size. */
+const layout = (title, body, footer) => [h('h2', { id: 'dialog-heading' }, title), h('div.dialog-body', body), h('footer', footer)];
 
 /**
  * A button that opens a dialog. Only administrators see it, and it is disabled while the member cannot make changes.
@@ -51,23 +53,27 @@ export function openDialog(options) {
   const values = { ...initial };
   const changed = () => Object.fromEntries(Object.entries(values).filter(([name, value]) => name in initial && value !== initial[name]));
   const form = h('form', { method: 'dialog', onsubmit: onSubmit, oninput: onInput });
-  let key = crypto.randomUUID(), problem = null, isBusy = false;
+  let key = crypto.randomUUID();
+  let problem = null;
+  let isBusy = false;
 
   function draw() {
     const expected = confirmation?.(values), consequence = warning?.(values);
     const disabled = isBusy || Boolean(expected && values.confirmation !== expected) || (isEdit && !Object.keys(changed()).length);
-    morphChildren(form, [
-      heading(title),
-      ...[description].flat().filter(Boolean).map(part => (part instanceof Node ? part.cloneNode(true) : h('p', part))),
-      ...fields.map(field => renderField(field, values)),
+    const body = [
+      [description].flat().filter(Boolean).map(part => (part instanceof Node ? part.cloneNode(true) : h('p', part))),
+      fields.map(field => renderField(field, values)),
+      h('div.equivalent', h('p.small.muted', 'Equivalent command'), copyable(command(values, changed()))),
+    ];
+    const footer = [
       h('div', { role: 'status', hidden: !consequence }, consequence && notice('warn', consequence)),
       expected ? renderField({ name: 'confirmation', label: `Type ${expected} to confirm`, required: true }, values) : h('div', { hidden: true }),
-      h('div.equivalent', h('p.small.muted', 'Equivalent command'), copyable(command(values, changed()))),
       h('p.error', { role: 'alert', hidden: !problem }, problem),
       h('div.actions',
         h('button', { type: 'button', onclick: closeDialog }, 'Cancel'),
         h(isDestructive ? 'button.primary.danger' : 'button.primary', { disabled }, isBusy ? 'Working…' : button)),
-    ]);
+    ];
+    morphChildren(form, layout(title, body, footer));
   }
 
   function onInput({ target }) {
@@ -78,7 +84,9 @@ export function openDialog(options) {
   async function onSubmit(event) {
     event.preventDefault();
     if (isBusy) return;
-    [isBusy, problem] = [true, null];
+    const focused = document.activeElement;
+    isBusy = true;
+    problem = null;
     draw();
     try {
       then(await submit(values, key, changed()), values);
@@ -86,8 +94,11 @@ export function openDialog(options) {
     } catch (error) {
       // Unless the request was rejected, it may have taken effect. Keeping the key makes the retry the same change.
       if (error.status >= 400 && error.status < 500) key = crypto.randomUUID();
-      [isBusy, problem] = [false, errorText(error)];
+      isBusy = false;
+      problem = errorText(error);
       draw();
+      // The button lost the focus while it was disabled.
+      focused.focus();
     }
   }
 
@@ -95,9 +106,9 @@ export function openDialog(options) {
   show(form);
 }
 
-/** Shows a message in the dialog. Any button in `content` closes it. */
-export const present = (title, ...content) => show(h('form', { method: 'dialog' }, heading(title), content));
-export const presentResult = (title, ...content) => present(title, content, h('div.actions', h('button.primary', 'Done')));
+/** Shows a message in the dialog. Each of the buttons closes it. */
+export const present = (title, content, ...buttons) => show(h('form', { method: 'dialog' }, layout(title, content, h('div.actions', buttons))));
+export const presentResult = (title, ...content) => present(title, content, h('button.primary', 'Done'));
 export const closeDialog = () => dialog.close();
 
 /** A `then` for dialogs that remove the item on the current page. */
@@ -108,7 +119,22 @@ export const returnTo = address => () => {
 
 function show(form) {
   dialog.replaceChildren(form);
+  if (!dialog.open) {
+    const row = document.activeElement.closest('tr');
+    dialog.onclose = () => dialog.open || cleanUp(row);
+    dialog.showModal();
+  }
+  // The browser sets the focus only when the dialog opens, and not when one step replaces another.
+  const firstField = form.querySelector('.field:not([hidden]) :is(input, select, textarea)');
+  (firstField ?? form.querySelector('button')).focus({ preventScroll: true });
+}
+
+/** @param {Element | null} row the table row from which the dialog was opened */
+function cleanUp(row) {
   // A secret must not stay in the document after its dialog closes.
-  dialog.onclose = () => dialog.open || dialog.replaceChildren();
-  if (!dialog.open) dialog.showModal();
+  dialog.replaceChildren();
+  // The change may have removed the button that opened the dialog.
+  if (document.activeElement !== document.body) return;
+  const rowLink = row?.isConnected ? row.querySelector('a') : null;
+  (rowLink ?? document.getElementById('main')).focus({ preventScroll: true });
 }

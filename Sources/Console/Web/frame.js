@@ -61,7 +61,7 @@ export function drawAccount() {
     drawAccount();
   };
   const leave = () => signOut().then(() => location.reload(), error =>
-    present('Could not sign out', h('p', error.message), h('div.actions', h('button', 'Close'))));
+    present('Could not sign out', h('p', error.message), h('button', 'Close')));
   morphChildren(byId('account'), [
     h('p', h('strong', session.user), h('span.muted', accessText())),
     session.isLimited && h('p.muted', 'You signed in while the cluster had no quorum. Sign in again to make changes.'),

@@ -62,7 +62,7 @@ function warnBeforeExpiry() {
   warnedAboutEnd = session.endsAt;
   present(`Your session expires at ${clockTime(session.endsAt)} UTC`,
     h('p', 'Finish your work before then, or sign in again now.'),
-    h('div.actions', h('button', 'Later'), h('button.primary', { onclick: () => showSignIn(null) }, 'Sign in again')));
+    h('button', 'Later'), h('button.primary', { onclick: () => showSignIn(null) }, 'Sign in again'));
 }
 
 function tick() {
