@@ -16,6 +16,7 @@ const stopsListedMax = 10;
 const roundsMax = 50;
 
 const matchName = match => match.name || shortId(match.id);
+const matchTarget = ({ kind, id, subject }) => (kind === 'owner' ? { Subject: id } : { Type: kindLabel(kind), Subject: subject, ID: id });
 const plan = body => post('/revoke', { ...body, dry_run: true });
 const couldBeSecret = text => /eyJ|[0-9a-z]{32}/i.test(text);
 
@@ -63,7 +64,9 @@ const command = ({ kind, id, matched_by: way }, options) =>
   cli('revoke credential', { kind, unseen: way === 'format', ...options }, kind === 'token' && way === 'secret' ? 'TOKEN' : id);
 
 function choose(body, { matches }, options) {
-  const label = match => `${kindLabel(match.kind)} ${matchName(match)}${match.subject ? ` of ${match.subject} (${match.id})` : ''}`;
+  const label = match => [
+    kindLabel(match.kind), matchName(match), match.subject && `of ${match.subject}`, match.id !== match.name && `(${shortId(match.id)})`,
+  ].filter(Boolean).join(' ');
   openDialog({
     title: 'Which one do you mean?',
     fields: [{ name: 'choice', label: 'Match', value: '0', options: matches.map((match, index) => [String(index), label(match)]) }],
@@ -78,6 +81,7 @@ function confirm(body, found, options) {
   const [match] = found.matches, isLeak = found.matches.length > 1, name = isLeak ? `${found.matches.length} credentials` : matchName(match);
   openDialog({
     title: `Revoke ${name}?`,
+    target: !isLeak && matchTarget(match),
     description: [
       found.near_matches?.length > 0 && notice('warn', `Did you mean ${list(found.near_matches, 'or')}?`),
       entryList('Stops working', found.stops.slice(0, stopsListedMax), found.stops_count),

@@ -12,6 +12,7 @@ import { presentSecret } from './secret.js';
 import { hasScope } from './session.js';
 import { cleared, cli } from './shell.js';
 import { dateTime } from './text.js';
+import { tokenName, tokenTarget } from './token-text.js';
 import { notice } from './widgets.js';
 
 /** The API reports the end of the year 9999 for a key that does not expire. */
@@ -77,21 +78,23 @@ export const createAPIKey = () => openDialog({
   then: (created, { name }) => presentKey(`API key ${name} created`, created),
 });
 
-export const rotateAPIKey = ({ id, name }) => openDialog({
-  title: `Rotate the API key ${name}`,
+export const rotateAPIKey = token => openDialog({
+  title: `Rotate the API key ${tokenName(token)}`,
+  target: tokenTarget(token),
   description: 'The key gets a new secret, and keeps its ID, scopes and expiry.',
   fields: [{
     name: 'overlap', label: 'Overlap',
     hint: 'How long the old secret keeps working, for example 7d. If this is empty, all earlier secrets stop working immediately.',
   }],
-  command: ({ overlap }) => cli('token rotate', { overlap }, id),
+  command: ({ overlap }) => cli('token rotate', { overlap }, token.id),
   button: 'Rotate key',
-  submit: ({ overlap }, key) => post(path`/tokens/${id}/rotate`, { overlap_seconds: seconds(overlap) }, key),
-  then: rotated => presentKey(`API key ${name} rotated`, rotated),
+  submit: ({ overlap }, key) => post(path`/tokens/${token.id}/rotate`, { overlap_seconds: seconds(overlap) }, key),
+  then: rotated => presentKey(`API key ${tokenName(token)} rotated`, rotated),
 });
 
 export const editAPIKey = token => openDialog({
-  title: `Edit the API key ${token.name}`,
+  title: `Edit the API key ${tokenName(token)}`,
+  target: tokenTarget(token),
   description: 'The secret stays the same.',
   fields: [
     ...grantFields(token, true).filter(field => field.name !== 'subject').map(field => (field.name === 'name' ? { ...field, value: token.name } : field)),
@@ -110,14 +113,18 @@ export const editAPIKey = token => openDialog({
   then: isReversible => (isReversible ? presentReversible() : closeDialog()),
 });
 
-export const toggleAPIKey = ({ id, name, disabled }) => openDialog({
-  title: `${disabled ? 'Enable' : 'Disable'} the API key ${name}?`,
-  description: !disabled && 'Every member rejects the key until it is enabled again.',
-  fields: [reasonField],
-  command: ({ reason }) => cli('token edit', { enable: disabled, disable: !disabled, reason }, id),
-  button: disabled ? 'Enable key' : 'Disable key', isDestructive: !disabled,
-  submit: ({ reason }, key) => everywhere(patch(path`/tokens/${id}`, { disabled: !disabled, reason: optional(reason) }, key)),
-});
+export function toggleAPIKey(token) {
+  const { id, disabled } = token;
+  openDialog({
+    title: `${disabled ? 'Enable' : 'Disable'} the API key ${tokenName(token)}?`,
+    target: tokenTarget(token),
+    description: !disabled && 'Every member rejects the key until it is enabled again.',
+    fields: [reasonField],
+    command: ({ reason }) => cli('token edit', { enable: disabled, disable: !disabled, reason }, id),
+    button: disabled ? 'Enable key' : 'Disable key', isDestructive: !disabled,
+    submit: ({ reason }, key) => everywhere(patch(path`/tokens/${id}`, { disabled: !disabled, reason: optional(reason) }, key)),
+  });
+}
 
 export function toggleSuspension(subject, isSuspended) {
   const button = isSuspended ? 'Resume' : 'Suspend', verb = button.toLowerCase();

@@ -38,6 +38,7 @@ export const addAuthority = () => openDialog({
 
 export const editAuthority = authority => openDialog({
   title: `Edit CA ${authority.name}`,
+  target: { Fingerprint: authority.fingerprint },
   fields: [
     { name: 'name', label: 'Name', value: authority.name, required: true },
     { name: 'description', label: 'Description', value: authority.description },
@@ -58,6 +59,7 @@ export const editAuthority = authority => openDialog({
 
 export const importCrl = ({ fingerprint, name }) => openDialog({
   title: `Import a CRL for ${name}`,
+  target: { Fingerprint: fingerprint },
   description: 'It replaces the current CRL on every member.',
   fields: [{ name: 'crl', label: 'CRL (PEM)', type: 'textarea', required: true }],
   command: () => cli('authority import-crl', {}, fingerprint, 'FILE'),
@@ -67,6 +69,7 @@ export const importCrl = ({ fingerprint, name }) => openDialog({
 
 export const fetchCrl = ({ fingerprint, name, crl_url: url }) => openDialog({
   title: `Fetch the CRL of ${name} now?`,
+  target: { Fingerprint: fingerprint },
   description: `The CRL is downloaded from ${url} and takes effect on every member.`,
   command: () => cli('authority fetch-crl', {}, fingerprint),
   button: 'Fetch',
@@ -75,6 +78,7 @@ export const fetchCrl = ({ fingerprint, name, crl_url: url }) => openDialog({
 
 export const removeAuthority = ({ fingerprint, name }) => openDialog({
   title: `Remove CA ${name}?`,
+  target: { Fingerprint: fingerprint },
   description: 'Members will stop accepting the certificates that it issued, unless they are trusted individually. Its CRL is deleted too.',
   fields: [forceField],
   command: ({ force }) => cli('authority remove', { force }, fingerprint),

@@ -60,6 +60,7 @@ export const createEnrollmentToken = () => openDialog({
 
 export const editCertificate = certificate => openDialog({
   title: `Edit certificate ${certificate.name}`,
+  target: { Fingerprint: certificate.fingerprint },
   fields: [
     { ...nameField, value: certificate.name },
     { name: 'description', label: 'Description', value: certificate.description },
@@ -86,6 +87,7 @@ export const editCertificate = certificate => openDialog({
 
 export const removeCertificate = ({ fingerprint, name, renewable, previous }) => openDialog({
   title: `Remove certificate ${name}?`,
+  target: { Fingerprint: fingerprint },
   description: renewable || previous
     ? 'Members stop trusting it and the tokens signed with its key. Its current and previous certificates are also revoked.'
     : 'Members stop trusting it and the tokens signed with its key. If the cluster CA issued it, the cluster’s CRL lists it until you add it again. If its key was compromised, revoke it instead.',

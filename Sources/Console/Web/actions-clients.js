@@ -49,6 +49,7 @@ export const createClient = () => openDialog({
 
 export const editClient = client => openDialog({
   title: `Edit client ${client.name}`,
+  target: { 'Client ID': client.client_id },
   description: 'If you remove a scope, the client’s existing tokens with that scope are rejected.',
   fields: clientFields(client),
   warning: adminWarning,
@@ -64,6 +65,7 @@ export const editClient = client => openDialog({
 
 export const rotateClientSecret = ({ client_id: id, name }) => openDialog({
   title: `Rotate the secret of ${name}`,
+  target: { 'Client ID': id },
   description: 'Tokens that the client has already obtained stay valid. After a leak, also revoke its ID as a subject.',
   fields: [{
     name: 'overlap', label: 'Overlap',
@@ -77,6 +79,7 @@ export const rotateClientSecret = ({ client_id: id, name }) => openDialog({
 
 export const removeClient = ({ client_id: id, name }) => openDialog({
   title: `Remove client ${name}?`,
+  target: { 'Client ID': id },
   description: 'Its secret stops working, and all tokens issued to it are rejected.',
   command: () => cli('client remove', {}, id),
   button: 'Remove', isDestructive: true,

@@ -113,7 +113,7 @@ export const addRule = issuer => openDialog({
 });
 
 export const removeRule = (issuer, rule) => openDialog({
-  title: `Remove rule ${rule.name}?`,
+  title: `Remove rule ${rule.name} of ${issuer.name}?`,
   description: `Tokens from ${issuer.name} will no longer get scopes from this rule.`,
   fields: [forceField],
   command: ({ force }) => cli('issuer rule remove', { force }, issuer.name, rule.name),

@@ -58,8 +58,9 @@ export const importKey = () => openDialog({
   }, key),
 });
 
-export const retireKey = ({ id }) => openDialog({
-  title: 'Retire this key?',
+export const retireKey = ({ id, name, algorithm }) => openDialog({
+  title: 'Retire this signing key?',
+  target: { Name: name, 'Key ID': id, Algorithm: algorithm },
   description: 'The key stops signing. Its tokens stay valid until the grace period ends.',
   fields: [{ name: 'grace', label: 'Grace period', hint: 'Optional. The default is the maximum token lifetime. Use 0 to reject its tokens immediately.' }],
   command: ({ grace }) => cli('key retire', { in: grace }, id),
@@ -67,10 +68,11 @@ export const retireKey = ({ id }) => openDialog({
   submit: ({ grace }, key) => post(path`/keys/${id}/retire`, { retire_in: seconds(grace) }, key),
 });
 
-export function deleteKey({ id, state }) {
+export function deleteKey({ id, name, algorithm, state }) {
   const force = state !== 'retired';
   openDialog({
-    title: 'Delete this key?',
+    title: 'Delete this signing key?',
+    target: { Name: name, 'Key ID': id, Algorithm: algorithm },
     description: [force && 'This key is not retired. All tokens that it signed will be rejected immediately.', 'A deleted key cannot be restored.'],
     confirmation: () => force && 'delete',
     command: () => cli('key remove', { force }, id),

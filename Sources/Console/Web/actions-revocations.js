@@ -6,9 +6,11 @@ import { reasonField } from './fields.js';
 import { optional } from './input.js';
 import { credentialCounts, entryList, lossText, warnings } from './plan.js';
 import { presentPropagation } from './propagation.js';
+import { revocationKind, revokedId } from './revocation-text.js';
 import { hasScope } from './session.js';
 import { cli } from './shell.js';
 import { now } from './text.js';
+import { tokenTarget } from './token-text.js';
 
 /** Resolves to null if the member cannot count, which must not prevent the change. */
 const rehearse = body => post('/rehearsals', { steps: [], ...body }).catch(() => null);
@@ -32,8 +34,9 @@ export async function revokeEverything() {
 }
 
 /** Pass `token` if it is available: an external issuer's token cannot be revoked by its `jti` claim. */
-export const revokeToken = ({ token, id, subject }) => openDialog({
-  title: 'Revoke this token?',
+export const revokeToken = ({ token, id, name, subject, api_key: isKey, last_four: lastFour }) => openDialog({
+  title: `Revoke the ${isKey ? 'API key' : 'token'}${name ? ` ${name}` : ''}${subject ? ` of ${subject}` : ''}?`,
+  target: tokenTarget({ id, subject, last_four: lastFour }),
   description: `Every member will reject it, and this cannot be undone. Other tokens${subject ? ` of ${subject}` : ''} stay valid.`,
   fields: [reasonField],
   command: ({ reason }) => cli('revoke', { unseen: id != null && hasScope('admin'), reason }, token && !hasScope('admin') ? 'TOKEN' : id ?? 'TOKEN'),
@@ -42,10 +45,12 @@ export const revokeToken = ({ token, id, subject }) => openDialog({
   then: presentPropagation,
 });
 
-export async function undoRevocation({ id }) {
+export async function undoRevocation(revocation) {
+  const { id } = revocation;
   const gain = (await rehearse({ undo: id }))?.restores;
   openDialog({
-    title: 'Undo this revocation?',
+    title: `Undo revocation ${id}?`,
+    target: { Type: revocationKind(revocation), Subject: revocation.subject, ID: revokedId(revocation), Issuer: revocation.issuer, Reason: revocation.reason },
     description: [
       gain ? `This brings back ${credentialCounts(gain)}. Unnamed tokens are not counted.` : 'The member could not count the credentials that work again.',
       gain && entryList('Administrators among them', gain.administrators, gain.administrators_count),

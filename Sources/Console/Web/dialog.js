@@ -6,7 +6,7 @@ import { morphChildren } from './morph.js';
 import { hasScope } from './session.js';
 import { sentence } from './text.js';
 import { isUpToDate, member } from './transport.js';
-import { copyable, notice } from './widgets.js';
+import { copyable, facts, notice } from './widgets.js';
 
 const dialog = document.getElementById('dialog');
 export const errorText = error => sentence(error.message) + (error.requestId ? ` (Request ID: ${error.requestId})` : '');
@@ -35,6 +35,7 @@ export function changeButtonIf(isAllowed, label, open, style = '') {
  *
  * @param {object} options
  * @param {string} options.title
+ * @param {Record<string, string>} [options.target] identifies the item, unless the title has its unique name
  * @param {any} [options.description] one or more paragraphs or elements
  * @param {import('./fields.js').Field[]} [options.fields]
  * @param {(values: object) => string | false} [options.warning] a consequence of the current values
@@ -61,6 +62,7 @@ export function openDialog(options) {
     const expected = confirmation?.(values), consequence = warning?.(values);
     const disabled = isBusy || Boolean(expected && values.confirmation !== expected) || (isEdit && !Object.keys(changed()).length);
     const body = [
+      options.target && facts(options.target),
       [description].flat().filter(Boolean).map(part => (part instanceof Node ? part.cloneNode(true) : h('p', part))),
       fields.map(field => renderField(field, values)),
       h('div.equivalent', h('p.small.muted', 'Equivalent command'), copyable(command(values, changed()))),

@@ -7,7 +7,7 @@ import { rowsMax, table } from './listing.js';
 import { may } from './permissions.js';
 import { hasScope } from './session.js';
 import { cli } from './shell.js';
-import { number } from './text.js';
+import { dateTime, number } from './text.js';
 import { expiry, panel, unavailable } from './widgets.js';
 
 const kinds = {
@@ -37,10 +37,11 @@ export function invitationPanel(kind, result) {
     }, `There are no unused ${noun}s.`));
 }
 
-function revokeInvitation({ kind, id, name }) {
+function revokeInvitation({ kind, id, name, ends_at: endsAt }) {
   const { noun, use, subcommand } = kinds[kind];
   openDialog({
     title: `Revoke the ${noun} for ${name}?`,
+    target: { ID: id, Expires: endsAt && `${dateTime(endsAt)} UTC` },
     description: `The token can no longer be used to ${use}.`,
     command: () => cli(subcommand, {}, name),
     button: 'Revoke', isDestructive: true,

@@ -8,24 +8,22 @@ import { h, link } from './dom.js';
 import { pager, rowsMax, searchForm, table } from './listing.js';
 import { may } from './permissions.js';
 import { propagation, propagationPollMs } from './propagation.js';
+import { revocationKind, revokedId } from './revocation-text.js';
 import { address } from './routes.js';
 import { hasScope } from './session.js';
-import { capitalize, humanize, principal, shortId } from './text.js';
+import { principal, shortId } from './text.js';
 import { detailsHeader, facts, none, pageHeader, panel, storedToken, timestamp } from './widgets.js';
-
-const kindLabels = { everything: 'All tokens', key: 'Signing key', descendants: 'Everything issued by' };
 
 export const holdsRows = true;
 
 /** @param {import('./router.js').View} view */
 export default view => (view.id ? details(view) : all(view));
 
-const kind = item => item.keeps_api_keys ? 'All JWTs' : kindLabels[item.kind] ?? capitalize(humanize(item.kind));
 const actor = item => principal(item.created_by, item.created_by_name);
 const keptUntil = item => timestamp(item.expires_at) || none('Indefinitely');
 
 function target(item) {
-  const id = item.token_id ?? item.certificate ?? item.key_id ?? item.session;
+  const id = revokedId(item);
   return storedToken(item, id) ?? item.subject ?? (id ? h('code', shortId(id)) : item.issuer);
 }
 
@@ -39,7 +37,7 @@ async function all(view) {
       searchForm(view, { name: 'about', label: 'Search revocations', placeholder: 'Token ID, subject, fingerprint or key ID' }),
       table(items, item => item.id, {
         'Time (UTC)': item => link(address('revocations', item.id), timestamp(item.created_at)),
-        Type: kind,
+        Type: revocationKind,
         Target: target,
         'Revoked by': actor,
         Reason: item => item.reason || none(),
@@ -56,7 +54,7 @@ async function details(view) {
     detailsHeader(view, `Revocation ${view.id}`, null,
       revocation.can_be_undone && changeButton('Undo', () => undoRevocation(revocation), 'danger')),
     revocation.kind && panel(null, null, facts({
-      Type: kind(revocation),
+      Type: revocationKind(revocation),
       Target: target(revocation),
       'Token ID': revocation.token_name && h('code', revocation.token_id),
       'Issued since': revocation.since && timestamp(new Date(revocation.since * 1000).toISOString()),

@@ -14,6 +14,7 @@ import { describeReason } from './reasons.js';
 import { address, canOpen } from './routes.js';
 import { hasScope } from './session.js';
 import { principal, sentence } from './text.js';
+import { keyHint } from './token-text.js';
 import { badge, detailsHeader, expiry, facts, itemLink, notice, pageHeader, panel, tags, timestamp } from './widgets.js';
 
 export const holdsRows = true;
@@ -24,7 +25,6 @@ export default view => (view.id ? details(view) : all(view));
 const hasEnded = token => token.status !== 'active' && !token.blocked_by;
 const canRotate = token => token.api_key && !['revoked', 'expired'].includes(token.status);
 const creator = token => principal(token.created_by, token.created_by_name);
-const keyHint = token => h('code', `${token.prefix ? `${token.prefix}_` : ''}…${token.last_four ?? ''}`);
 
 const statuses = {
   active: ['ok', 'Active'], suspended: ['warn', 'Suspended'], disabled: ['warn', 'Disabled'], expired: ['neutral', 'Expired'], revoked: ['bad', 'Revoked'],
