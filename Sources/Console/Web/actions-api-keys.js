@@ -1,9 +1,10 @@
 // The dialogs that create, edit and rotate an API key, and that suspend its subject.
 
 import { grantFields } from './actions-tokens.js';
-import { patch, path, post, request } from './api.js';
+import { patch, path, post } from './api.js';
 import { closeDialog, openDialog, presentResult } from './dialog.js';
 import { h } from './dom.js';
+import { openEditDialog } from './edit-dialog.js';
 import { reasonField } from './fields.js';
 import { durationText, optional, seconds, words } from './input.js';
 import { lifetimeMax } from './permissions.js';
@@ -36,10 +37,10 @@ async function everywhere(change) {
 }
 
 /** Edits a key, and returns whether its role can reverse the edit. That is the only notice of this route. */
-async function saveEdit(id, body, key) {
-  const response = await request(path`/tokens/${id}`, { method: 'PATCH', body, key, raw: true });
-  await everywhere((await response.json()).metadata);
-  return response.headers.has('Credence-Notice');
+async function saveEdit(save, body, key) {
+  const { result, headers } = await save(body, key, { withHeaders: true });
+  await everywhere(result);
+  return headers.has('Credence-Notice');
 }
 
 const presentReversible = () => presentResult('Saved', notice('warn', 'The role of this key can reverse the change',
@@ -92,7 +93,7 @@ export const rotateAPIKey = token => openDialog({
   then: rotated => presentKey(`API key ${tokenName(token)} rotated`, rotated),
 });
 
-export const editAPIKey = token => openDialog({
+export const editAPIKey = ({ id }) => openEditDialog(path`/tokens/${id}`, (token, save) => ({
   title: `Edit the API key ${tokenName(token)}`,
   target: tokenTarget(token),
   description: 'The secret stays the same.',
@@ -105,13 +106,12 @@ export const editAPIKey = token => openDialog({
   command: (_, { name, scopes, audience, lifetime, metadata, role }) => cli('token edit', {
     name, scope: words(scopes)?.join(','), audience: words(audience), 'expires-at': lifetime, metadata: metadata === '' ? '{}' : metadata, role: cleared(role),
   }, token.id),
-  button: 'Save', isEdit: true,
-  submit: (_, key, { name, scopes, audience, lifetime, metadata, role }) => saveEdit(token.id, {
+  submit: (_, key, { name, scopes, audience, lifetime, metadata, role }) => saveEdit(save, {
     name, scopes: words(scopes), audience: words(audience), role, metadata: metadata === '' ? {} : parseMetadata(metadata),
     ...(lifetime === 'never' ? { expires_at: null } : { expires_in: seconds(lifetime) }),
   }, key),
   then: isReversible => (isReversible ? presentReversible() : closeDialog()),
-});
+}));
 
 export function toggleAPIKey(token) {
   const { id, disabled } = token;

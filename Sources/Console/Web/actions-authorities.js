@@ -1,8 +1,9 @@
 // The dialogs that manage trusted client CAs and their certificate revocation lists (CRLs).
 
-import { patch, path, post, remove, request } from './api.js';
+import { path, post, remove, request } from './api.js';
 import { accessBody, accessChangeOptions, accessChanges, accessFields, accessOptions, accessWarning, typeField } from './client-access.js';
 import { openDialog, returnTo } from './dialog.js';
+import { openEditDialog } from './edit-dialog.js';
 import { forceField } from './fields.js';
 import { durationText, optional, seconds } from './input.js';
 import { cleared, cli } from './shell.js';
@@ -36,7 +37,7 @@ export const addAuthority = () => openDialog({
   }, key),
 });
 
-export const editAuthority = authority => openDialog({
+export const editAuthority = ({ fingerprint }) => openEditDialog(path`/authorities/${fingerprint}`, (authority, save) => ({
   title: `Edit CA ${authority.name}`,
   target: { Fingerprint: authority.fingerprint },
   fields: [
@@ -50,12 +51,11 @@ export const editAuthority = authority => openDialog({
     name: changed.name, description: cleared(changed.description), ...accessChangeOptions(changed),
     'crl-url': cleared(changed.crlUrl), 'crl-overdue': changed.crlOverdue, 'crl-refresh': changed.crlRefresh,
   }, authority.fingerprint),
-  button: 'Save', isEdit: true,
-  submit: (_, key, changed) => patch(path`/authorities/${authority.fingerprint}`, {
+  submit: (_, key, changed) => save({
     name: changed.name, description: changed.description, ...accessChanges(changed),
     crl_url: changed.crlUrl, crl_overdue: changed.crlOverdue, crl_refresh_seconds: seconds(changed.crlRefresh),
   }, key),
-});
+}));
 
 export const importCrl = ({ fingerprint, name }) => openDialog({
   title: `Import a CRL for ${name}`,

@@ -1,9 +1,10 @@
 // The dialogs that add, issue, edit and remove client certificates.
 
-import { patch, path, post, remove } from './api.js';
+import { path, post, remove } from './api.js';
 import { accessBody, accessChangeOptions, accessChanges, accessFields, accessOptions, certificateWarning, typeField } from './client-access.js';
 import { openDialog, presentResult, returnTo } from './dialog.js';
 import { h } from './dom.js';
+import { openEditDialog } from './edit-dialog.js';
 import { optional, wholeNumber } from './input.js';
 import { encodeInvitation } from './invitations.js';
 import { lifetimeMax, limitHint } from './permissions.js';
@@ -58,7 +59,7 @@ export const createEnrollmentToken = () => openDialog({
   then: (operation, { name }) => presentSecret(`Enrollment token for ${name}`, encodeInvitation({ client_name: name }, operation.metadata)),
 });
 
-export const editCertificate = certificate => openDialog({
+export const editCertificate = ({ fingerprint }) => openEditDialog(path`/certificates/${fingerprint}`, (certificate, save) => ({
   title: `Edit certificate ${certificate.name}`,
   target: { Fingerprint: certificate.fingerprint },
   fields: [
@@ -76,14 +77,13 @@ export const editCertificate = certificate => openDialog({
     name: changed.name, description: cleared(changed.description), ...accessChangeOptions(changed), certificate: changed.certificate && 'FILE',
     renewable: changed.renewable === true, 'no-renewable': changed.renewable === false,
   }, certificate.fingerprint),
-  button: 'Save', isEdit: true,
-  submit: (_, key, changed) => patch(path`/certificates/${certificate.fingerprint}`, {
+  submit: (_, key, changed) => save({
     name: changed.name, description: changed.description, certificate: optional(changed.certificate), ...accessChanges(changed),
     renewable: changed.renewable,
   }, key),
   // A replacement has a different fingerprint, and so a different address.
   then: (_, values) => returnTo(values.certificate ? '#/certificates' : location.hash)(),
-});
+}));
 
 export const removeCertificate = ({ fingerprint, name, renewable, previous }) => openDialog({
   title: `Remove certificate ${name}?`,

@@ -1,9 +1,10 @@
 // The dialogs that manage OAuth clients.
 
 import { rotationReport } from './actions-api-keys.js';
-import { patch, path, post, remove } from './api.js';
+import { path, post, remove } from './api.js';
 import { openDialog, returnTo } from './dialog.js';
 import { h } from './dom.js';
+import { openEditDialog } from './edit-dialog.js';
 import { lines, optional, seconds, words } from './input.js';
 import { presentRoleWarnings, withRoleWarnings } from './role-warnings.js';
 import { presentSecret } from './secret.js';
@@ -47,7 +48,7 @@ export const createClient = () => openDialog({
   then: presentClientSecret,
 });
 
-export const editClient = client => openDialog({
+export const editClient = ({ client_id: id }) => openEditDialog(path`/clients/${id}`, (client, save) => ({
   title: `Edit client ${client.name}`,
   target: { 'Client ID': client.client_id },
   description: 'If you remove a scope, the client’s existing tokens with that scope are rejected.',
@@ -56,12 +57,11 @@ export const editClient = client => openDialog({
   command: (_, { name, scopes, audiences, exchangeFrom }) => cli('client edit', {
     name, scope: words(scopes)?.join(','), audience: repeated(audiences), 'exchange-from': repeated(exchangeFrom),
   }, client.client_id),
-  button: 'Save', isEdit: true,
-  submit: (_, key, { name, scopes, audiences, exchangeFrom }) => withRoleWarnings(patch(path`/clients/${client.client_id}`, {
+  submit: (_, key, { name, scopes, audiences, exchangeFrom }) => withRoleWarnings(save({
     name, scopes: words(scopes), audiences: lines(audiences), exchange_from: lines(exchangeFrom),
   }, key), words(scopes)),
   then: presentRoleWarnings,
-});
+}));
 
 export const rotateClientSecret = ({ client_id: id, name }) => openDialog({
   title: `Rotate the secret of ${name}`,

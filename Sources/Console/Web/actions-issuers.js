@@ -1,7 +1,8 @@
 // The dialogs that manage external issuers and their rules.
 
-import { patch, path, post, remove } from './api.js';
+import { path, post, remove } from './api.js';
 import { openDialog, returnTo } from './dialog.js';
+import { openEditDialog } from './edit-dialog.js';
 import { forceField } from './fields.js';
 import { commaList, durationText, lines, optional, seconds, words } from './input.js';
 import { presentRoleWarnings, withRoleWarnings } from './role-warnings.js';
@@ -46,7 +47,7 @@ export const addIssuer = () => openDialog({
   then: (_, { name }) => returnTo(address('issuers', name))(),
 });
 
-export const editIssuer = issuer => openDialog({
+export const editIssuer = ({ name }) => openEditDialog(path`/issuers/${name}`, (issuer, save) => ({
   title: `Edit issuer ${issuer.name}`,
   fields: [
     ...issuerFields(issuer),
@@ -57,12 +58,11 @@ export const editIssuer = issuer => openDialog({
     'login-scope': loginScopes ? words(loginScopes) : cleared(loginScopes), 'discovery-url': cleared(discoveryUrl),
     'audience-claim': cleared(audienceClaim), 'subject-claim': cleared(subjectClaim),
   }, issuer.name),
-  button: 'Save', isEdit: true,
-  submit: (_, key, { audiences, clientId, loginScopes, discoveryUrl, audienceClaim, subjectClaim, keysUrl, ca, refresh }) => patch(path`/issuers/${issuer.name}`, {
+  submit: (_, key, { audiences, clientId, loginScopes, discoveryUrl, audienceClaim, subjectClaim, keysUrl, ca, refresh }) => save({
     audiences: words(audiences), client_id: clientId, keys_url: keysUrl, ca, refresh_seconds: seconds(refresh),
     login_scopes: words(loginScopes), discovery_url: discoveryUrl, audience_claim: audienceClaim, subject_claim: subjectClaim,
   }, key),
-});
+}));
 
 export const removeIssuer = ({ name }) => openDialog({
   title: `Remove issuer ${name}?`,

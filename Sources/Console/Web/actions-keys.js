@@ -1,7 +1,8 @@
 // The dialogs that manage signing keys.
 
-import { patch, path, post, remove } from './api.js';
+import { path, post, remove } from './api.js';
 import { openDialog, returnTo } from './dialog.js';
+import { openEditDialog } from './edit-dialog.js';
 import { optional, seconds } from './input.js';
 import { cli } from './shell.js';
 
@@ -23,14 +24,13 @@ export const rotateKey = currentAlgorithm => openDialog({
   submit: ({ algorithm, delay }, key) => post('/keys', { algorithm, activate_in: seconds(delay) }, key),
 });
 
-export const setDefaultAlgorithm = current => openDialog({
+export const setDefaultAlgorithm = () => openEditDialog('/cluster/settings', (settings, save) => ({
   title: 'Set the default algorithm',
   description: 'It is used for tokens that do not request an algorithm.',
-  fields: [{ name: 'algorithm', label: 'Algorithm', value: current, options: [['automatic', 'Automatic (prefers ES256)'], ...algorithms] }],
+  fields: [{ name: 'algorithm', label: 'Algorithm', value: settings.token_algorithm, options: [['automatic', 'Automatic (prefers ES256)'], ...algorithms] }],
   command: ({ algorithm }) => cli('key default', {}, algorithm),
-  button: 'Save', isEdit: true,
-  submit: ({ algorithm }, key) => patch('/cluster/settings', { token_algorithm: algorithm }, key),
-});
+  submit: ({ algorithm }, key) => save({ token_algorithm: algorithm }, key),
+}));
 
 function parseJwk(text) {
   try {

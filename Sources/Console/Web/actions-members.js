@@ -1,8 +1,9 @@
 // The dialogs that manage members and download a backup.
 
-import { get, patch, path, post, remove, request } from './api.js';
+import { get, path, post, remove, request } from './api.js';
 import { openDialog, returnTo } from './dialog.js';
 import { h } from './dom.js';
+import { openEditDialog } from './edit-dialog.js';
 import { encodeInvitation } from './invitations.js';
 import { presentSecret } from './secret.js';
 import { cli } from './shell.js';
@@ -53,17 +54,16 @@ export const transferLeadership = ({ name }) => openDialog({
   submit: (_, key) => post('/cluster/leader', { member: name }, key),
 });
 
-export const changeRole = (name, currentRole) => openDialog({
+export const changeRole = ({ name }) => openEditDialog(path`/cluster/members/${name}`, (record, save) => ({
   title: `Change the role of ${name}`,
   description: 'A majority of the voters must be online for the cluster to work. Replicas serve requests but do not vote.',
   fields: [{
-    name: 'role', label: 'Role', value: currentRole,
+    name: 'role', label: 'Role', value: record.role,
     options: [['automatic', 'Automatic (votes when a voter is needed)'], ['voter', 'Voter'], ['replica', 'Replica']],
   }],
   command: ({ role }) => cli('cluster role', {}, name, role),
-  button: 'Save',
-  submit: ({ role }, key) => patch(path`/cluster/members/${name}`, { role }, key),
-});
+  submit: ({ role }, key) => save({ role }, key),
+}));
 
 export const downloadBackup = () => openDialog({
   title: `Download a backup from ${member.name}`,

@@ -1,8 +1,9 @@
 // The dialogs that manage roles.
 
-import { patch, path, post, remove } from './api.js';
+import { path, post, remove } from './api.js';
 import { closeDialog, openDialog, presentResult } from './dialog.js';
 import { h } from './dom.js';
+import { openEditDialog } from './edit-dialog.js';
 import { durationText, lines, seconds, words } from './input.js';
 import { cleared, cli } from './shell.js';
 import { count, number, shortId } from './text.js';
@@ -85,26 +86,24 @@ const editCommand = (role, values, changed) => cli('role edit', {
   'expires-in-max': changed.lifetime === '' ? 0 : changed.lifetime,
 }, role.name);
 
-export const editRole = role => openDialog({
+export const editRole = ({ name }) => openEditDialog(path`/roles/${name}`, (role, save) => ({
   title: `Edit role ${role.name}`,
   description: 'Tokens that were issued through this role are rejected if they exceed its new limits.',
   fields: limitFields(role),
   command: (values, changed) => editCommand(role, values, changed),
-  button: 'Save', isEdit: true,
   submit: async (values, key, changed) => {
     const body = limitsBody(changedPermissions(values, changed), changed), effect = await preview(role.name, body);
-    const save = idempotencyKey => patch(path`/roles/${role.name}`, body, idempotencyKey);
-    return invalidatesAny(effect) ? { effect, save, command: editCommand(role, values, changed) } : { saved: await save(key) };
+    return invalidatesAny(effect) ? { effect, body, command: editCommand(role, values, changed) } : { saved: await save(body, key) };
   },
-  then: result => (result.saved ? presentWarnings(result.saved) : confirmNarrowing(role, result)),
-});
+  then: result => (result.saved ? presentWarnings(result.saved) : confirmNarrowing(role, result, save)),
+}));
 
-const confirmNarrowing = ({ name }, { effect, save, command }) => openDialog({
+const confirmNarrowing = ({ name }, { effect, body, command }, save) => openDialog({
   title: `Narrow role ${name}?`,
   description: effectText('This invalidates', effect),
   command: () => command,
   button: 'Narrow role', isDestructive: true,
-  submit: (_, key) => save(key),
+  submit: (_, key) => save(body, key),
   then: presentWarnings,
 });
 

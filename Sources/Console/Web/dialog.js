@@ -45,17 +45,19 @@ export function changeButtonIf(isAllowed, label, open, style = '') {
  * @param {boolean} [options.isDestructive]
  * @param {boolean} [options.keepsRows] the change adds no row to a list, so the user keeps their place in it
  * @param {boolean} [options.isEdit] keeps the button disabled until a value has changed
+ * @param {object} [options.edits] values that the user has already changed
+ * @param {string} [options.problem] an error to show from the start
  * @param {(values: object, key: string, changed: object) => Promise<any>} options.submit `key` is an idempotency key
  * @param {(result: any, values: object) => void} [options.then] runs on success. By default, the dialog closes.
  */
 export function openDialog(options) {
   const { title, description, fields = [], warning, confirmation, command, button, isDestructive, isEdit, submit, then = closeDialog } = options;
   const initial = Object.fromEntries(fields.map(field => [field.name, initialValue(field)]));
-  const values = { ...initial };
+  const values = { ...initial, ...options.edits };
   const changed = () => Object.fromEntries(Object.entries(values).filter(([name, value]) => name in initial && value !== initial[name]));
   const form = h('form', { method: 'dialog', onsubmit: onSubmit, oninput: onInput });
   let key = crypto.randomUUID();
-  let problem = null;
+  let problem = options.problem;
   let isBusy = false;
 
   function draw() {

@@ -28,7 +28,8 @@ export function readControl({ type, checked, value }) {
 
 /** @param {Field} field */
 export function renderField(field, values) {
-  const { name, label, value, type = 'text', options, hint, required, when } = field;
+  const { name, label, type = 'text', options, hint, required, when } = field;
+  const value = values[name];
   const id = `field-${name}`, hidden = when ? !when(values) : false;
   const common = { id, name, required: required && !hidden, 'aria-describedby': hint && `${id}-hint` };
   const text = { ...common, value, spellcheck: 'false', autocomplete: type === 'password' ? 'new-password' : 'off' };

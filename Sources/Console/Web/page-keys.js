@@ -37,10 +37,10 @@ function nextStep(key, expiries) {
 }
 
 async function all(view, keys) {
-  const [settings, expiries] = await Promise.all([get('/cluster/settings'), get('/expiries', { kind: 'key' })]);
+  const expiries = await get('/expiries', { kind: 'key' });
   return [
     pageHeader(view.title, 'The keys that sign and verify tokens. Their public keys are published as a JWKS.',
-      changeButton('Set default algorithm', () => setDefaultAlgorithm(settings.token_algorithm)), changeButton('Import key', importKey),
+      changeButton('Set default algorithm', setDefaultAlgorithm), changeButton('Import key', importKey),
       changeButton('Rotate key', () => rotateKey(keys.find(key => key.default)?.algorithm), 'primary')),
     panel(null, null, table(keys, key => key.id, {
       Key: key => link(address('keys', key.id), key.name ?? h('code', label(key))),

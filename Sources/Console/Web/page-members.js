@@ -61,7 +61,7 @@ function details(view, status, entries) {
   return [
     detailsHeader(view, peer.name, stateBadge(peer),
       peer.role === 'voter' && !peer.leader && !isUnreachable(peer) && changeButton('Make leader', () => transferLeadership(peer)),
-      peer.role !== 'verifier' && changeButton('Change role', () => changeRole(peer.name, configuredRole)),
+      peer.role !== 'verifier' && changeButton('Change role', () => changeRole(peer)),
       changeButton('Remove', () => removeMember(peer), 'danger')),
     isUnreachable(peer) && notice('warn', `${member.name} cannot reach ${peer.name}`, h('p', 'Check its process, its machine and the network.')),
     panel(null, null, facts({

@@ -40,14 +40,16 @@ export class ApiError extends Error {
 
 /**
  * @param {string} path relative to the page
- * @param {object} [options] `body` is sent as JSON and `pem` as it is; `key` is an idempotency key; `raw` returns the Response
+ * @param {object} [options] `body` is sent as JSON and `pem` as it is; `key` is an idempotency key; `etag` makes a change
+ *   conditional; `raw` returns the Response; `withHeaders` returns `{ result, headers }`
  * @throws {ApiError}
  */
-export async function send(path, { method = 'GET', body, pem, key, signal, timeout = timeoutMs(path), bearer, raw } = {}) {
+export async function send(path, { method = 'GET', body, pem, key, etag, signal, timeout = timeoutMs(path), bearer, raw, withHeaders } = {}) {
   const headers = { Accept: 'application/json' };
   if (body !== undefined) headers['Content-Type'] = 'application/json';
   if (pem !== undefined) headers['Content-Type'] = 'application/x-pem-file';
   if (key) headers['Idempotency-Key'] = key;
+  if (etag) headers['If-Match'] = etag;
   if (bearer) headers.Authorization = `Bearer ${bearer}`;
   if (bearer && member.index) headers['Credence-Min-Index'] = member.index;
   const fail = error => Promise.reject(networkError(error, path, signal));
@@ -60,7 +62,8 @@ export async function send(path, { method = 'GET', body, pem, key, signal, timeo
   if (!response.ok) throw responseError(response, await response.json().catch(() => ({})));
   if (raw) return response;
   const data = await response.json().catch(fail);
-  return 'metadata' in data ? data.metadata : data;
+  const result = 'metadata' in data ? data.metadata : data;
+  return withHeaders ? { result, headers: response.headers } : result;
 }
 
 function networkError(error, path, signal) {

@@ -1,0 +1,73 @@
+// A dialog that edits one item. It never overwrites a change that the user has not seen.
+
+import { request } from './api.js';
+import { errorText, openDialog, present } from './dialog.js';
+import { h } from './dom.js';
+import { initialValue } from './fields.js';
+
+const preconditionFailed = 412;
+const quotedLengthMax = 80;
+
+/**
+ * Reads the item, and opens a dialog for it.
+ *
+ * @param {string} route has the item and its ETag, and accepts PATCH
+ * @param {(item: object, save: Function) => object} describe returns the options of `openDialog`. Their `submit` passes the changed
+ *   fields to `save(body, key, requestOptions)`.
+ */
+export async function openEditDialog(route, describe) {
+  try {
+    openDialog(dialogFor(await readVersion(route), describe));
+  } catch (error) {
+    present('Could not read the current values', h('p', errorText(error)), h('button', 'Close'));
+  }
+}
+
+async function readVersion(route) {
+  const { result: item, headers } = await request(route, { withHeaders: true });
+  // A proxy that compresses responses marks their tags as weak.
+  const etag = headers.get('ETag')?.replace(/^W\//, '');
+  return { route, item, etag };
+}
+
+function dialogFor({ route, item, etag }, describe) {
+  const options = describe(item, save);
+  let edits = {};
+
+  async function save(body, key, requestOptions) {
+    try {
+      return await request(route, { method: 'PATCH', body, key, etag, ...requestOptions });
+    } catch (error) {
+      if (error.status === preconditionFailed) reportConflict(options, dialogFor(await readVersion(route), describe), edits);
+      throw error;
+    }
+  }
+
+  function submit(values, key, changed) {
+    edits = changed;
+    return options.submit(values, key, changed);
+  }
+
+  return { ...options, button: 'Save', isEdit: true, submit };
+}
+
+/** Shows the current values. The user's edits are kept, except in the fields that the other change has touched. */
+function reportConflict(previous, current, edits) {
+  const previousValues = new Map(previous.fields.map(field => [field.name, initialValue(field)]));
+  const touched = current.fields.filter(field => initialValue(field) !== previousValues.get(field.name));
+  const keptEdits = { ...edits };
+  for (const { name } of touched) delete keptEdits[name];
+  const problem = [
+    'Not saved, because another change was made while this dialog was open.',
+    ...touched.map(describeChange),
+    touched.length ? 'Check the values, and repeat your edit if it still applies.' : 'The values shown here did not change. Save again to apply your edit.',
+  ].join(' ');
+  openDialog({ ...current, edits: keptEdits, problem });
+}
+
+function describeChange(field) {
+  const value = initialValue(field);
+  if (field.type === 'checkbox') return `The option “${field.label}” is now ${value ? 'on' : 'off'}.`;
+  if (value.length > quotedLengthMax) return `The field “${field.label}” has a new value.`;
+  return `The field “${field.label}” is now ${value ? `“${value}”` : 'empty'}.`;
+}
