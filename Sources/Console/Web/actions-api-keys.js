@@ -5,7 +5,7 @@ import { patch, path, post } from './api.js';
 import { closeDialog, openDialog, presentResult } from './dialog.js';
 import { h } from './dom.js';
 import { openEditDialog } from './edit-dialog.js';
-import { reasonField } from './fields.js';
+import { overlapField, overlapWarning, reasonField } from './fields.js';
 import { durationText, optional, seconds, words } from './input.js';
 import { lifetimeMax } from './permissions.js';
 import { remainder } from './plan.js';
@@ -83,10 +83,8 @@ export const rotateAPIKey = token => openDialog({
   title: `Rotate the API key ${tokenName(token)}`,
   target: tokenTarget(token),
   description: 'The key gets a new secret, and keeps its ID, scopes and expiry.',
-  fields: [{
-    name: 'overlap', label: 'Overlap',
-    hint: 'How long the old secret keeps working, for example 7d. If this is empty, all earlier secrets stop working immediately.',
-  }],
+  fields: [overlapField],
+  warning: overlapWarning,
   command: ({ overlap }) => cli('token rotate', { overlap }, token.id),
   button: 'Rotate key',
   submit: ({ overlap }, key) => post(path`/tokens/${token.id}/rotate`, { overlap_seconds: seconds(overlap) }, key),

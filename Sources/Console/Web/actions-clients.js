@@ -5,6 +5,7 @@ import { path, post, remove } from './api.js';
 import { openDialog, returnTo } from './dialog.js';
 import { h } from './dom.js';
 import { openEditDialog } from './edit-dialog.js';
+import { overlapField, overlapWarning } from './fields.js';
 import { lines, optional, seconds, words } from './input.js';
 import { presentRoleWarnings, withRoleWarnings } from './role-warnings.js';
 import { presentSecret } from './secret.js';
@@ -67,10 +68,8 @@ export const rotateClientSecret = ({ client_id: id, name }) => openDialog({
   title: `Rotate the secret of ${name}`,
   target: { 'Client ID': id },
   description: 'Tokens that the client has already obtained stay valid. After a leak, also revoke its ID as a subject.',
-  fields: [{
-    name: 'overlap', label: 'Overlap',
-    hint: 'How long the old secret keeps working, for example 1h. If this is empty, all earlier secrets stop working immediately.',
-  }],
+  fields: [overlapField],
+  warning: overlapWarning,
   command: ({ overlap }) => cli('client rotate', { overlap }, id),
   button: 'Rotate secret',
   submit: ({ overlap }, key) => post(path`/clients/${id}/secret`, { overlap_seconds: seconds(overlap) }, key),

@@ -9,6 +9,7 @@ import { h } from './dom.js';
  * @property {string | boolean} [value] the initial value
  * @property {'text' | 'password' | 'checkbox' | 'textarea'} [type]
  * @property {string[][]} [options] pairs of value and label, for a drop-down list
+ * @property {string[][]} [presets] pairs of value and label, for buttons that fill in a text field
  * @property {string} [hint]
  * @property {boolean} [required]
  * @property {(values: object) => boolean} [when] the field is hidden while this is false
@@ -16,6 +17,12 @@ import { h } from './dom.js';
 
 export const reasonField = { name: 'reason', label: 'Reason', hint: 'Optional. It is recorded in the audit log.' };
 export const forceField = { name: 'force', label: 'Remove it even if this gives some clients more access', type: 'checkbox' };
+
+export const overlapField = {
+  name: 'overlap', label: 'Overlap', value: '1d', required: true, presets: [['0', 'None'], ['1h', '1 hour'], ['1d', '1 day'], ['7d', '7 days']],
+  hint: 'How long the old secret keeps working. Select None if it has leaked.',
+};
+export const overlapWarning = ({ overlap }) => /^0+ *[a-z]*$/i.test(overlap) && 'All earlier secrets stop working immediately.';
 
 /** @param {Field} field */
 export const initialValue = field => field.value ?? (field.type === 'checkbox' ? false : field.options?.[0][0] ?? '');
@@ -40,5 +47,15 @@ export function renderField(field, values) {
   let control;
   if (options) control = h('select', common, options.map(([key, title]) => h('option', { value: key, selected: key === value }, title)));
   else control = type === 'textarea' ? h('textarea', { ...text, rows: 4 }) : h('input', { ...text, type });
-  return h('div.field', { hidden }, h('label', { for: id }, label), control, hintText);
+  return h('div.field', { hidden }, h('label', { for: id }, label), control, field.presets && presetButtons(field, value), hintText);
+}
+
+function presetButtons({ name, presets }, current) {
+  const fill = (form, value) => {
+    const input = form.elements[name];
+    input.value = value;
+    input.dispatchEvent(new Event('input', { bubbles: true }));
+  };
+  return h('div.actions', presets.map(([value, label]) =>
+    h('button.small', { type: 'button', 'aria-pressed': String(value === current), onclick: ({ target }) => fill(target.form, value) }, label)));
 }
