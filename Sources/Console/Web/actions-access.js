@@ -6,6 +6,7 @@ import { reasonField } from './fields.js';
 import { optional, seconds } from './input.js';
 import { entryList, lossText, permanence, remainder } from './plan.js';
 import { propagation } from './propagation.js';
+import { couldBeSecret } from './secret-text.js';
 import { hasScope } from './session.js';
 import { cli } from './shell.js';
 import { kindLabel, list, now, shortId } from './text.js';
@@ -18,7 +19,6 @@ const roundsMax = 50;
 const matchName = match => match.name || shortId(match.id);
 const matchTarget = ({ kind, id, subject }) => (kind === 'owner' ? { Subject: id } : { Type: kindLabel(kind), Subject: subject, ID: id });
 const plan = body => post('/revoke', { ...body, dry_run: true });
-const couldBeSecret = text => /eyJ|[0-9a-z]{32}/i.test(text);
 
 /**
  * @param {string} [text] fills in the identifier

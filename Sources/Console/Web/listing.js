@@ -1,15 +1,14 @@
 // Tables, with search and paging. The page never holds more than `rowsMax` rows of a long list.
 
-import { get, queryString } from './api.js';
+import { get } from './api.js';
 import { h } from './dom.js';
+import { addressWith } from './routes.js';
 import { empty } from './widgets.js';
 
 export const rowsMax = 100;
 const scanPageSize = 5_000;
 /** One page of results reads at most this many items, because a cluster can store a million tokens. */
 const scannedMax = 100_000;
-
-const listAddress = (view, query) => `#/${view.name}?${queryString(query)}`;
 
 /**
  * On a narrow screen each row becomes a block of labeled values.
@@ -32,31 +31,13 @@ export function table(items, keyOf, columns, whenEmpty) {
       items.map(item => h('tr', { 'data-key': keyOf(item) }, entries.map((column, i) => cell(item, column, i)))))));
 }
 
-/** @param {...{ name: string, label: string, placeholder?: string, options?: string[][] }} fields each is a query parameter of the page */
-export function searchForm(view, ...fields) {
-  const submit = event => {
-    event.preventDefault();
-    const values = [...new FormData(event.currentTarget)].map(([name, value]) => [name, value.trim() || null]);
-    location.hash = listAddress(view, Object.fromEntries(values));
-  };
-  const field = ({ name, label, placeholder, options }) => {
-    const id = `search-${name}`, current = view.query.get(name) ?? '';
-    const control = options
-      ? h('select', { id, name, onchange: event => event.target.form.requestSubmit() },
-        options.map(([value, text]) => h('option', { value, selected: value === current }, text)))
-      : h('input', { id, name, type: 'search', value: current, placeholder, spellcheck: 'false', autocomplete: 'off' });
-    return h('div.field', h(fields.length > 1 ? 'label' : 'label.visually-hidden', { for: id }, label), control);
-  };
-  return h('form.search', { role: 'search', onsubmit: submit }, fields.map(field), h('button', 'Search'));
-}
-
 /** @param {string} cursor the query parameter that selects the page; `next` is its value for the next page, or null on the last */
 export function pager(view, cursor, next) {
   const query = Object.fromEntries(view.query), isFirst = !query[cursor];
   if (isFirst && next == null) return null;
   return h('nav.pager', { 'aria-label': 'Pagination' },
-    !isFirst && h('a.button', { href: listAddress(view, { ...query, [cursor]: null }) }, 'First page'),
-    next != null && h('a.button', { href: listAddress(view, { ...query, [cursor]: next }) }, 'Next page'));
+    !isFirst && h('a.button', { href: addressWith(view, { ...query, [cursor]: null }) }, 'First page'),
+    next != null && h('a.button', { href: addressWith(view, { ...query, [cursor]: next }) }, 'Next page'));
 }
 
 /**

@@ -6,8 +6,9 @@ import { get, path } from './api.js';
 import { changeButton } from './dialog.js';
 import { h, link } from './dom.js';
 import { lastUse, unusedField, unusedQuery, usedOn } from './last-use.js';
-import { pager, searchForm, searchPages, table } from './listing.js';
+import { pager, searchPages, table } from './listing.js';
 import { address } from './routes.js';
+import { searchForm } from './search-form.js';
 import { msUntil, principal } from './text.js';
 import { detailsHeader, facts, pageHeader, panel, tags, timestamp } from './widgets.js';
 

@@ -9,6 +9,7 @@ import { optional } from './input.js';
 import { isStale, isUnreachable, unreachableText } from './member-text.js';
 import { may } from './permissions.js';
 import { describeReason } from './reasons.js';
+import { extractToken } from './secret-text.js';
 import { hasScope } from './session.js';
 import { capitalize, dateTime, humanize, list, now, principal, relative, sentence } from './text.js';
 import { audiencesOf, claimsOf, issuedAtOf, scopesOf } from './token-claims.js';
@@ -28,12 +29,6 @@ export default async view => [
   inputForm(view),
   view.state.token && await report(view.state),
 ];
-
-/** Finds a JWT or an API key in surrounding text, even if an email client or a terminal has wrapped it. */
-function extractToken(text) {
-  const jwt = /eyJ[\w-]+\.[\w-]+\.[\w-]{43,}/;
-  return (jwt.exec(text) ?? jwt.exec(text.replace(/\s+/g, '')))?.[0] ?? /\b[A-Za-z]\w{0,23}_[0-9A-Za-z]{49}\b/.exec(text)?.[0] ?? text.trim();
-}
 
 /** True for text that was pasted, dropped or autofilled, and false for a single keystroke. */
 const isBulkInput = ({ inputType = '', data }) => data?.length !== 1 && !inputType.startsWith('delete');

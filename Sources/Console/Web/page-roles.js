@@ -5,8 +5,9 @@ import { get, path } from './api.js';
 import { changeButton } from './dialog.js';
 import { h, link } from './dom.js';
 import { durationText } from './input.js';
-import { pager, searchForm, searchPages, table } from './listing.js';
+import { pager, searchPages, table } from './listing.js';
 import { address } from './routes.js';
+import { searchForm } from './search-form.js';
 import { principal } from './text.js';
 import { detailsHeader, facts, none, pageHeader, panel, tags, timestamp } from './widgets.js';
 

@@ -1,5 +1,6 @@
 // The pages of the console and their addresses.
 
+import { queryString } from './api.js';
 import { may } from './permissions.js';
 import { hasScope } from './session.js';
 
@@ -57,6 +58,9 @@ const renamed = new Map([['explain', 'debugger'], ['revoked', 'revocations'], ['
 
 /** The address of a page, or of one item on it. */
 export const address = (name, id) => (name === 'overview' ? '#/' : `#/${name}${id == null ? '' : `/${encodeURIComponent(id)}`}`);
+
+/** The address of a view with other query parameters. */
+export const addressWith = ({ name, id }, query) => `${address(name, id)}?${queryString(query)}`;
 
 /** The address of an item's details, or null if it has none. */
 export function addressOfItem({ kind, id, name }) {
