@@ -25,7 +25,7 @@ export function encodeInvitation(identity, { secret, fingerprint, authority, add
 export const readInvitations = (kind, about) => get('/expiries', { kind, about, limit: rowsMax });
 
 /** @param {'join_token' | 'add_token'} kind */
-export function invitationPanel(kind, result) {
+export function invitationPanel(kind, result, about) {
   const { title, noun } = kinds[kind];
   if (result instanceof Error) return panel(title, null, unavailable(result));
   const { items, total } = result;
@@ -34,7 +34,7 @@ export function invitationPanel(kind, result) {
       Name: item => item.name,
       Expires: item => expiry(item.ends_at),
       Actions: item => changeButtonIf(kind === 'add_token' ? may('certificates', item.name) : hasScope('admin'), 'Revoke', () => revokeInvitation(item), 'small'),
-    }, `There are no unused ${noun}s.`));
+    }, about ? `No ${noun}s match your search.` : `There are no unused ${noun}s.`));
 }
 
 function revokeInvitation({ kind, id, name, ends_at: endsAt }) {

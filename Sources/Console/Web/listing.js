@@ -1,14 +1,10 @@
-// Tables, with search and paging. The page never holds more than `rowsMax` rows of a long list.
+// Tables, with paging. The page never holds more than `rowsMax` rows of a long list.
 
-import { get } from './api.js';
 import { h } from './dom.js';
 import { addressWith } from './routes.js';
 import { empty } from './widgets.js';
 
 export const rowsMax = 100;
-const scanPageSize = 5_000;
-/** One page of results reads at most this many items, because a cluster can store a million tokens. */
-const scannedMax = 100_000;
 
 /**
  * On a narrow screen each row becomes a block of labeled values.
@@ -31,34 +27,17 @@ export function table(items, keyOf, columns, whenEmpty) {
       items.map(item => h('tr', { 'data-key': keyOf(item) }, entries.map((column, i) => cell(item, column, i)))))));
 }
 
+/** The address of the view with some of its query parameters changed. */
+export const changedAddress = (view, changes) => addressWith(view, { ...Object.fromEntries(view.query), ...changes });
+
+/** A line about the list as a whole. */
+export const listNote = (...content) => h('p.list-note', content);
+
 /** @param {string} cursor the query parameter that selects the page; `next` is its value for the next page, or null on the last */
 export function pager(view, cursor, next) {
-  const query = Object.fromEntries(view.query), isFirst = !query[cursor];
+  const isFirst = !view.query.get(cursor);
   if (isFirst && next == null) return null;
   return h('nav.pager', { 'aria-label': 'Pagination' },
-    !isFirst && h('a.button', { href: addressWith(view, { ...query, [cursor]: null }) }, 'First page'),
-    next != null && h('a.button', { href: addressWith(view, { ...query, [cursor]: next }) }, 'Next page'));
-}
-
-/**
- * Reads one page of a list that the API pages but does not search.
- *
- * @param {string[]} searched the fields to search; the first is the item's ID
- * @param {object} [filter] query parameters that the API filters by
- * @param {(item: object) => boolean} [admits] a filter that the API does not have
- * @returns {Promise<{ items: object[], next: string | null }>}
- */
-export async function searchPages(route, view, searched, filter = {}, admits) {
-  const text = (view.query.get('about') ?? '').toLowerCase();
-  const matches = item => searched.some(field => item[field]?.toLowerCase().includes(text)) && (!admits || admits(item));
-  const found = [];
-  for (let after = view.query.get('after'), limit = rowsMax + 1, scanned = 0; found.length <= rowsMax; limit = scanPageSize) {
-    if (scanned >= scannedMax) return { items: found, next: after, isPartial: true };
-    scanned += limit;
-    const page = await get(route, { ...filter, after, limit });
-    found.push(...page.filter(matches));
-    if (page.length < limit) break;
-    after = page.at(-1)[searched[0]];
-  }
-  return { items: found.slice(0, rowsMax), next: found.length > rowsMax ? found[rowsMax - 1][searched[0]] : null };
+    !isFirst && h('a.button', { href: changedAddress(view, { [cursor]: null }) }, 'First page'),
+    next != null && h('a.button', { href: changedAddress(view, { [cursor]: next }) }, 'Next page'));
 }

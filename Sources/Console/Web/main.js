@@ -11,7 +11,7 @@ import { clockTime, now } from './text.js';
 import { isUpToDate, member } from './transport.js';
 
 const tickMs = 500;
-const eventDelayMs = 250;
+const eventDelayMs = 1_000;
 const expiryWarningMs = 600_000;
 const clusterRefreshMs = { healthy: 30_000, degraded: 2_000 };
 

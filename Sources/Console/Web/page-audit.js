@@ -1,15 +1,15 @@
 // The audit log.
 
-import { clusterStatus, get } from './api.js';
+import { clusterStatus } from './api.js';
 import { BrokenChain, verifyChain } from './audit-chain.js';
-import { describeEntry, memberNames } from './change-text.js';
+import { auditTable, gapNotice, ranges, readAudit } from './audit-list.js';
+import { memberNames } from './change-text.js';
 import { h } from './dom.js';
-import { pager, rowsMax, table } from './listing.js';
 import { may } from './permissions.js';
 import { searchForm } from './search-form.js';
 import { hasScope } from './session.js';
 import { number } from './text.js';
-import { copyable, empty, none, notice, pageHeader, panel, timestamp } from './widgets.js';
+import { copyable, empty, notice, pageHeader, panel } from './widgets.js';
 
 const kinds = [
   ['', 'All changes'], ['record_token', 'Tokens created'], ['revoke_token', 'Tokens revoked'], ['revoke', 'Other revocations'],
@@ -24,43 +24,30 @@ export default async view => {
   const { query, state } = view;
   if (!may('audit')) return [pageHeader(view.title), panel(null, null, empty('Sign in with the admin scope to read the audit log.'))];
   const [subject, actor, kind, since] = ['subject', 'actor', 'kind', 'since'].map(name => query.get(name) || null);
-  const [page, status] = await Promise.all([
-    get('/audit', { before: query.get('before') ?? '', limit: rowsMax, subject, actor, kind, since }), hasScope('read') ? clusterStatus() : {},
-  ]);
-  const names = memberNames(status);
+  const [found, status] = await Promise.all([readAudit(view, { subject, actor, kind, since }), hasScope('read') ? clusterStatus() : {}]);
   return [
     pageHeader(view.title, 'Every change to the cluster, newest first. The entries form a hash chain, so that tampering can be detected.',
       h('button', { onclick: () => verify(view), disabled: state.isVerifying }, 'Verify integrity')),
-    page.missing && incomplete(page.missing),
+    gapNotice(found.missing),
     h('div', { role: 'status', hidden: !state.report }, state.report?.()),
     panel(null, null,
-      searchForm(view, { name: 'actor', label: 'Actor' }, { name: 'subject', label: 'Subject' }, { name: 'kind', label: 'Type', options: kinds },
+      searchForm(view, { name: 'subject', label: 'Subject' }, { name: 'actor', label: 'Actor' }, { name: 'kind', label: 'Type', options: kinds },
         { name: 'since', label: 'Since', placeholder: '12h, yesterday or 2026-01-31' }),
-      table(page.entries, entry => entry.index, {
-        'Time (UTC)': entry => timestamp(entry.time) || none('Unknown'),
-        Change: entry => describeEntry(entry, names),
-        Index: entry => h('span.muted.unbroken', entry.index),
-      }, 'No entries match your search.'),
-      pager(view, 'before', page.next_before)),
+      auditTable(view, found, memberNames(status))),
   ];
 };
 
-const ranges = gaps => gaps.map(({ first, last }) => `${number(first)} to ${number(last)}`).join(', ');
-
-const incomplete = missing => notice('warn', 'This member’s audit log is incomplete',
-  h('p', `It lacks the entries ${ranges(missing)}. A snapshot skipped them, or the option audit-keep deleted them. Another member or an earlier export may have them.`));
-
-async function verify({ state, refresh }) {
+async function verify(view) {
+  const { state, refresh } = view;
   const report = (render, isVerifying) => {
     Object.assign(state, { report: render, isVerifying });
     refresh();
   };
-  let hasLeft = false, progress = null;
-  state.leave = () => (hasLeft = true);
+  let progress = null;
   report(null, true);
   try {
     for await (progress of verifyChain()) {
-      if (hasLeft) return;
+      if (view.isClosed) return;
       report(() => h('progress', { max: progress.last, value: progress.index, 'aria-label': 'Entries verified' }), true);
     }
     report(() => (progress ? intact(progress) : notice('warn', 'There are no entries to verify')), false);

@@ -4,6 +4,7 @@ import { revokeAccess } from './actions-access.js';
 import { addCertificate, createEnrollmentToken, editCertificate, issueCertificate, removeCertificate } from './actions-certificates.js';
 import { get, path } from './api.js';
 import { accessBadge } from './client-access.js';
+import { costlyRead } from './costly-read.js';
 import { changeButton, changeButtonIf } from './dialog.js';
 import { h, link } from './dom.js';
 import { expiryChart } from './expiry-chart.js';
@@ -13,6 +14,7 @@ import { pager, rowsMax, table } from './listing.js';
 import { may, rolesAllowing } from './permissions.js';
 import { renewalAdvice, renewalBadge } from './renewal-status.js';
 import { address } from './routes.js';
+import { emptyText } from './scan.js';
 import { searchForm } from './search-form.js';
 import { hasScope } from './session.js';
 import { count, shortId } from './text.js';
@@ -29,7 +31,8 @@ export default view => (view.id ? details(view) : all(view));
 async function all(view) {
   const about = view.query.get('about');
   const [page, enrollments] = await Promise.all([
-    get('/expiries', { kind: 'certificate', about, after: view.query.get('after'), limit: rowsMax }), readInvitations('add_token', about),
+    costlyRead(view, () => get('/expiries', { kind: 'certificate', about, after: view.query.get('after'), limit: rowsMax })),
+    readInvitations('add_token', about),
   ]);
   return [
     pageHeader(view.title, 'Client certificates for mutual TLS (mTLS), ordered by expiry. Expired and revoked certificates are not listed.',
@@ -46,16 +49,17 @@ async function all(view) {
         Expires: item => expiry(item.ends_at, !item.renews),
         'Last used': lastUse,
         Renewal: renewalBadge,
-      }, about ? 'No certificates match your search.' : 'No client certificates are trusted yet.'),
+      }, emptyText(view, {}, 'certificates', 'No client certificates are trusted yet.')),
       pager(view, 'after', page.next_after)),
-    invitationPanel('add_token', enrollments),
+    invitationPanel('add_token', enrollments, about),
   ];
 }
 
 async function details(view) {
   const certificate = await get(path`/certificates/${view.id}`), { fingerprint, name, revoked, previous } = certificate;
   // Only this list has the expiry date. It leaves out expired and revoked certificates.
-  const listed = (await get('/expiries', { kind: 'certificate', about: fingerprint })).items.find(item => item.id === fingerprint);
+  const { items } = await costlyRead(view, () => get('/expiries', { kind: 'certificate', about: fingerprint }));
+  const listed = items.find(item => item.id === fingerprint);
   const isClient = certificate.type !== 'server';
   const mayRemove = hasScope('admin') || certificate.restricted && rolesAllowing('certificates').some(role => role.name === certificate.role);
   let status = badge('ok', 'Trusted');

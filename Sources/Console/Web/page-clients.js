@@ -6,8 +6,9 @@ import { get, path } from './api.js';
 import { changeButton } from './dialog.js';
 import { h, link } from './dom.js';
 import { lastUse, unusedField, unusedQuery, usedOn } from './last-use.js';
-import { pager, searchPages, table } from './listing.js';
+import { pager, table } from './listing.js';
 import { address } from './routes.js';
+import { emptyText, partialNote, searchPages } from './scan.js';
 import { searchForm } from './search-form.js';
 import { msUntil, principal } from './text.js';
 import { detailsHeader, facts, pageHeader, panel, tags, timestamp } from './widgets.js';
@@ -16,20 +17,21 @@ import { detailsHeader, facts, pageHeader, panel, tags, timestamp } from './widg
 export default view => (view.id ? details(view) : all(view));
 
 async function all(view) {
-  const { items, next } = await searchPages('/clients', view, ['client_id', 'name'], { order: 'newest', ...unusedQuery(view) });
+  const found = await searchPages('/clients', view, ['client_id', 'name'], { order: 'newest', ...unusedQuery(view) });
   return [
     pageHeader(view.title, 'Applications that get tokens with an OAuth 2.0 client ID and secret, newest first.', changeButton('Create client', createClient, 'primary')),
     panel(null, null,
       searchForm(view, { name: 'about', label: 'Search clients', placeholder: 'Name or client ID' }, unusedField),
-      table(items, client => client.client_id, {
+      partialNote(view, found, 'after'),
+      table(found.items, client => client.client_id, {
         Name: client => link(address('clients', client.client_id), client.name),
         'Client ID': client => h('code', client.client_id),
         Scopes: client => tags(client.scopes),
         'Secret created': client => timestamp(client.secret_since),
         'Last used': lastUse,
         Actions: client => changeButton('Edit', () => editClient(client), 'small'),
-      }, view.query.has('about') || view.query.has('unused') ? 'No clients match your search.' : 'There are no clients yet.'),
-      pager(view, 'after', next)),
+      }, emptyText(view, found, 'clients', 'There are no clients yet.')),
+      pager(view, 'after', found.next)),
   ];
 }
 

@@ -3,6 +3,7 @@
 import { revokeAccess } from './actions-access.js';
 import { revokeEverything, undoRevocation } from './actions-revocations.js';
 import { get, path } from './api.js';
+import { costlyRead } from './costly-read.js';
 import { changeButton, changeButtonIf } from './dialog.js';
 import { h, link } from './dom.js';
 import { pager, rowsMax, table } from './listing.js';
@@ -10,6 +11,7 @@ import { may } from './permissions.js';
 import { propagation, propagationPollMs } from './propagation.js';
 import { revocationKind, revokedId } from './revocation-text.js';
 import { address } from './routes.js';
+import { emptyText } from './scan.js';
 import { searchForm } from './search-form.js';
 import { hasScope } from './session.js';
 import { principal, shortId } from './text.js';
@@ -30,7 +32,10 @@ function target(item) {
 
 async function all(view) {
   const { query } = view;
-  const items = await get('/revocations', { before: query.get('before') ?? '', about: query.get('about') || null, limit: rowsMax });
+  const about = query.get('about') || null;
+  // The member scans the revocations for a text, and for those that concern a role.
+  const isScan = about != null || !hasScope('read');
+  const items = await costlyRead(view, () => get('/revocations', { before: query.get('before') ?? '', about, limit: rowsMax }), () => isScan);
   return [
     pageHeader(view.title, hasScope('read') ? 'Credentials that every member rejects, newest first.' : 'Revocations that concern your role, newest first.',
       changeButton('Revoke all tokens', revokeEverything), changeButtonIf(may('revoke'), 'Revoke access', revokeAccess, 'primary')),
@@ -43,7 +48,7 @@ async function all(view) {
         'Revoked by': actor,
         Reason: item => item.reason || none(),
         'Kept until': keptUntil,
-      }, query.size ? 'No revocations match your search.' : 'Nothing has been revoked.'),
+      }, emptyText(view, {}, 'revocations', 'Nothing has been revoked.')),
       pager(view, 'before', items.length === rowsMax ? items.at(-1).id : null)),
   ];
 }

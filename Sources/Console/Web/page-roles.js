@@ -5,8 +5,9 @@ import { get, path } from './api.js';
 import { changeButton } from './dialog.js';
 import { h, link } from './dom.js';
 import { durationText } from './input.js';
-import { pager, searchPages, table } from './listing.js';
+import { pager, table } from './listing.js';
 import { address } from './routes.js';
+import { emptyText, partialNote, searchPages } from './scan.js';
 import { searchForm } from './search-form.js';
 import { principal } from './text.js';
 import { detailsHeader, facts, none, pageHeader, panel, tags, timestamp } from './widgets.js';
@@ -17,21 +18,22 @@ export default view => (view.id ? details(view) : all(view));
 const lifetime = role => (role.expires_in_max ? durationText(role.expires_in_max) : none());
 
 async function all(view) {
-  const { items, next } = await searchPages('/roles', view, ['name']);
+  const found = await searchPages('/roles', view, ['name']);
   return [
     pageHeader(view.title, 'Limited administrative permissions. A token, client or user holds a role through the scope role:NAME.',
       changeButton('Create role', createRole, 'primary')),
     panel(null, null,
       searchForm(view, { name: 'about', label: 'Search roles', placeholder: 'Name' }),
-      table(items, role => role.name, {
+      partialNote(view, found, 'after'),
+      table(found.items, role => role.name, {
         Name: role => link(address('roles', role.name), role.name),
         Permissions: role => tags(role.allow),
         Subjects: role => tags(role.subjects),
         Scopes: role => tags(role.scopes),
         'Maximum lifetime': lifetime,
         Actions: role => changeButton('Edit', () => editRole(role), 'small'),
-      }, view.query.has('about') ? 'No roles match your search.' : 'There are no roles yet.'),
-      pager(view, 'after', next)),
+      }, emptyText(view, found, 'roles', 'There are no roles yet.')),
+      pager(view, 'after', found.next)),
   ];
 }
 

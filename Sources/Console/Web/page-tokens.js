@@ -4,50 +4,47 @@ import { revokeAccess } from './actions-access.js';
 import { createAPIKey, editAPIKey, keyExpiry, previousSecrets, rotateAPIKey, toggleAPIKey, toggleSuspension } from './actions-api-keys.js';
 import { revokeToken } from './actions-revocations.js';
 import { createToken } from './actions-tokens.js';
-import { get, path, post } from './api.js';
+import { clusterStatus, get, post } from './api.js';
 import { changeButtonIf } from './dialog.js';
 import { h, link } from './dom.js';
 import { lastUse, unusedField, unusedQuery } from './last-use.js';
-import { pager, searchPages, table } from './listing.js';
+import { changedAddress, listNote, pager, table } from './listing.js';
 import { may } from './permissions.js';
 import { describeReason } from './reasons.js';
 import { address, canOpen } from './routes.js';
+import { emptyText, partialNote } from './scan.js';
 import { searchForm } from './search-form.js';
 import { hasScope } from './session.js';
-import { principal, sentence } from './text.js';
-import { keyHint } from './token-text.js';
-import { badge, detailsHeader, expiry, facts, itemLink, notice, pageHeader, panel, tags, timestamp } from './widgets.js';
+import { count, number, principal, sentence } from './text.js';
+import { tokenColumns } from './token-columns.js';
+import { findTokens, readToken } from './token-search.js';
+import { hasEnded, isConsoleSession, keyHint, tokenName, tokenStatus, tokenStatuses } from './token-text.js';
+import { detailsHeader, empty, expiry, facts, itemLink, notice, pageHeader, panel, tags, timestamp } from './widgets.js';
 
 export const holdsRows = true;
 
 /** @param {import('./router.js').View} view */
 export default view => (view.id ? details(view) : all(view));
 
-const hasEnded = token => token.status !== 'active' && !token.blocked_by;
 const canRotate = token => token.api_key && !['revoked', 'expired'].includes(token.status);
 const creator = token => principal(token.created_by, token.created_by_name);
 
-const statuses = {
-  active: ['ok', 'Active'], suspended: ['warn', 'Suspended'], disabled: ['warn', 'Disabled'], expired: ['neutral', 'Expired'], revoked: ['bad', 'Revoked'],
+const statusField = {
+  name: 'status', label: 'Status', options: [['', 'Any status'], ...Object.entries(tokenStatuses).map(([name, [, label]]) => [name, label])],
 };
-const statusField = { name: 'status', label: 'Status', options: [['', 'Any status'], ...Object.entries(statuses).map(([name, [, label]]) => [name, label])] };
-const status = token => badge(...statuses[token.status]);
-
-const exactMatchesMax = 50;
-
-/** The member finds exact matches in its indexes, so this also reaches tokens that the search has not read yet. */
-async function exactMatches(text, { order, ...filter }) {
-  const lists = await Promise.all(['name_or_id', 'subject', 'last_four'].map(name => get('/tokens', { ...filter, [name]: text, limit: exactMatchesMax })));
-  // More matches than that stay in the order of the pages.
-  return lists.filter(list => list.length < exactMatchesMax).flat();
-}
 
 async function all(view) {
-  const wanted = view.query.get('status'), filter = { order: 'newest', scope: view.query.get('scope') || null, ...unusedQuery(view) };
-  const admits = token => !wanted || token.status === wanted, text = view.query.get('about');
-  const { items: found, next, isPartial } = await searchPages('/tokens', view, ['id', 'name', 'subject'], filter, admits);
-  const exact = new Map((text ? await exactMatches(text, filter) : []).filter(admits).map(token => [token.id, token]));
-  const items = [...(view.query.get('after') ? [] : exact.values()), ...found.filter(token => !exact.has(token.id))];
+  const { query, kept } = view;
+  const filter = { scope: query.get('scope') || null, status: query.get('status') || null, ...unusedQuery(view) };
+  const [found, status] = await Promise.all([findTokens(view, filter), hasScope('read') ? clusterStatus() : {}]);
+  const tokens = await withChosen(found.items, kept);
+  const showsSessions = query.has('sessions') || query.has('about');
+  const shown = showsSessions ? tokens : tokens.filter(token => !isConsoleSession(token));
+  const hiddenCount = tokens.length - shown.length;
+  const revoke = token => {
+    view.kept.chosenId = token.id;
+    revokeToken(token, { keepsRows: true });
+  };
   return [
     pageHeader(view.title, hasScope('read')
       ? 'API keys, and tokens that have a name or the admin scope, newest first. Other tokens are not stored.'
@@ -55,30 +52,42 @@ async function all(view) {
     changeButtonIf(may('revoke'), 'Revoke access', revokeAccess), changeButtonIf(may('tokens'), 'Create API key', createAPIKey),
     changeButtonIf(may('tokens'), 'Create token', createToken, 'primary')),
     panel(null, null,
-      searchForm(view, { name: 'about', label: 'Search tokens', placeholder: 'Name, subject, ID, last 4' },
+      searchForm(view, { name: 'about', label: 'Search tokens', placeholder: 'Name, subject, ID or key' },
         { name: 'scope', label: 'Grants scope', placeholder: 'Any scope' }, statusField, unusedField),
-      table(items, token => token.id, {
-        Name: token => [link(address('tokens', token.id), token.name || token.id), token.api_key && h('div.small.muted', 'API key ', keyHint(token))],
-        Subject: token => token.subject,
-        Scopes: token => tags(token.scopes),
-        Status: status,
-        Expires: token => expiry(keyExpiry(token.expires_at)),
-        'Last used': lastUse,
-        Actions: token => !hasEnded(token) && changeButtonIf(may('revoke', token.subject), 'Revoke', () => revokeToken(token), 'small'),
-      }, isPartial ? 'No tokens match so far. Go to the next page to search older ones.' : view.query.size ? 'No tokens match your search.' : 'No tokens are stored.'),
-      pager(view, 'after', next)),
+      partialNote(view, found, 'after') ?? (found.isExact ? exactNote(view, found) : countNote(view, status.stored_tokens, hiddenCount)),
+      table(shown, token => token.id, tokenColumns(revoke),
+        hiddenCount ? 'This page has only console sign-ins.' : emptyText(view, found, 'tokens', 'No tokens are stored.')),
+      pager(view, 'after', found.next)),
   ];
 }
 
+/** Updates the tokens that the user has chosen to revoke, even if the list is not read again or newer tokens have displaced them. */
+async function withChosen(tokens, kept) {
+  kept.revoked ??= new Map();
+  const chosen = kept.chosenId && await readToken(kept.chosenId);
+  if (chosen?.status === 'revoked') kept.revoked.set(chosen.id, chosen);
+  const byId = new Map([...tokens.map(token => [token.id, token]), ...kept.revoked]);
+  return [...byId.values()];
+}
+
+const exactNote = (view, { isOldestFirst }) => listNote(isOldestFirst ? 'Exact matches, oldest first. ' : 'Exact matches. ',
+  link(changedAddress(view, { scan: 1, after: null }), 'Search for partial matches'));
+
+const countNote = (view, storedCount, hiddenCount) => storedCount != null && listNote(`${number(storedCount)} stored in total. `,
+  hiddenCount > 0 && link(changedAddress(view, { sessions: 1 }), `Show ${count(hiddenCount, 'console sign-in')}`));
+
 async function details(view) {
-  const token = await get(path`/tokens/${view.id}`);
+  const token = await readToken(view.id);
+  if (!token) {
+    return [detailsHeader(view, 'Token not found'), panel(null, null, empty(`No token that you can see has the ID ${view.id}. It may have expired or been deleted.`))];
+  }
   const [[suspension], explanation] = await Promise.all([
     get('/subjects/suspended', { subject: token.subject }), token.api_key && post('/tokens/explain', { token: token.id, accept_id: true }),
   ]);
   const failure = explanation?.steps.find(step => step.outcome === 'fail' && step.check !== 'freshness');
   const mayEdit = token.api_key && token.status !== 'revoked' && may('tokens', token.subject);
   return [
-    detailsHeader(view, token.name || token.id, status(token),
+    detailsHeader(view, tokenName(token), tokenStatus(token),
       changeButtonIf(may('revoke', token.subject), 'Revoke access', () => revokeAccess(token.subject, 'owner')),
       changeButtonIf(may('revoke', token.subject), suspension ? 'Resume subject' : 'Suspend subject', () => toggleSuspension(token.subject, Boolean(suspension))),
       mayEdit && changeButtonIf(true, 'Edit', () => editAPIKey(token)),

@@ -3,6 +3,7 @@
 // A page module exports a default function that takes a view and returns the page's elements. It may export `refreshMs`.
 // A page whose list changes all the time exports `holdsRows`. Its rows then move only when the user refreshes it or makes a change.
 
+import { hasOutdatedRead } from './costly-read.js';
 import { h, icon } from './dom.js';
 import { drawNavigation } from './frame.js';
 import { holdRows, isListInUse } from './held-rows.js';
@@ -15,7 +16,8 @@ import { clockTime, now } from './text.js';
  * @property {string} name the page
  * @property {string} [id] the item whose details are shown
  * @property {URLSearchParams} query
- * @property {object} state kept for the page until the user leaves it; `state.leave` is called then
+ * @property {object} state kept for the page until the user leaves it
+ * @property {boolean} [isClosed] the user has left the page, so long work can stop
  * @property {object} kept like `state`, but `reload` empties it
  * @property {() => void} refresh updates the page, without moving rows that are held
  * @property {() => void} reload reads everything again, and lets rows move
@@ -73,7 +75,7 @@ export function refreshIfDue() {
 }
 
 function show(route) {
-  current?.state.leave?.();
+  if (current) current.isClosed = true;
   const view = current = { ...route, state: {}, kept: {}, refresh, reload };
   reloadButton.hidden = true;
   document.title = `${view.title} | Credence`;
@@ -131,7 +133,7 @@ function update(view, next) {
   const mustHold = !view.mayMoveRows && (view.module.holdsRows || isListInUse(main));
   const isHeld = mustHold && holdRows(main, next);
   view.mayMoveRows = false;
-  reloadButton.hidden = !isHeld;
+  reloadButton.hidden = !isHeld && !hasOutdatedRead(view);
   morphChildren(main, [...next.childNodes]);
 }
 
