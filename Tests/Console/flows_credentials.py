@@ -173,10 +173,12 @@ def api_key(desk, cluster):
     assert claims["scope"] == "orders reports" and claims["metadata"] == {"plan": "pro"} and 0 <= claims["exp"] - claims["iat"] - 2_597_400 < 1_000, claims
     for opener, button, reason in (("Suspend subject", "Suspend", "subject_suspended"), ("Resume subject", "Resume", None),
                                    ("Disable", "Disable key", "key_disabled"), ("Enable", "Enable key", None)):
+        desk.go(page, "subjects/customer%2F42" if "subject" in opener else f"tokens/{verdict['token_id']}")
         page.sees(opener)
         page.open_dialog(opener)
         page.submit(button, {"Reason": "ticket 7"})
         assert verify(cluster, second).get("reason") == reason
+        desk.go(page, f"tokens/{verdict['token_id']}")
         page.sees("ticket 7" if reason else "Active")
     desk.go(page, "audit?subject=customer/42")
     page.sees("disabled API key")

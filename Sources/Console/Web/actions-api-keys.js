@@ -124,15 +124,18 @@ export function toggleAPIKey(token) {
   });
 }
 
-export function toggleSuspension(subject, isSuspended) {
+/** @param {boolean} isUnseen the user sees no stored token of the subject, which can still have others */
+export function toggleSuspension(subject, isSuspended, isUnseen) {
+  const unseen = isUnseen && !isSuspended;
   const button = isSuspended ? 'Resume' : 'Suspend', verb = button.toLowerCase();
   openDialog({
     title: `${button} ${subject}?`,
     description: !isSuspended && 'Every member rejects all of its tokens and API keys, including later ones, until it is resumed.',
     fields: [reasonField],
-    command: ({ reason }) => cli(`subject ${verb}`, { reason }, subject),
+    warning: () => unseen && 'No stored token that you can see has this subject. Check its spelling.',
+    command: ({ reason }) => cli(`subject ${verb}`, { unseen, reason }, subject),
     button, isDestructive: !isSuspended,
-    submit: ({ reason }, key) => everywhere(post(`/subjects/${verb}`, { subject, reason: optional(reason) }, key)),
+    submit: ({ reason }, key) => everywhere(post(`/subjects/${verb}`, { subject, unseen, reason: optional(reason) }, key)),
     then: result => (result.still_works_count || result.warnings.length
       ? presentResult(isSuspended ? 'Resumed' : 'Suspended', remainder(result)) : closeDialog()),
   });

@@ -1,8 +1,9 @@
 // Describes audit log entries in sentences.
 
 import { h } from './dom.js';
+import { subjectLink, tokenLink } from './links.js';
 import { dateTime, humanize, list, principal, shortId } from './text.js';
-import { storedToken } from './widgets.js';
+import { isConsoleSession } from './token-text.js';
 
 // {field} is a field of the entry's summary. A sentence that starts in lowercase is preceded by the actor.
 const sentences = {
@@ -40,20 +41,21 @@ const sentences = {
   import_key: 'imported key {id}',
   remove_imported_key: 'deleted imported key {id}',
 
-  record_token: 'created token {name} for {subject}',
-  rotate_api_key: 'rotated API key {token_id}',
+  record_token: 'created token {token_id} for {subject}',
+  rotate_api_key: 'rotated API key {token_id} of {subject}',
   edit_api_keys: 'corrected {count} API keys',
   suspend_subject: 'suspended {subject}',
   resume_subject: 'resumed {subject}',
   import_api_keys: 'imported {count} API keys',
   note_issued_token: 'issued token {token_id} for {subject}',
   note_use: 'recorded the credentials that were used on {day}',
-  remove_named_token: 'revoked token {token_id}',
-  revoke_token: 'revoked token {token_id}',
+  remove_named_token: 'revoked token {token_id} of {subject}',
+  revoke_token: 'revoked token {token_id} of {subject}',
   revoke_tokens: 'revoked {count} tokens',
   revoke_descendants: 'revoked everything issued by {of}',
   withdraw_revocation: 'undid revocation {id}',
   forget_broad_revocations: 'cleaned up obsolete revocations',
+  forget_api_keys: 'deleted the records of {count} revoked API keys to make room',
   forget_revocations: 'cleaned up the revocations of expired tokens',
 
   add_certificate: 'added certificate {name}',
@@ -109,15 +111,27 @@ const revocationSentences = {
 const routineKinds = new Set([
   'leader_began', 'disk_probe', 'voters_changed', 'note_issued_token', 'note_use', 'forget_revocations', 'forget_broad_revocations', 'forget_issued_certificates',
   'publish_cluster_list', 'revise_cluster_list', 'begin_revocation_list', 'add_revoked_serials', 'revise_revoked_serials',
-  'note_issuer_fetch', 'ask_for_issuer_keys', 'forget_verifiers',
+  'note_issuer_fetch', 'ask_for_issuer_keys', 'forget_verifiers', 'forget_api_keys',
 ]);
 
-const isSignIn = entry => entry.kind === 'record_token' && entry.summary?.name === 'console';
+const isSignIn = entry => entry.kind === 'record_token' && isConsoleSession(entry.summary ?? {});
 export const isRoutine = entry => isSignIn(entry) || routineKinds.has(entry.kind);
-export const memberNames = status => new Map(status.members?.map(peer => [peer.id, peer.name]));
+
+/** The names of the members and tokens that a page knows. Many entries have only the ID. */
+export function namesById({ status = {}, entries, tokens = [] }) {
+  const names = new Map();
+  for (const { summary, token_name: storedName } of entries.toReversed()) {
+    const name = storedName ?? summary?.name;
+    if (summary?.token_id && name) names.set(summary.token_id, name);
+  }
+  for (const { id, name } of [...status.members ?? [], ...tokens]) names.set(id, name);
+  return names;
+}
 
 function templateOf(entry) {
   if (isSignIn(entry)) return 'signed in to the console';
+  if (entry.kind === 'record_token' && entry.summary?.last_four) return 'created API key {token_id} for {subject}';
+  if (entry.kind === 'edit_api_keys' && entry.summary?.token_id) return editTemplate(entry.summary);
   if (entry.kind === 'put_role' && entry.summary?.role_id) return 'created role {name}';
   const template = entry.kind === 'revoke'
     ? Object.entries(revocationSentences).find(([field]) => entry.summary?.[field])?.[1]
@@ -128,21 +142,30 @@ function templateOf(entry) {
 const editTemplate = ({ disabled, scopes }) =>
   `${{ true: 'disabled', false: 'enabled' }[disabled] ?? 'edited'} API key {token_id} of {subject}${scopes ? ', which now has the scopes {scopes}' : ''}`;
 
-/** @param {Map<string, string>} names from `memberNames` */
+/** @param {Map<string, string>} names from `namesById` */
 export function describeEntry(entry, names) {
-  const summary = entry.summary ?? {}, template = entry.kind === 'edit_api_keys' && summary.token_id ? editTemplate(summary) : templateOf(entry);
+  const summary = { subject: entry.token_subject, count: entry.summary?.token_ids?.length, ...entry.summary };
+  // The subject of a token that is not stored can be unknown.
+  const template = summary.subject ? templateOf(entry) : templateOf(entry).replace(' of {subject}', '');
+  const tokenName = template.includes('{token_id}') && names.get(summary.token_id);
   const format = value => {
     if (Array.isArray(value)) return list(value.map(format));
     if (value && typeof value === 'object') return list(Object.entries(value).map(([name, inner]) => `${name}=${format(inner)}`));
     return names.get(value) ?? shortId(String(value));
   };
-  const token = !template.includes('{subject}') && storedToken(entry, summary.token_id);
-  const field = name => (name === 'token_id' && token) || h(/(_id|fingerprint)$/.test(name) ? 'code' : 'span.name', format(summary[name] ?? '(unknown)'));
+  const field = name => {
+    const value = summary[name];
+    if (value && name === 'subject') return subjectLink(value);
+    const mayBeStored = entry.kind !== 'note_issued_token';
+    if (value && name === 'token_id' && mayBeStored) return tokenLink(value, tokenName);
+    return h(/(_id|fingerprint)$/.test(name) ? 'code' : 'span.name', format(value ?? '(unknown)'));
+  };
   const hasExpiry = summary.expires_at && !(summary.last_four && summary.expires_at > 2.5e11)
     && ['record_token', 'note_issued_token', 'issue_certificate'].includes(entry.kind);
   return [
     /^[a-z]/.test(template) && [h('strong', principal(entry.actor?.id, entry.actor?.name)), ' '],
     template.split(/\{(\w+)\}/).map((part, i) => (i % 2 ? field(part) : part)),
+    Boolean(tokenName) && h('span.muted.detail', ' (', h('code', summary.token_id), ')'),
     entry.actor?.role && h('span.muted', ` (role ${entry.actor.role})`),
     Boolean(hasExpiry) && h('span.muted.detail', `, valid until ${dateTime(summary.expires_at * 1000)}`),
     summary.reason && `: “${summary.reason}”`,

@@ -3,7 +3,7 @@
 import { clusterStatus } from './api.js';
 import { BrokenChain, verifyChain } from './audit-chain.js';
 import { auditTable, gapNotice, ranges, readAudit } from './audit-list.js';
-import { memberNames } from './change-text.js';
+import { namesById } from './change-text.js';
 import { h } from './dom.js';
 import { may } from './permissions.js';
 import { searchForm } from './search-form.js';
@@ -12,7 +12,9 @@ import { number } from './text.js';
 import { copyable, empty, notice, pageHeader, panel } from './widgets.js';
 
 const kinds = [
-  ['', 'All changes'], ['record_token', 'Tokens created'], ['revoke_token', 'Tokens revoked'], ['revoke', 'Other revocations'],
+  ['', 'All changes'], ['record_token', 'Tokens created'], ['revoke_token', 'Tokens revoked'], ['revoke', 'All revocations'],
+  ['edit_api_keys', 'API keys edited'], ['rotate_api_key', 'API keys rotated'], ['import_api_keys', 'API keys imported'],
+  ['suspend_subject', 'Subjects suspended'], ['resume_subject', 'Subjects resumed'],
   ['issue_certificate', 'Certificates issued'], ['add_certificate', 'Certificates added'], ['join_member', 'Members joined'],
   ['remove_member', 'Members removed'], ['change_settings', 'Settings changed'],
 ];
@@ -33,7 +35,7 @@ export default async view => {
     panel(null, null,
       searchForm(view, { name: 'subject', label: 'Subject' }, { name: 'actor', label: 'Actor' }, { name: 'kind', label: 'Type', options: kinds },
         { name: 'since', label: 'Since', placeholder: '12h, yesterday or 2026-01-31' }),
-      auditTable(view, found, memberNames(status))),
+      auditTable(view, found, namesById({ status, entries: found.items }))),
   ];
 };
 

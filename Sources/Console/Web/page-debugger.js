@@ -9,6 +9,7 @@ import { optional } from './input.js';
 import { isStale, isUnreachable, unreachableText } from './member-text.js';
 import { may } from './permissions.js';
 import { describeReason } from './reasons.js';
+import { address } from './routes.js';
 import { extractToken } from './secret-text.js';
 import { hasScope } from './session.js';
 import { capitalize, dateTime, humanize, list, now, principal, relative, sentence } from './text.js';
@@ -83,6 +84,8 @@ async function report({ token, scope, audience }) {
   };
   // The claims of a token with a bad signature could have been written by anyone.
   const isAuthentic = result.steps.some(step => step.check === 'signature' && step.outcome === 'pass');
+  // Only this cluster's own tokens, which have a trace, have their subject in `sub`.
+  const knownSubject = verified.subject ?? (isAuthentic && claims.credence_trace && claims.sub);
   const summary = [
     `Token ${claims.jti ?? '(no ID)'}, subject ${template.subject ?? '(none)'}. ${verdict}.`, explanation,
     ...opinions.map(({ name, text }) => `${name}: ${text}`), `Checked on ${member.name} at ${dateTime(now(), true)} UTC.`,
@@ -92,6 +95,7 @@ async function report({ token, scope, audience }) {
       result.valid && changeButtonIf(may('revoke', verified.subject), 'Revoke token',
         () => revokeToken({ token, id: verified.token_id, subject: verified.subject }), 'danger'),
       isAuthentic && template.subject && changeButtonIf(may('tokens', template.subject), 'Create a similar token', () => createToken(template)),
+      knownSubject && h('a.button', { href: address('subjects', knownSubject) }, 'Show subject'),
       copyButton(summary, 'Copy summary')))),
     h('div.debugger-report', checks(result.steps), h('div.stack',
       tokenTimeline(claims, revocation),

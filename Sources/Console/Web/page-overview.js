@@ -3,11 +3,12 @@
 import { revokeAccess } from './actions-access.js';
 import { expiryAlerts, findingAlerts, readExpiring } from './alerts.js';
 import { clusterStatus, get, settle } from './api.js';
-import { describeEntry, isRoutine, memberNames } from './change-text.js';
+import { describeEntry, isRoutine, namesById } from './change-text.js';
 import { clusterMap } from './cluster-map.js';
 import { changeButton } from './dialog.js';
 import { h, icon, link } from './dom.js';
 import { assessHealth } from './health.js';
+import { subjectLink } from './links.js';
 import { rowsMax } from './listing.js';
 import { isUnreachable, quorumOf } from './member-text.js';
 import { addressOfItem } from './routes.js';
@@ -104,12 +105,13 @@ function upcoming({ items, hasMore }, { state, reload }) {
     : isPartial && h('li', { 'data-key': 'rest' },
       h('span.muted', 'More may expire. See ', link('#/tokens', 'Tokens'), ' and ', link('#/certificates', 'Certificates'), '.'));
   return h('ul.rows', { 'data-list': 'expiring' }, shown.map(item => h('li', { 'data-key': `${item.kind} ${item.id}` },
-    h('span', h('span.muted', `${kindLabel(item.kind)} `), itemLink(addressOfItem(item), item.name || shortId(item.id))),
+    h('span', h('span.muted', `${kindLabel(item.kind)} `), itemLink(addressOfItem(item), item.name || shortId(item.id)),
+      item.subject && [' of ', subjectLink(item.subject)]),
     h('span.muted', { title: `${dateTime(item.ends_at)} UTC` }, relative(item.ends_at), item.renews && (item.renewal_status === 'overdue' ? ', renewal overdue' : ', renewed automatically')))), rest);
 }
 
 function recent(entries, status) {
-  const shown = entries.filter(entry => !isRoutine(entry)).slice(0, listedMax), names = memberNames(status);
+  const shown = entries.filter(entry => !isRoutine(entry)).slice(0, listedMax), names = namesById({ status, entries });
   if (!shown.length) return empty('There has only been routine activity recently.');
   return h('ul.rows', { 'data-list': 'recent' }, shown.map(entry => h('li', { 'data-key': entry.index },
     h('span', describeEntry(entry, names)), entry.time && h('span.muted', relative(entry.time)))));

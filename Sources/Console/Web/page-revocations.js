@@ -6,6 +6,7 @@ import { get, path } from './api.js';
 import { costlyRead } from './costly-read.js';
 import { changeButton, changeButtonIf } from './dialog.js';
 import { h, link } from './dom.js';
+import { subjectLink, tokenLink } from './links.js';
 import { pager, rowsMax, table } from './listing.js';
 import { may } from './permissions.js';
 import { propagation, propagationPollMs } from './propagation.js';
@@ -15,7 +16,7 @@ import { emptyText } from './scan.js';
 import { searchForm } from './search-form.js';
 import { hasScope } from './session.js';
 import { principal, shortId } from './text.js';
-import { detailsHeader, facts, none, pageHeader, panel, storedToken, timestamp } from './widgets.js';
+import { detailsHeader, facts, none, pageHeader, panel, timestamp } from './widgets.js';
 
 export const holdsRows = true;
 
@@ -27,7 +28,9 @@ const keptUntil = item => timestamp(item.expires_at) || none('Indefinitely');
 
 function target(item) {
   const id = revokedId(item);
-  return storedToken(item, id) ?? item.subject ?? (id ? h('code', shortId(id)) : item.issuer);
+  if (item.token_subject) return [tokenLink(id, item.token_name), ' of ', subjectLink(item.token_subject)];
+  if (item.subject) return subjectLink(item.subject);
+  return id ? h('code', shortId(id)) : item.issuer;
 }
 
 async function all(view) {

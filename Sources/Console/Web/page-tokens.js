@@ -1,13 +1,14 @@
 // The stored tokens.
 
 import { revokeAccess } from './actions-access.js';
-import { createAPIKey, editAPIKey, keyExpiry, previousSecrets, rotateAPIKey, toggleAPIKey, toggleSuspension } from './actions-api-keys.js';
+import { createAPIKey, editAPIKey, keyExpiry, previousSecrets, rotateAPIKey, toggleAPIKey } from './actions-api-keys.js';
 import { revokeToken } from './actions-revocations.js';
 import { createToken } from './actions-tokens.js';
-import { clusterStatus, get, post } from './api.js';
+import { clusterStatus, post } from './api.js';
 import { changeButtonIf } from './dialog.js';
 import { h, link } from './dom.js';
 import { lastUse, unusedField, unusedQuery } from './last-use.js';
+import { subjectLink } from './links.js';
 import { changedAddress, listNote, pager, table } from './listing.js';
 import { may } from './permissions.js';
 import { describeReason } from './reasons.js';
@@ -81,15 +82,11 @@ async function details(view) {
   if (!token) {
     return [detailsHeader(view, 'Token not found'), panel(null, null, empty(`No token that you can see has the ID ${view.id}. It may have expired or been deleted.`))];
   }
-  const [[suspension], explanation] = await Promise.all([
-    get('/subjects/suspended', { subject: token.subject }), token.api_key && post('/tokens/explain', { token: token.id, accept_id: true }),
-  ]);
+  const explanation = token.api_key && await post('/tokens/explain', { token: token.id, accept_id: true });
   const failure = explanation?.steps.find(step => step.outcome === 'fail' && step.check !== 'freshness');
   const mayEdit = token.api_key && token.status !== 'revoked' && may('tokens', token.subject);
   return [
     detailsHeader(view, tokenName(token), tokenStatus(token),
-      changeButtonIf(may('revoke', token.subject), 'Revoke access', () => revokeAccess(token.subject, 'owner')),
-      changeButtonIf(may('revoke', token.subject), suspension ? 'Resume subject' : 'Suspend subject', () => toggleSuspension(token.subject, Boolean(suspension))),
       mayEdit && changeButtonIf(true, 'Edit', () => editAPIKey(token)),
       mayEdit && changeButtonIf(true, token.disabled ? 'Enable' : 'Disable', () => toggleAPIKey(token)),
       canRotate(token) && changeButtonIf(may('tokens', token.subject), 'Rotate', () => rotateAPIKey(token)),
@@ -98,7 +95,7 @@ async function details(view) {
     panel(null, null, facts({
       ID: h('code', token.id),
       'API key': token.api_key && keyHint(token),
-      Subject: token.subject,
+      Subject: subjectLink(token.subject),
       'Blocked by': token.blocked_by && describeReason(token.blocked_by),
       History: may('audit') && link(`${address('audit')}?subject=${encodeURIComponent(token.subject)}`, 'Audit log of this subject'),
       Scopes: tags(token.scopes),

@@ -43,7 +43,7 @@ export function showCurrentRoute() {
   if (!canOpen(parseAddress(location.hash).name)) history.replaceState(null, '', address(homePage()));
   const route = parseAddress(location.hash);
   document.body.classList.remove('signed-out');
-  drawNavigation(route.name);
+  drawNavigation(route.parent ?? route.name);
   show(route);
 }
 

@@ -20,7 +20,7 @@ export const sections = [
       { name: 'authorities', title: 'Trusted CAs' },
       { name: 'clients', title: 'Clients' },
       { name: 'roles', title: 'Roles', permissions: [...credentials, 'audit', 'backup', 'introspect'] },
-      { name: 'keys', title: 'Keys' },
+      { name: 'keys', title: 'Signing keys' },
       { name: 'issuers', title: 'Issuers' },
     ],
   },
@@ -42,11 +42,14 @@ export const sections = [
   },
 ];
 
-const pages = sections.flatMap(section => section.pages);
+/** A page with a `parent` is not in the navigation, and shows only single items. */
+const subjectPage = { name: 'subjects', title: 'Subject', parent: 'tokens', permissions: ['tokens', 'revoke', 'audit'] };
+const listedPages = sections.flatMap(section => section.pages);
+const pages = [...listedPages, subjectPage];
 
 export const canOpen = name => hasScope('read') || Boolean(pages.find(page => page.name === name).permissions?.some(permission => may(permission)));
 /** The first page that the user can open. */
-export const homePage = () => (pages.find(page => canOpen(page.name)) ?? pages[0]).name;
+export const homePage = () => (listedPages.find(page => canOpen(page.name)) ?? pages[0]).name;
 
 /** The page for each kind of item that `/1.0/expiries` and `/1.0/access` return. */
 const pageOfKind = new Map([
@@ -76,6 +79,7 @@ export function parseAddress(hash) {
   let [name, id, oldId] = path.split('/').map(decodeSegment);
   if (name === 'trusted') [name, id] = [pageOfKind.get(id ?? query.get('kind')) ?? 'tokens', oldId];
   const page = pages.find(candidate => candidate.name === (renamed.get(name) ?? name)) ?? pages[0];
+  if (page.parent && !id) return parseAddress(address(page.parent));
   return { ...page, id: id || undefined, query };
 }
 

@@ -4,6 +4,7 @@ import { keyExpiry } from './actions-api-keys.js';
 import { changeButtonIf } from './dialog.js';
 import { h, link } from './dom.js';
 import { lastUse } from './last-use.js';
+import { subjectLink } from './links.js';
 import { may } from './permissions.js';
 import { address } from './routes.js';
 import { hasEnded, keyHint, tokenName, tokenStatus } from './token-text.js';
@@ -12,7 +13,7 @@ import { expiry, tags } from './widgets.js';
 /** @param {(token: object) => void} revoke opens the dialog for a row */
 export const tokenColumns = revoke => ({
   Name: token => [link(address('tokens', token.id), tokenName(token)), token.api_key && h('div.small.muted', 'API key ', keyHint(token))],
-  Subject: token => token.subject,
+  Subject: token => subjectLink(token.subject),
   Scopes: token => tags(token.scopes),
   Status: tokenStatus,
   Expires: token => expiry(keyExpiry(token.expires_at)),

@@ -11,9 +11,9 @@ const actionBar = actions => actions.some(Boolean) && h('div.actions', actions);
 export const pageHeader = (title, description, ...actions) =>
   h('header.page-header', h('div', h('h1', title), description && h('p.muted', description)), actionBar(actions));
 
-/** The header of an item's details, with a link back to the list. */
+/** The header of an item's details, with a link back to the list if there is a `view`. */
 export const detailsHeader = (view, title, status, ...actions) => h('header.page-header',
-  h('div', h('a.back', { href: `#/${view.name}` }, `← ${view.title}`), h('div.titled', h('h1', title), status)), actionBar(actions));
+  h('div', view && h('a.back', { href: `#/${view.name}` }, `← ${view.title}`), h('div.titled', h('h1', title), status)), actionBar(actions));
 
 /** A card with a heading. `aside` is shown next to the heading. */
 export const panel = (title, aside, ...content) =>
@@ -28,10 +28,6 @@ export const notice = (tone, title, ...content) => h(`section.notice.${tone}`, {
 export const none = (text = 'None') => h('span.muted', text);
 export const tags = (values, whenEmpty) => (values?.length ? h('span.tags', values.map(value => h('code.tag', value))) : none(whenEmpty));
 export const itemLink = (href, ...text) => (href ? link(href, ...text) : text);
-
-/** The stored token that a revocation or an audit entry refers to, or null if the API does not name one. */
-export const storedToken = ({ token_name: name, token_subject: subject }, id) => (name || subject
-  ? [name ? h('span.name', { title: id }, name) : h('code', id), subject && [' of ', h('span.name', subject)]] : null);
 
 /** A list of labels and values. Entries without a value are left out. */
 export const facts = entries => h('dl.facts', Object.entries(entries)

@@ -1,0 +1,50 @@
+// One subject, with its credentials and its history. The member answers every request of this page from an index.
+
+import { revokeAccess } from './actions-access.js';
+import { toggleSuspension } from './actions-api-keys.js';
+import { revokeToken } from './actions-revocations.js';
+import { get } from './api.js';
+import { auditTable, gapNotice, readAudit } from './audit-list.js';
+import { namesById } from './change-text.js';
+import { changeButtonIf } from './dialog.js';
+import { h, link } from './dom.js';
+import { pager, rowsMax, table } from './listing.js';
+import { may } from './permissions.js';
+import { addressWith, canOpen } from './routes.js';
+import { firstPage } from './scan.js';
+import { dateTime, principal } from './text.js';
+import { tokenColumns } from './token-columns.js';
+import { badge, detailsHeader, notice, panel } from './widgets.js';
+
+/** @param {import('./router.js').View} view */
+export default async view => {
+  const subject = view.id;
+  const mayRevoke = may('revoke', subject);
+  const mayReadHistory = may('audit') || may('tokens', subject) || mayRevoke;
+  const [tokens, [suspension], history] = await Promise.all([
+    canOpen('tokens') ? get('/tokens', { subject, order: 'newest', after: view.query.get('after'), limit: rowsMax + 1 }) : [],
+    canOpen('revocations') ? get('/subjects/suspended', { subject }) : [],
+    mayReadHistory && readAudit(view, { subject }),
+  ]);
+  return [
+    detailsHeader(canOpen('tokens') && { name: 'tokens', title: 'Tokens' }, subject, suspension && badge('warn', 'Suspended'),
+      changeButtonIf(mayRevoke, suspension ? 'Resume subject' : 'Suspend subject', () => toggleSuspension(subject, Boolean(suspension), !tokens.length)),
+      changeButtonIf(mayRevoke, 'Revoke access', () => revokeAccess(subject, 'owner'), 'danger')),
+    suspension && suspensionNotice(suspension),
+    canOpen('tokens') && tokenPanel(view, firstPage(tokens, 'id')),
+    history && [gapNotice(history.missing), panel('History', null, auditTable(view, history, namesById({ entries: history.items, tokens })))],
+  ];
+};
+
+const suspensionNotice = ({ created_by: actor, created_at: time, reason }) => notice('warn', 'All tokens and API keys of this subject are rejected',
+  h('p', `${principal(actor)} suspended it on ${dateTime(time)} UTC.`, reason && ` Reason: “${reason}”.`));
+
+function tokenPanel(view, { items, next }) {
+  const columns = tokenColumns(revokeToken);
+  delete columns.Subject;
+  // Certificates cannot be listed by their exact name, so the page only links to a search.
+  const certificates = canOpen('certificates') && link(addressWith({ name: 'certificates' }, { about: view.id }), 'Search certificates');
+  return panel('API keys and tokens', certificates,
+    table(items, token => token.id, columns, 'No stored token that you can see has this subject. Tokens without a name are not stored.'),
+    pager(view, 'after', next));
+}
