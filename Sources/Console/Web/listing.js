@@ -3,6 +3,7 @@
 import { h } from './dom.js';
 import { addressWith } from './routes.js';
 import { empty } from './widgets.js';
+import { keepWordsWhole } from './word-breaks.js';
 
 export const rowsMax = 100;
 
@@ -24,7 +25,7 @@ export function table(items, keyOf, columns, whenEmpty) {
   return h('div.table', h('table',
     h('thead', h('tr', entries.map(heading))),
     h('tbody', { 'data-list': Object.keys(columns).join() },
-      items.map(item => h('tr', { 'data-key': keyOf(item) }, entries.map((column, i) => cell(item, column, i)))))));
+      items.map(item => h('tr', { 'data-key': keyOf(item) }, entries.map((column, i) => keepWordsWhole(cell(item, column, i))))))));
 }
 
 /** The address of the view with some of its query parameters changed. */
