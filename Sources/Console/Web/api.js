@@ -23,6 +23,9 @@ export const post = (route, body, key) => request(route, { method: 'POST', body,
 export const patch = (route, body, key) => request(route, { method: 'PATCH', body, key });
 export const remove = (route, key) => request(route, { method: 'DELETE', key });
 
+/** One page of `/expiries` without its totals, for which the member would read every item. */
+export const readExpiries = query => get('/expiries', { ...query, totals: false });
+
 /** Reads the cluster status, and notes which other members the status bar may offer as alternatives. */
 export async function clusterStatus() {
   const status = await get('/cluster/status');

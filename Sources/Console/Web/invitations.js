@@ -1,13 +1,13 @@
 // Join tokens and enrollment tokens: the secrets that add a member or a client certificate.
 
-import { get, path, remove } from './api.js';
+import { path, readExpiries, remove } from './api.js';
 import { changeButtonIf, openDialog } from './dialog.js';
 import { h } from './dom.js';
 import { rowsMax, table } from './listing.js';
 import { may } from './permissions.js';
 import { hasScope } from './session.js';
 import { cli } from './shell.js';
-import { dateTime, number } from './text.js';
+import { dateTime } from './text.js';
 import { expiry, panel, unavailable } from './widgets.js';
 
 const kinds = {
@@ -22,14 +22,14 @@ export function encodeInvitation(identity, { secret, fingerprint, authority, add
 }
 
 /** Lists them through `/expiries`, which unlike `/operations` does not return their secrets. */
-export const readInvitations = (kind, about) => get('/expiries', { kind, about, limit: rowsMax });
+export const readInvitations = (kind, about) => readExpiries({ kind, about, limit: rowsMax });
 
 /** @param {'join_token' | 'add_token'} kind */
 export function invitationPanel(kind, result, about) {
   const { title, noun } = kinds[kind];
   if (result instanceof Error) return panel(title, null, unavailable(result));
-  const { items, total } = result;
-  return panel(title, total > items.length && h('span.small.muted', `First ${items.length} of ${number(total)}`),
+  const { items, next_after: next } = result;
+  return panel(title, next != null && h('span.small.muted', `Only the first ${items.length} are shown`),
     table(items, item => item.id, {
       Name: item => item.name,
       Expires: item => expiry(item.ends_at),

@@ -1,7 +1,7 @@
 // The trusted client CAs and their certificate revocation lists (CRLs).
 
 import { addAuthority, editAuthority, fetchCrl, importCrl, removeAuthority } from './actions-authorities.js';
-import { get, path } from './api.js';
+import { get, path, readExpiries } from './api.js';
 import { accessBadge } from './client-access.js';
 import { changeButton } from './dialog.js';
 import { h, link } from './dom.js';
@@ -13,7 +13,7 @@ import { badge, detailsHeader, expiry, facts, none, pageHeader, panel, pemPanel,
 /** @param {import('./router.js').View} view */
 export default async view => {
   // Only this list has the expiry dates. It leaves out expired CAs.
-  const { items } = await get('/expiries', { kind: 'authority' });
+  const { items } = await readExpiries({ kind: 'authority' });
   const expires = ({ fingerprint }) => {
     const listed = items.find(item => item.id === fingerprint);
     return listed ? expiry(listed.ends_at, true) : badge('bad', 'Expired');

@@ -2,7 +2,7 @@
 
 import { revokeAccess } from './actions-access.js';
 import { addCertificate, createEnrollmentToken, editCertificate, issueCertificate, removeCertificate } from './actions-certificates.js';
-import { get, path } from './api.js';
+import { get, path, readExpiries } from './api.js';
 import { accessBadge } from './client-access.js';
 import { costlyRead } from './costly-read.js';
 import { changeButton, changeButtonIf } from './dialog.js';
@@ -58,7 +58,7 @@ async function all(view) {
 async function details(view) {
   const certificate = await get(path`/certificates/${view.id}`), { fingerprint, name, revoked, previous } = certificate;
   // Only this list has the expiry date. It leaves out expired and revoked certificates.
-  const { items } = await costlyRead(view, () => get('/expiries', { kind: 'certificate', about: fingerprint }));
+  const { items } = await costlyRead(view, () => readExpiries({ kind: 'certificate', about: fingerprint }));
   const listed = items.find(item => item.id === fingerprint);
   const isClient = certificate.type !== 'server';
   const mayRemove = hasScope('admin') || certificate.restricted && rolesAllowing('certificates').some(role => role.name === certificate.role);

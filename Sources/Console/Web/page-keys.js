@@ -1,8 +1,8 @@
 // The keys that sign and verify tokens.
 
-import { deleteKey, importKey, retireKey, rotateKey, setDefaultAlgorithm } from './actions-keys.js';
 import { revokeAccess } from './actions-access.js';
-import { get } from './api.js';
+import { deleteKey, importKey, retireKey, rotateKey, setDefaultAlgorithm } from './actions-keys.js';
+import { get, readExpiries } from './api.js';
 import { changeButton } from './dialog.js';
 import { h, link } from './dom.js';
 import { table } from './listing.js';
@@ -37,7 +37,7 @@ function nextStep(key, expiries) {
 }
 
 async function all(view, keys) {
-  const expiries = await get('/expiries', { kind: 'key' });
+  const expiries = await readExpiries({ kind: 'key' });
   return [
     pageHeader(view.title, 'The keys that sign and verify tokens. Their public keys are published as a JWKS.',
       changeButton('Set default algorithm', setDefaultAlgorithm), changeButton('Import key', importKey),

@@ -2,7 +2,7 @@
 
 import { revokeAccess } from './actions-access.js';
 import { expiryAlerts, findingAlerts, readExpiring } from './alerts.js';
-import { clusterStatus, get, settle } from './api.js';
+import { clusterStatus, get, readExpiries, settle } from './api.js';
 import { describeEntry, isRoutine, namesById } from './change-text.js';
 import { clusterMap } from './cluster-map.js';
 import { changeButton } from './dialog.js';
@@ -53,7 +53,7 @@ function requestLists({ state, changedAt = 0 }) {
   if (ageMs > listAgeMs.max || (changedAt >= state.requestedAt && ageMs > listAgeMs.min)) {
     state.requestedAt = now();
     state.requests = [
-      get('/expiries', { limit: rowsMax }).then(async ({ items, next_after: next }) => ({ items, hasMore: next != null, expiring: await readExpiring(items) })),
+      readExpiries({ limit: rowsMax }).then(async ({ items, next_after: next }) => ({ items, hasMore: next != null, expiring: await readExpiring(items) })),
       hasScope('admin') ? get('/audit', { before: '', limit: rowsMax }) : null,
     ];
     for (const request of state.requests) request?.catch(() => (state.requestedAt = 0));
