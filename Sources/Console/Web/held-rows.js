@@ -36,14 +36,18 @@ const haveSameRows = (a, b) => JSON.stringify([...rowsIn(a).keys()]) === JSON.st
 function restoreRows(list, nextList) {
   const rows = rowsIn(list);
   const nextRows = rowsIn(nextList);
-  // A missing row may only have been pushed to the next page by newer ones.
-  const hasNewerRows = !rows.has(nextList.firstElementChild?.dataset.key);
-  const placeholder = row => {
-    const copy = copyOf(row);
-    if (!hasNewerRows) copy.inert = true;
+  const keys = [...rows.keys()];
+  const isWholeTable = list.matches('tbody') && !nextList.closest('.panel').querySelector('.pager');
+  const hasNewRows = [...nextRows.keys()].some(key => !rows.has(key));
+  const lastRemaining = keys.findLastIndex(key => nextRows.has(key));
+  const placeholder = (key, position) => {
+    const copy = copyOf(rows.get(key));
+    // Any other missing row may only have been pushed to the next page.
+    const isRemoved = isWholeTable || (!hasNewRows && position < lastRemaining);
+    if (isRemoved) copy.inert = true;
     return copy;
   };
-  nextList.replaceChildren(...[...rows].map(([key, row]) => nextRows.get(key) ?? placeholder(row)));
+  nextList.replaceChildren(...keys.map((key, position) => nextRows.get(key) ?? placeholder(key, position)));
 }
 
 /** The next page must start after the last row that is shown. */

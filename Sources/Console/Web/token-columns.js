@@ -12,7 +12,7 @@ import { expiry, tags } from './widgets.js';
 
 /** @param {(token: object) => void} revoke opens the dialog for a row */
 export const tokenColumns = revoke => ({
-  Name: token => [link(address('tokens', token.id), tokenName(token)), token.api_key && h('div.small.muted', 'API key ', keyHint(token))],
+  Name: token => [link(address('tokens', token.id), tokenName(token)), token.api_key && h('div.small.muted.key-hint', 'API key ', keyHint(token))],
   Subject: token => subjectLink(token.subject),
   Scopes: token => tags(token.scopes),
   Status: tokenStatus,
