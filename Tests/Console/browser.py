@@ -206,6 +206,10 @@ class Page:
     def text(self):
         return self.run("document.body ? document.body.innerText : ''")
 
+    def requested(self):
+        """The URLs of all requests so far."""
+        return [event["params"]["request"]["url"] for event in self.events if event["method"] == "Network.requestWillBeSent"]
+
     def sees(self, text, seconds=60):
         return self.until(f"the page says {text!r}", f"document.body.innerText.includes({json.dumps(text)})", seconds)
 

@@ -29,6 +29,16 @@ def backup(desk, cluster):
         cluster.members[0].command("snapshot", "inspect", "--passphrase-file", f"{folder}/passphrase", str(saved))
 
 
+@flow("the configured role of a member is changed", long=True)
+def member_role(desk, cluster):
+    page = desk.admin("members/m2")
+    for role in ("Voter", "Automatic"):
+        page.open_dialog("Change role")
+        page.choose("Role", role)
+        page.submit("Save")
+        assert cluster.members[0].get("/1.0/cluster/members/m2")["role"] == role.lower()
+
+
 @flow("an outage looks different from an expiring certificate, and does not link to the members that are down", long=True, may_fail=True)
 def outage(desk, cluster):
     cluster.members[0].command("trust", "issue", "--name", "soon", "--days", "2", "--out", str(cluster.folder / "soon"))

@@ -269,6 +269,12 @@ def keys(desk, cluster):
     page.open_dialog("Retire")
     page.submit("Retire", {"Grace period": "1h"})
     assert stored("ES384")[0]["state"] == "retiring"
+    desk.go(page, "keys")
+    for option, value in (("ES256", "ES256"), ("Automatic", "automatic")):
+        page.open_dialog("Set default algorithm")
+        page.choose("Algorithm", option)
+        page.submit("Save")
+        assert cluster.members[0].get("/1.0/cluster/settings")["token_algorithm"] == value
 
 
 @flow("an issuer is added and edited, and its rules decide what its tokens grant", long=True, may_fail=True)

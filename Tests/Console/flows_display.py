@@ -22,7 +22,7 @@ def markup(desk, cluster):
     first.post("/1.0/certificates", {"name": MARKUP, "type": "client", "certificate": samples.certificate(cluster, "markup")})
     first.post("/1.0/revocations", {"subject": f"{MARKUP} who left", "reason": MARKUP})
     page = desk.admin()
-    for path in ["", "tokens", "certificates", "clients", "revocations", "audit"]:
+    for path in ["", "tokens", "certificates", "clients", "revocations", "audit", f"subjects/{MARKUP}"]:
         desk.go(page, path)
         page.until(f"{path or 'the overview'} shows it as text", f"document.querySelector('main').innerText.includes({json.dumps(MARKUP)})")
         assert page.run("document.querySelectorAll('img').length") == 0
@@ -74,7 +74,7 @@ def revoked_name(desk, cluster):
 @flow("a read-only user can open every page and sees no buttons that make changes", long=True)
 def reader(desk, cluster):
     page = desk.page(token=mint(cluster, subject="bob", scopes=["read"], name="bob's browser"))
-    for path in PAGES:
+    for path in [*PAGES, "subjects/bob"]:
         desk.go(page, path)
         buttons = page.run("[...document.querySelectorAll('main button')].map(button => button.innerText)")
         assert set(buttons) <= {"Search", "Copy", "Show more"}, f"{path}: {buttons}"
@@ -124,7 +124,7 @@ def layout(desk, cluster):
     details = [
         f"tokens/{token_id(token)}", f"certificates/{samples.certificates_named(cluster, 'w' * 60)[0]['fingerprint']}", f"clients/{client['client_id']}",
         f"authorities/{first.get('/1.0/authorities?recursion=1')[0]['fingerprint']}", f"keys/{first.get('/1.0/keys')[0]['id']}", "issuers/corp",
-        f"revocations/{revocation['id']}", "members/m2"]
+        f"revocations/{revocation['id']}", "members/m2", f"subjects/{'s' * 60}"]
     with identity_provider(desk, cluster, seconds=600):
         page = desk.admin()
         for path in [*PAGES, *details]:

@@ -1,5 +1,6 @@
 """Creates the tokens and certificates that flows work with."""
 
+import hashlib
 import http.client
 import json
 import ssl
@@ -10,6 +11,20 @@ NEW_KEY = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"]
 
 def mint(cluster, **fields):
     return cluster.members[0].post("/1.0/tokens", {"subject": "alice", "scopes": ["read"], **fields})["token"]
+
+
+def api_key(cluster, subject, **fields):
+    """Returns the response, which has the key's `id` and its secret in `token`."""
+    return cluster.members[0].post("/1.0/tokens", {
+        "api_key": True, "name": "production", "subject": subject, "scopes": ["orders"], "audience": "api.example", **fields})
+
+
+def import_keys(cluster, subjects):
+    """Imports a key for each secret in a dictionary from secrets to subjects."""
+    file = cluster.folder / "keys.csv"
+    rows = [f"{hashlib.sha256(secret.encode()).hexdigest()},{subject},imported\n" for secret, subject in subjects.items()]
+    file.write_text("sha256,subject,name\n" + "".join(rows))
+    cluster.members[0].command("token", "import", str(file), "--scope", "orders", "--audience", "api.example")
 
 
 def verify(cluster, token):
