@@ -97,5 +97,7 @@ def subject_page(desk, cluster):
         assert verify(cluster, first["token"]).get("reason") == reason
     page.open_dialog("Revoke access")
     page.press("Next")
+    page.sees("Stops working")
+    assert page.run("document.activeElement.innerText") == "Cancel"
     page.submit("Revoke access")
     assert [verify(cluster, key["token"])["valid"] for key in (first, second, neighbor)] == [False, False, True]

@@ -107,7 +107,10 @@ export function openDialog(options) {
   }
 
   draw();
+  const followsStep = dialog.open;
   show(form);
+  // Pressing Enter twice in one step must not confirm the next one unread.
+  if (followsStep && isDestructive) form.querySelector('footer button').focus();
 }
 
 /** Shows a message in the dialog. Each of the buttons closes it. */
