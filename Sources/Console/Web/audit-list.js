@@ -4,8 +4,8 @@ import { get } from './api.js';
 import { describeEntry } from './change-text.js';
 import { costlyRead } from './costly-read.js';
 import { h } from './dom.js';
-import { pager, rowsMax, table } from './listing.js';
-import { emptyText, partialNote, scanDepth } from './scan.js';
+import { rowsMax, table } from './listing.js';
+import { emptyText, partialNote, scanDepth, searchPager } from './scan.js';
 import { number } from './text.js';
 import { none, notice, timestamp } from './widgets.js';
 
@@ -39,7 +39,7 @@ export const auditTable = (view, found, names) => [
     Change: entry => describeEntry(entry, names),
     Index: entry => h('span.muted.unbroken', entry.index),
   }, found.missing && !found.isPartial ? 'No entries were found in this member’s part of the log.' : emptyText(view, found, 'entries', 'There are no entries.')),
-  pager(view, 'before', found.next),
+  searchPager(view, found, 'before'),
 ];
 
 export const ranges = gaps => gaps.map(({ first, last }) => `${number(first)} to ${number(last)}`).join(', ');

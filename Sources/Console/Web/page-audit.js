@@ -34,7 +34,7 @@ export default async view => {
     h('div', { role: 'status', hidden: !state.report }, state.report?.()),
     panel(null, null,
       searchForm(view, { name: 'subject', label: 'Subject' }, { name: 'actor', label: 'Actor' }, { name: 'kind', label: 'Type', options: kinds },
-        { name: 'since', label: 'Since', placeholder: '12h, yesterday or 2026-01-31' }),
+        { name: 'since', label: 'Since', placeholder: '12h or 2026-01-31' }),
       auditTable(view, found, namesById({ status, entries: found.items }))),
   ];
 };

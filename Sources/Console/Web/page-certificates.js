@@ -17,7 +17,7 @@ import { address } from './routes.js';
 import { emptyText } from './scan.js';
 import { searchForm } from './search-form.js';
 import { hasScope } from './session.js';
-import { count, shortId } from './text.js';
+import { count, msUntil, shortId } from './text.js';
 import { badge, detailsHeader, expiry, facts, pageHeader, panel, pemPanel, tags } from './widgets.js';
 
 /** A shorter list is easier to read than a chart of it. */
@@ -39,7 +39,7 @@ async function all(view) {
       changeButtonIf(may('certificates'), 'Create enrollment token', createEnrollmentToken),
       changeButtonIf(may('certificates'), 'Issue from CSR', issueCertificate),
       changeButton('Add certificate', addCertificate, 'primary')),
-    h('div', { hidden: page.total < chartedMin }, page.total >= chartedMin && expiryChart(page.weeks)),
+    h('div.expiry-chart', { hidden: page.total < chartedMin }, page.total >= chartedMin && expiryChart(page.weeks)),
     panel(count(page.total, 'certificate'), null,
       searchForm(view, { name: 'about', label: 'Search certificates', placeholder: 'Name or fingerprint' }),
       table(page.items, item => item.id, {
@@ -55,11 +55,24 @@ async function all(view) {
   ];
 }
 
+/**
+ * Only the list of expiries has the expiry date. It leaves out expired and revoked certificates.
+ * The member has to search it, so it is read again only when the certificate has changed or expired.
+ */
+async function readListed(certificate, kept) {
+  const version = JSON.stringify(certificate);
+  const hasExpired = kept.listed?.ends_at != null && msUntil(kept.listed.ends_at) < 0;
+  if (kept.version !== version || hasExpired) {
+    const { items } = await readExpiries({ kind: 'certificate', about: certificate.fingerprint });
+    kept.listed = items.find(item => item.id === certificate.fingerprint);
+    kept.version = version;
+  }
+  return kept.listed;
+}
+
 async function details(view) {
   const certificate = await get(path`/certificates/${view.id}`), { fingerprint, name, revoked, previous } = certificate;
-  // Only this list has the expiry date. It leaves out expired and revoked certificates.
-  const { items } = await costlyRead(view, () => readExpiries({ kind: 'certificate', about: fingerprint }));
-  const listed = items.find(item => item.id === fingerprint);
+  const listed = await readListed(certificate, view.kept);
   const isClient = certificate.type !== 'server';
   const mayRemove = hasScope('admin') || certificate.restricted && rolesAllowing('certificates').some(role => role.name === certificate.role);
   let status = badge('ok', 'Trusted');

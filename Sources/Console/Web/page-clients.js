@@ -6,9 +6,9 @@ import { get, path } from './api.js';
 import { changeButton } from './dialog.js';
 import { h, link } from './dom.js';
 import { lastUse, unusedField, unusedQuery, usedOn } from './last-use.js';
-import { pager, table } from './listing.js';
+import { table } from './listing.js';
 import { address } from './routes.js';
-import { emptyText, partialNote, searchPages } from './scan.js';
+import { emptyText, partialNote, searchPager, searchPages } from './scan.js';
 import { searchForm } from './search-form.js';
 import { msUntil, principal } from './text.js';
 import { detailsHeader, facts, pageHeader, panel, tags, timestamp } from './widgets.js';
@@ -31,7 +31,7 @@ async function all(view) {
         'Last used': lastUse,
         Actions: client => changeButton('Edit', () => editClient(client), 'small'),
       }, emptyText(view, found, 'clients', 'There are no clients yet.')),
-      pager(view, 'after', found.next)),
+      searchPager(view, found, 'after')),
   ];
 }
 

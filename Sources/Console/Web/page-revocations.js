@@ -43,7 +43,7 @@ async function all(view) {
     pageHeader(view.title, hasScope('read') ? 'Credentials that every member rejects, newest first.' : 'Revocations that concern your role, newest first.',
       changeButton('Revoke all tokens', revokeEverything), changeButtonIf(may('revoke'), 'Revoke access', revokeAccess, 'primary')),
     panel(null, null,
-      searchForm(view, { name: 'about', label: 'Search revocations', placeholder: 'Token ID, subject, fingerprint or key ID' }),
+      searchForm(view, { name: 'about', label: 'Search revocations', placeholder: 'Subject, ID or fingerprint' }),
       table(items, item => item.id, {
         'Time (UTC)': item => link(address('revocations', item.id), timestamp(item.created_at)),
         Type: revocationKind,

@@ -5,9 +5,9 @@ import { get, path } from './api.js';
 import { changeButton } from './dialog.js';
 import { h, link } from './dom.js';
 import { durationText } from './input.js';
-import { pager, table } from './listing.js';
+import { table } from './listing.js';
 import { address } from './routes.js';
-import { emptyText, partialNote, searchPages } from './scan.js';
+import { emptyText, partialNote, searchPager, searchPages } from './scan.js';
 import { searchForm } from './search-form.js';
 import { principal } from './text.js';
 import { detailsHeader, facts, none, pageHeader, panel, tags, timestamp } from './widgets.js';
@@ -33,7 +33,7 @@ async function all(view) {
         'Maximum lifetime': lifetime,
         Actions: role => changeButton('Edit', () => editRole(role), 'small'),
       }, emptyText(view, found, 'roles', 'There are no roles yet.')),
-      pager(view, 'after', found.next)),
+      searchPager(view, found, 'after')),
   ];
 }
 

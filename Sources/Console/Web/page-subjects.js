@@ -30,8 +30,9 @@ export default async view => {
     detailsHeader(canOpen('tokens') && { name: 'tokens', title: 'Tokens' }, subject, suspension && badge('warn', 'Suspended'),
       changeButtonIf(mayRevoke, suspension ? 'Resume subject' : 'Suspend subject', () => toggleSuspension(subject, Boolean(suspension), !tokens.length)),
       changeButtonIf(mayRevoke, 'Revoke access', () => revokeAccess(subject, 'owner'), 'danger')),
-    suspension && suspensionNotice(suspension),
     canOpen('tokens') && tokenPanel(view, firstPage(tokens, 'id')),
+    // Above the tokens, a new notice would move their buttons.
+    suspension && suspensionNotice(suspension),
     history && [gapNotice(history.missing), panel('History', null, auditTable(view, history, namesById({ entries: history.items, tokens })))],
   ];
 };

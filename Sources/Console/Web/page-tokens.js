@@ -9,11 +9,11 @@ import { changeButtonIf } from './dialog.js';
 import { h, link } from './dom.js';
 import { lastUse, unusedField, unusedQuery } from './last-use.js';
 import { subjectLink } from './links.js';
-import { changedAddress, listNote, pager, table } from './listing.js';
+import { changedAddress, listNote, table } from './listing.js';
 import { may } from './permissions.js';
 import { describeReason } from './reasons.js';
 import { address, canOpen } from './routes.js';
-import { emptyText, partialNote } from './scan.js';
+import { emptyText, partialNote, searchPager } from './scan.js';
 import { searchForm } from './search-form.js';
 import { hasScope } from './session.js';
 import { count, number, principal, sentence } from './text.js';
@@ -58,7 +58,7 @@ async function all(view) {
       partialNote(view, found, 'after') ?? (found.isExact ? exactNote(view, found) : countNote(view, status.stored_tokens, hiddenCount)),
       table(shown, token => token.id, tokenColumns(revoke),
         hiddenCount ? 'This page has only console sign-ins.' : emptyText(view, found, 'tokens', 'No tokens are stored.')),
-      pager(view, 'after', found.next)),
+      searchPager(view, found, 'after')),
   ];
 }
 

@@ -5,7 +5,7 @@
 import { get } from './api.js';
 import { costlyRead } from './costly-read.js';
 import { link } from './dom.js';
-import { changedAddress, listNote, rowsMax } from './listing.js';
+import { changedAddress, listNote, pager, rowsMax } from './listing.js';
 
 /**
  * @typedef {object} Found
@@ -70,3 +70,6 @@ export function partialNote(view, { isPartial, next }, cursor) {
   const changes = scanDepth(view) === 'quick' ? { scan: 1 } : { [cursor]: next };
   return listNote('Only a part of the list has been searched. ', link(changedAddress(view, changes), 'Search further'));
 }
+
+/** An incomplete search continues through its `partialNote`, and so has no next page. */
+export const searchPager = (view, { isPartial, next }, cursor) => pager(view, cursor, isPartial ? null : next);

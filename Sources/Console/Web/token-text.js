@@ -4,7 +4,11 @@ import { h } from './dom.js';
 import { badge } from './widgets.js';
 
 export const tokenName = token => token.name || token.id;
-export const keyHint = token => h('code', `${token.prefix ? `${token.prefix}_` : ''}…${token.last_four ?? ''}`);
+
+export function keyHint({ prefix, last_four: lastFour }) {
+  if (!prefix && !lastFour) return '(imported)';
+  return h('code', `${prefix ? `${prefix}_` : ''}…${lastFour ?? ''}`);
+}
 
 /** The `target` of a dialog. A name is not enough, because many tokens can share it. */
 export const tokenTarget = token => ({ Subject: token.subject, ID: token.id, 'Ends in': token.last_four });
