@@ -12,7 +12,7 @@ from samples import mint, post_as
 
 DAY = 86_400
 WIDTHS = (390, 1280, 1920)
-FOR_MANUAL = ("overview", "tokens", "debugger", "outage")
+FOR_MANUAL = ("overview", "tokens", "subject", "debugger", "outage")
 
 
 def populate(cluster):
@@ -25,6 +25,9 @@ def populate(cluster):
         "name": "shop", "allow": ["tokens", "revoke"], "subjects": ["shop/*"], "scopes": ["shop:*"], "audiences": ["shop.example"], "expires_in_max": 30 * DAY})
     post_as(cluster, alice, "/1.0/roles", {"name": "collector", "allow": ["audit"]})
     service = post_as(cluster, alice, "/1.0/tokens", {"subject": "storefront", "scopes": ["orders:read"], "name": "storefront-prod", "expires_in": 12 * DAY})["token"]
+    for subject, name in (("customer/41", "production"), ("customer/42", "staging"), ("customer/42", "production")):
+        key = post_as(cluster, alice, "/1.0/tokens", {"api_key": True, "subject": subject, "name": name, "scopes": ["orders:read"], "audience": "api.example"})
+    post_as(cluster, bob, f"/1.0/tokens/{key['id']}/rotate", {"overlap_seconds": DAY})
     leaked = post_as(cluster, bob, "/1.0/tokens", {"subject": "ci-runner", "scopes": ["deploy"], "name": "build-4711", "expires_in": DAY})["token"]
     post_as(cluster, alice, "/1.0/revocations", {"token": leaked, "reason": "found in a public build log", "wait": "everywhere"})
     for number in range(1_200):
@@ -54,6 +57,8 @@ def take(desk, cluster, folder, everything):
     save(page, "overview")
     desk.go(page, "tokens")
     save(page, "tokens")
+    desk.go(page, "subjects/customer%2F42")
+    save(page, "subject")
     desk.go(page, "debugger")
     page.fill("Token", leaked)
     page.sees("Rejected: token revoked")
