@@ -88,6 +88,26 @@ struct AgedClusterTests {
         }
     }
 
+    @Test("an audit entry names its key, except to a role from which the key has moved")
+    func labels() async throws {
+        try await ServedMember.with { served async throws in
+            let kit = KeyKit(served: served)
+            let backend = try await RoleKit(served: served).holder(of: KeyKit.backend)
+            let key = try await kit.rotate(kit.create(), overlap: 0)
+            func names(by token: String?) async throws -> [JSON?]? {
+                try await kit.send("GET", "/1.0/audit?kind=rotate", by: token).metadata["entries"]?.arrayValue?.map {
+                    $0["token_name"]
+                }
+            }
+            #expect(try await names(by: backend) == ["production"])
+            _ = try await served.operate(
+                "POST", "/1.0/tokens/import",
+                ["keys": [KeyKit.entry(key.secret, subject: "billing/1")], "update": true])
+            #expect(try await kit.listed("subject=billing/1") == [key.id])
+            #expect(try await names(by: backend) == [JSON?.none])
+        }
+    }
+
     @Test("the doctor warns 30 days before the disk is full, unless the retention stops the growth")
     func forecast() {
         let growth = DiskForecast.Growth(entryCount: 10_000, byteCount: 10_240_000, entriesPerDay: 1_024)

@@ -34,7 +34,8 @@ struct AuditItem {
     }
 
     /// - Parameter state: remembers what became of entries that are not archived yet.
-    func body(_ state: TrustState, isRaw: Bool) -> Body<AuditEntryFields> {
+    /// - Parameter mayLabel: whether the caller may see the tokens of a subject. A key may have moved to another one since.
+    func body(_ state: TrustState, isRaw: Bool, mayLabel: (String) -> Bool = { _ in true }) -> Body<AuditEntryFields> {
         let outcome = outcome(state)
         return Body {
             $0.index = Int64(clamping: record.entry.index.rawValue)
@@ -50,7 +51,8 @@ struct AuditItem {
             if isRaw {
                 $0.raw = Body { ($0.kind, $0.bytes) = (Int64(record.entry.kind.rawValue), Base64.encode(record.entry.payload)) }
             } else {
-                $0.label = Body(ofToken: command?.proposal.change(RevokeToken.self)?.tokenID, in: state)
+                let label = Body<TokenLabelFields>(ofToken: $0.summary["token_id"]?.stringValue, in: state)
+                if let subject: String = label.tokenSubject, mayLabel(subject) { $0.label = label }
             }
         }
     }

@@ -34,7 +34,7 @@ struct RoleHistory: Sendable {
     /// Returns the entry as the roles may see it, or nil if it is not about one of their subjects.
     func visiblePart(of item: AuditItem, _ state: TrustState) -> Body<AuditEntryFields>? {
         let subjects: [String] = item.subjects(state)
-        var body: Body<AuditEntryFields> = item.body(state, isRaw: false)
+        var body: Body<AuditEntryFields> = item.body(state, isRaw: false, mayLabel: isOwn)
         let own: [String] = subjects.filter { subject in
             roles.contains { role in
                 guard RolePattern.matches(subject, anyOf: role.limits.subjects) else { return false }
