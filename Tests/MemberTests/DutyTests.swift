@@ -4,6 +4,7 @@ import HashTreeCollections
 import JOSE
 import Logging
 import Raft
+import TestTraits
 import Testing
 import TrustStore
 
@@ -69,6 +70,26 @@ private struct Leader {
 @Suite("The leader's background duties")
 struct DutyTests {
     private static let day: Duration = .seconds(86_400)
+
+    @Test("the leader searches for revoked keys only when the table is crowded", .long)
+    func revokedKeys() throws {
+        var leader = try Leader()
+        let keys = try (0..<375_001).map { number in
+            let digest = SHA256.hash(Array("\(number)".utf8))
+            let hash = APIKeyHash(digest.span)
+            let secret = StoredAPIKey(hash: try #require(hash), prefix: nil, lastFour: nil, metadata: nil)
+            return ImportAPIKeys.Key(
+                secret, name: "k", subject: "s", scopes: [], audiences: ["a"], expiresAt: StoredAPIKey.neverExpiresAt)
+        }
+        for part in ImportAPIKeys.parts(of: keys) { try leader.apply(part) }
+        _ = leader.round(after: .seconds(1))
+        #expect(!leader.jobs.contains("find revoked API keys"))
+        try leader.apply(
+            PutRole(
+                name: "backend", newID: "r", limits: RoleLimits(allow: [.tokens], subjects: ["s"], audiences: ["a"])))
+        _ = leader.round(after: .seconds(1))
+        #expect(leader.jobs.contains("find revoked API keys"))
+    }
 
     @Test("a session revocation is removed once none of the session's tokens can be valid")
     func endedSessions() throws {
