@@ -108,6 +108,21 @@ struct AgedClusterTests {
         }
     }
 
+    @Test("an old export restores no secret that was replaced or deleted since", arguments: [false, true])
+    func oldExport(isDeleted: Bool) async throws {
+        try await ServedMember.with { served async throws in
+            let kit = KeyKit(served: served)
+            let leaked = try await kit.rotate(kit.create(), overlap: 0)
+            let export = try await served.operate("POST", "/1.0/tokens/export")
+            _ = try await kit.rotate(leaked, overlap: 0)
+            if isDeleted { _ = try await served.operate("DELETE", leaked.path) }
+            #expect(
+                try await served.operate("POST", "/1.0/tokens/import", ["keys": export["keys"] ?? .null])["revoked"]
+                    == 1)
+            #expect(try await !kit.works(leaked.secret))
+        }
+    }
+
     @Test("the doctor warns 30 days before the disk is full, unless the retention stops the growth")
     func forecast() {
         let growth = DiskForecast.Growth(entryCount: 10_000, byteCount: 10_240_000, entriesPerDay: 1_024)

@@ -110,6 +110,10 @@ package struct ImportedAPIKeyFields: Fields {
     package let replaced = OptionalField(
         "replaced", .boolean,
         "True for a secret in the overlap of a rotation. Such an entry never corrects a stored key.")
+    package let rotatedFrom = OptionalField(
+        "rotated_from", .string,
+        "In an export, the ID of the key whose rotation created this secret. An import skips the secret if that key has been revoked or rotated again."
+    )
 
     package init() {}
 }

@@ -8,7 +8,7 @@ package import TrustStore
 package enum APIKeyEntry {
     package static let fieldNames: [String] = [
         "sha256", "sha512", "subject", "name", "scopes", "audience", "expires_at", "last_four", "metadata",
-        "sha512_prefix", "replaced",
+        "sha512_prefix", "replaced", "rotated_from",
     ]
 
     /// A shorter name or subject is not checked for being the key itself.
@@ -31,6 +31,7 @@ package enum APIKeyEntry {
         }
         try request.checkForAPIKey(secondsMax: secondsMax)
         if reader.has("replaced") { _ = try reader.bool("replaced") }
+        _ = try reader.optionalString("rotated_from")
         let secret: StoredAPIKey = try secret(&reader)
         let name: String = request.name ?? request.subject
         for (field, text) in [("name", name), ("subject", request.subject)] where isKey(text, of: secret) {
@@ -39,6 +40,16 @@ package enum APIKeyEntry {
         return ImportAPIKeys.Key(
             secret, name: name, subject: request.subject, scopes: request.scopes, audiences: request.audiences,
             expiresAt: try expiry(reader.optionalValue("expires_at"), secondsMax: secondsMax, now: now))
+    }
+
+    /// Whether an exported entry, whose secret is not stored, belongs to a key that has since been revoked or rotated
+    /// again. The cluster forgets the secrets between a key's first and its current ones.
+    package static func isOutdated(_ entry: JSON, in state: TrustState) -> Bool {
+        guard let id: String = entry["rotated_from"]?.stringValue else { return false }
+        if state.revokedTokens.contains(id) { return true }
+        // Another cluster stores the first secret under the same ID, as a key that was never rotated.
+        guard let stored: StoredAPIKey = state.namedTokens[id]?.apiKey else { return false }
+        return stored.hash.tokenID != id
     }
 
     /// The edit that gives a stored key the values of an entry. A field that the entry omits stays unchanged, and a null

@@ -74,6 +74,7 @@ package struct APIKeyExport: Sendable {
         if expiresAt != StoredAPIKey.neverExpiresAt { entry["expires_at"] = .string(RFC3339.text(expiresAt)) }
         entry["last_four"] = lastFour.map(JSON.string)
         entry["metadata"] = token.apiKey?.metadata.flatMap { try? JSON(trusting: $0) }
+        if hash.tokenID != token.id { entry["rotated_from"] = .string(token.id) }
         return entry
     }
 

@@ -88,7 +88,8 @@ struct ImportPlan: Sendable {
     private mutating func add(_ key: ImportAPIKeys.Key, from entry: JSON, in state: TrustState, at now: Int64)
         throws(CommandRefusal)
     {
-        let outcome: ImportAPIKeys.Outcome = ImportAPIKeys.outcome(of: key, in: state, at: now)
+        var outcome: ImportAPIKeys.Outcome = ImportAPIKeys.outcome(of: key, in: state, at: now)
+        if outcome == .imported, APIKeyEntry.isOutdated(entry, in: state) { outcome = .revoked }
         if outcome == .imported {
             try key.check(against: role, at: now)
             guard isDryRun else {
