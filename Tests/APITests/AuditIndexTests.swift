@@ -63,6 +63,8 @@ struct AuditIndexTests {
             #expect(try await served.history("subject=customer/42&kind=revoke&limit=1").entries.count == 1)
             // This entry is not indexed yet.
             _ = try await served.operate("DELETE", key.path)
+            #expect(
+                try await served.history("subject=customer/42&kind=revoke").entries.count == 1, "it outlives the key")
             for cursor in ["after", "before"] {
                 let found = try await served.history("subject=customer/42&kind=remove", cursor)
                 #expect(found.entries.count == 1 && found.pages == 1)

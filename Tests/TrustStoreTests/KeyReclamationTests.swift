@@ -123,6 +123,21 @@ struct KeyReclamationTests {
         #expect([1, 20, 21].map { step.state.revokedTokens.contains(Keys.hash($0).tokenID) } == [true, true, false])
     }
 
+    @Test("a bulk revocation names as many subjects as fit into its entry", arguments: [5, 6] as [Int64])
+    func subjects(level: Int64) {
+        var log = cluster(level: level)
+        let keys = (100..<100 + RevokeTokens.countMax).map {
+            Keys.key($0, subject: "\($0)" + String(repeating: "\"", count: 250))
+        }
+        for part in ImportAPIKeys.parts(of: keys) { log.apply(part) }
+        let change = RevokeTokens(keys.map { .init(id: $0.hash.tokenID, expiresAt: $0.expiresAt) }, reason: nil)
+            .withSubject(in: log.state)
+        let proposal = TrustStore.Proposal(
+            requestID: log.nextRequest(), proposedAfter: .zero, actor: backend, change: change)
+        #expect(Command(proposal, stampedAtMilliseconds: 0).encode().count < TrustStore.Proposal.encodedBytesMax)
+        #expect(change.subjects(in: TrustState()).isEmpty == (level == 5) && change.isKnown(at: level))
+    }
+
     @Test("a role can offboard more than 50,000 customers", arguments: [5, 6] as [Int64])
     func manyCustomers(level: Int64) {
         var log = cluster(level: level)

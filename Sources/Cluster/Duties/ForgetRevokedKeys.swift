@@ -20,7 +20,7 @@ struct ForgetRevokedKeys: Duty {
             // Propose one entry per round, so that other changes can be interleaved.
             let batch = Array(found.prefix(ForgetAPIKeys.countMax))
             found.removeFirst(batch.count)
-            return round.propose(ForgetAPIKeys(tokenIDs: batch))
+            return round.propose(ForgetAPIKeys(tokenIDs: batch).withSubject(in: round.state))
         }
         let reclamation = KeyReclamation(round.state)
         guard reclamation.isDue else { return }

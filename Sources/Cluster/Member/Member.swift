@@ -220,6 +220,7 @@ package final class Member: Sendable {
 
     /// As `propose`, for one part of a long list: it waits first while the replicas are behind.
     package func propose(part: any Change, by actor: TrustStore.Actor, timeout: Duration) async throws(ProposeError) -> Committed {
+        let part = part is RevokeTokens ? part.withSubject(in: view.tokens.state) : part
         let actor = actor.recorded(for: part, atFeatureLevel: view.tokens.state.featureLevel)
         return try await driver.propose(part: part, by: actor, timeout: timeout)
     }

@@ -26,6 +26,8 @@ package struct RevokeTokens: AppliedChange {
 
     package var tokens: [Token] = []
     package var reason: String?
+    /// For the audit log.
+    private var subjects: [String] = []
 
     init() {}
 
@@ -37,7 +39,10 @@ package struct RevokeTokens: AppliedChange {
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("tokens", &tokens, max: Self.countMax)
         visit("reason", &reason, .text)
+        visit("subjects", &subjects, absent: [], max: Self.countMax, since: Feature.keyReclamation.level)
     }
+
+    mutating func nameSubject(in state: TrustState) { subjects = state.subjects(ofTokens: tokens.map(\.id)) }
 
     func checkWhole() throws(CommandRefusal) {
         guard (1...Self.countMax).contains(tokens.count) else {
@@ -50,12 +55,14 @@ package struct RevokeTokens: AppliedChange {
         writer.put("reason", reason)
     }
 
-    /// A restore from an earlier backup repeats the change as it is.
-    func repetition(in state: TrustState) -> Repetition { Repetition(changes: [self]) }
+    /// A restore from an earlier backup repeats the change, without the subjects.
+    func repetition(in state: TrustState) -> Repetition { Repetition(changes: [RevokeTokens(tokens, reason: reason)]) }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("revocations") }
 
-    func tokenSubjects(in state: TrustState) -> [String] { tokens.compactMap { state.namedTokens[$0.id]?.subject } }
+    func tokenSubjects(in state: TrustState) -> [String] {
+        subjects + tokens.compactMap { state.namedTokens[$0.id]?.subject }
+    }
 
     /// Revokes all tokens, or none if there is no room. Tokens that are already revoked keep their first revocation.
     ///

@@ -8,6 +8,8 @@ package struct ForgetAPIKeys: AppliedChange {
     package static let countMax: Int = ImportAPIKeys.countMax
 
     private var tokenIDs: [String] = []
+    /// For the audit log.
+    private var subjects: [String] = []
 
     init() {}
 
@@ -15,7 +17,12 @@ package struct ForgetAPIKeys: AppliedChange {
 
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("token_ids", &tokenIDs, .keys(1...Self.countMax), max: Self.countMax)
+        visit("subjects", &subjects, absent: [], max: Self.countMax)
     }
+
+    mutating func nameSubject(in state: TrustState) { subjects = state.subjects(ofTokens: tokenIDs) }
+
+    func tokenSubjects(in state: TrustState) -> [String] { subjects }
 
     func summarize(to writer: inout RecordWriter) { writer.putTokenIDs(tokenIDs) }
 

@@ -83,7 +83,7 @@ package struct ImportAPIKeys: AppliedChange {
     /// The cluster loop applies one entry without a pause, so this bounds how long a heartbeat waits.
     package static let countMax: Int = 500
     /// Leaves room for the envelope and the actor's trace.
-    private static let bytesMax: Int = Proposal.encodedBytesMax - (32 << 10)
+    static let bytesMax: Int = Proposal.encodedBytesMax - (32 << 10)
 
     package private(set) var keys: [Key] = []
     /// The role that gets the keys. Nil if they belong to no role.
