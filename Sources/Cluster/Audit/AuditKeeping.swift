@@ -34,7 +34,6 @@ final class AuditKeeping {
     ///   - isSpaceShort: what is left of the disk is for what must be written; the archive can wait.
     ///   - again: called when more is left, and a while after a failure.
     func keepHouse(isSpaceShort: Bool, again: @escaping () -> Void) {
-        archive.packsUseReports = log.featureLevel >= Feature.packedUseReports.level
         let limit = log.basePosition.index
         if isSpaceShort {
             if limit > archive.archivedThrough { failed(.diskFull(file: archive.path), retry: again) }
@@ -54,6 +53,7 @@ final class AuditKeeping {
             switch try archive.beginTakeover(from: log, through: limit) {
             case .nothing(let isMoreLeft): end(.success(try forget() || isMoreLeft))
             case .records(let records):
+                archive.packsUseReports = stateStore.supports(.packedUseReports)
                 side.begin(
                     { [archive, stateStore] () throws(StorageError) in
                         try archive.add(records, outcomes: stateStore.outcomes)

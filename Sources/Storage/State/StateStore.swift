@@ -85,10 +85,17 @@ package final class StateStore {
         return try file.read { try Self.load($0, file: path) }
     }
 
+    /// Whether the stored state has reached the level of this feature. False if the file cannot be read.
+    package func supports(_ feature: Feature) -> Bool { ((try? file.read(Self.featureLevel)) ?? 0) >= feature.level }
+
+    private static func featureLevel(_ db: Database) throws -> Int64? {
+        guard try db.tableExists(StateCollection.meta.rawValue) else { return nil }
+        return try db.firstRow("SELECT json_extract(value, '$.feature_level') FROM \(StateCollection.meta.rawValue)")?.integer(0)
+    }
+
     /// Before any row is read: those of a later level may be of kinds that this binary takes for damage.
     private static func checkLevel(_ db: Database, file: String) throws {
-        let sql = "SELECT json_extract(value, '$.feature_level') FROM \(StateCollection.meta.rawValue)"
-        guard let level = try db.firstRow(sql)?.integer(0), level > TrustState.featureLevel else { return }
+        guard let level = try featureLevel(db), level > TrustState.featureLevel else { return }
         throw StorageError.unsupportedVersion(
             file: file, found: "feature level \(level)", supported: Int(TrustState.featureLevel))
     }
