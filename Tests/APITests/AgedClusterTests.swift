@@ -60,7 +60,10 @@ struct AgedClusterTests {
                 for _ in 0..<LongJobs.runningMax { LongJobs.shared.ended() }
                 return Task.isCancelled
             }
-            for route in ["tokens?subject", "access?of", "audit?subject", "subjects/suspended?subject"] {
+            for route in [
+                "tokens?subject", "access?of", "audit?subject", "expiries?totals=false&about",
+                "subjects/suspended?subject",
+            ] {
                 #expect(try await kit.send("GET", "/1.0/\(route)=customer/7").status == 200)
             }
             release.cancel()

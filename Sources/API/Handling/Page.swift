@@ -8,7 +8,8 @@ struct Page: Sendable {
     static let limitDefault = 1000
     /// An answer is built and queued whole, so its length needs a bound.
     static let limitMax = 5000
-    /// A list that reads no more records than this is a lookup, and not a scan.
+    /// A list is a lookup, and not a scan, if it reads and returns no more records than this.
+    static let lookupCandidatesMax: Int = 4_096
     static let lookupRecordsMax: Int = 256
 
     let after: String?
@@ -90,24 +91,31 @@ extension Exchange {
         try await offLoop { try Answer.json(Envelope.sync(make())) }
     }
 
-    /// Returns the first `limit` candidates that `isListed` selects. It waits for long lists only if it must read more than
-    /// `Page.lookupRecordsMax` candidates.
+    /// Returns the first `limit` candidates that `isListed` selects, as an array.
     func list<Candidate>(
         limit: Int, of candidates: @escaping @Sendable () -> AnySequence<Candidate>,
         where isListed: @escaping @Sendable (Candidate) -> Bool, as describe: @escaping @Sendable (Candidate) -> JSON
     ) async throws(Problem) -> Answer {
-        @Sendable func page(readingAtMost countMax: Int) -> JSON? {
+        try await list(limit: limit, of: candidates, where: isListed, asPage: { .array($0.map(describe)) })
+    }
+
+    /// Describes the first `limit` candidates that `isListed` selects. It waits for long lists only if it exceeds the limits of a lookup.
+    func list<Candidate>(
+        limit: Int, of candidates: @escaping @Sendable () -> AnySequence<Candidate>,
+        where isListed: @escaping @Sendable (Candidate) -> Bool, asPage describe: @escaping @Sendable ([Candidate]) -> JSON
+    ) async throws(Problem) -> Answer {
+        @Sendable func page(isLookup: Bool) -> JSON? {
             var listed: [Candidate] = []
             for (count, candidate) in candidates().enumerated() {
-                guard count < countMax else { return nil }
+                if isLookup, count == Page.lookupCandidatesMax || listed.count == Page.lookupRecordsMax { return nil }
                 if isListed(candidate) { listed.append(candidate) }
                 if listed.count == limit { break }
             }
-            return .array(listed.map(describe))
+            return describe(listed)
         }
-        let short: Answer? = try await offLoop { page(readingAtMost: Page.lookupRecordsMax).map { Answer.json(Envelope.sync($0)) } }
+        let short: Answer? = try await offLoop { page(isLookup: true).map { Answer.json(Envelope.sync($0)) } }
         if let short { return short }
-        return try await list { page(readingAtMost: .max) ?? .null }
+        return try await list { page(isLookup: false) ?? .null }
     }
 
     /// Converts on the worker thread, so that `outcome` can tell an error of the work from a full worker pool.

@@ -19,6 +19,8 @@ struct ExpiringItem: Sendable {
     var renewal: Renewal?
     /// Set only for a token.
     var subject: String?
+    /// True for a revoked item, which is never listed.
+    var hasEnded: Bool = false
 
     struct Renewal: Sendable {
         /// Nil unless the certificate is renewable.

@@ -18,9 +18,17 @@ enum ExpiryEndpoint {
             let list = ExpiryList(
                 filter: filter, view: exchange.view.tokens, now: exchange.member.time.roughSeconds,
                 cache: exchange.settings.expiries)
+            // One more item shows whether another page follows.
+            let count: Int = page.limit + 1
+            guard hasTotals else {
+                return try await exchange.list(
+                    limit: count, of: { list.candidates(after: last) }, where: list.isListed,
+                    asPage: { describe($0, of: list, limit: page.limit, totals: nil) })
+            }
             return try await exchange.list {
-                let totals: ExpiryTotals? = hasTotals ? list.cache.totals(of: list, at: exchange.view.index) : nil
-                return describe(list, after: last, limit: page.limit, totals: totals)
+                let listed: LazyFilterSequence = list.candidates(after: last).lazy.filter(list.isListed)
+                let totals: ExpiryTotals = list.cache.totals(of: list, at: exchange.view.index)
+                return describe(Array(listed.prefix(count)), of: list, limit: page.limit, totals: totals)
             }
         }
     ]
@@ -66,12 +74,10 @@ enum ExpiryEndpoint {
         return place
     }
 
-    private static func describe(_ list: ExpiryList, after last: ExpiringItem.Place?, limit: Int, totals: ExpiryTotals?)
+    private static func describe(_ found: [ExpiringItem], of list: ExpiryList, limit: Int, totals: ExpiryTotals?)
         -> JSON
     {
-        // One more item shows whether another page follows.
-        let found = Array(list.items(after: last).prefix(limit + 1))
-        return Body<ExpiryPageFields> {
+        Body<ExpiryPageFields> {
             $0.total = totals?.count
             $0.weeks = totals?.weeks.map { [$0.renewed, $0.other] }
             $0.items = found.prefix(limit).map { $0.body(in: list.view.state, at: list.now) }

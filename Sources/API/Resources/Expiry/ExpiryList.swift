@@ -24,18 +24,21 @@ struct ExpiryList: Sendable {
     let now: Int64
     let cache: ExpiryCache
 
+    /// The items among which `isListed` selects.
+    ///
     /// - Parameter last: the last item of the previous page.
-    func items(after last: ExpiringItem.Place? = nil) -> AnySequence<ExpiringItem> {
+    func candidates(after last: ExpiringItem.Place? = nil) -> AnySequence<ExpiringItem> {
         let afterExpired = ExpiringItem.Place(end: now + 1, kind: "", id: "")
         let start: ExpiringItem.Place = max(last ?? afterExpired, afterExpired)
         let others: [ExpiringItem] = Self.others(view).filter { start < $0.place && filter.includes($0.kind) }
         var sources: [AnySequence<ExpiringItem>] = [AnySequence(others.sorted { $0.place < $1.place })]
         if filter.includes(.certificate) { sources.append(certificates(after: start)) }
         if filter.includes(.token), filter.roleIDs == nil { sources.append(tokens(after: start)) }
-        return AnySequence(MergedSequence(sources) { $0.place < $1.place }.lazy.filter(isListed))
+        return AnySequence(MergedSequence(sources) { $0.place < $1.place })
     }
 
-    private func isListed(_ item: ExpiringItem) -> Bool {
+    func isListed(_ item: ExpiringItem) -> Bool {
+        guard !item.hasEnded else { return false }
         if let about: String = filter.about, !item.isAbout(about) { return false }
         guard let roleIDs: Set<String> = filter.roleIDs else { return true }
         return item.enrollingRoleID(in: view.state).map(roleIDs.contains) ?? false
@@ -44,13 +47,14 @@ struct ExpiryList: Sendable {
     private func certificates(after start: ExpiringItem.Place) -> AnySequence<ExpiringItem> {
         let places: [ExpiringItem.Place] = cache.certificatePlaces(in: view.state)
         return Self.items(from: places[places.partitioningIndex { start < $0 }...]) { place in
-            guard let record = view.state.certificates[place.id], !view.isRevoked(record) else { return nil }
+            guard let record = view.state.certificates[place.id] else { return nil }
             let lifetime = CertificateRenewalRules.lifetime(of: record, in: view.state)
             return ExpiringItem(
                 kind: .certificate, id: record.fingerprint, name: record.name,
                 may: Self.may(record.type, isRestricted: record.isRestricted),
                 endsAt: place.end == .max ? nil : place.end, isRenewed: record.renewal != nil || lifetime != nil,
-                renewal: ExpiringItem.Renewal(lifetime: lifetime, hasConflict: record.history?.conflictAt != nil))
+                renewal: ExpiringItem.Renewal(lifetime: lifetime, hasConflict: record.history?.conflictAt != nil),
+                hasEnded: view.isRevoked(record))
         }
     }
 
@@ -58,10 +62,10 @@ struct ExpiryList: Sendable {
         // Among the items that expire in the same second, tokens come last.
         let lastID: String = start.kind == ExpiringItem.Kind.token.rawValue ? start.id : ""
         return Self.items(from: view.state.tokensByExpiry(from: start.end, afterID: lastID)) { record in
-            guard view.standing(of: record, at: now).isCurrent else { return nil }
-            return ExpiringItem(
+            ExpiringItem(
                 kind: .token, id: record.id, name: record.name, may: record.scopes.joined(separator: " "),
-                endsAt: record.expiresAt, subject: record.subject)
+                endsAt: record.expiresAt, subject: record.subject,
+                hasEnded: !view.standing(of: record, at: now).isCurrent)
         }
     }
 

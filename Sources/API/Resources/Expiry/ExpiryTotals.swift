@@ -8,7 +8,7 @@ struct ExpiryTotals: Sendable {
 
     /// Reads the whole list, and keeps none of its items.
     init(of list: ExpiryList) {
-        for item in list.items() {
+        for item in list.candidates() where list.isListed(item) {
             count += 1
             guard let endsAt = item.endsAt else { continue }
             let week = Int((endsAt - list.now) / Self.weekSeconds)
