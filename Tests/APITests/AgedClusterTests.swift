@@ -84,6 +84,9 @@ struct AgedClusterTests {
             try await served.commit(50_000, by: actor) {
                 Revoke(.subject("customer/left-\($0)", before: nil), reason: nil)
             }
+            let preview = try await kit.send(
+                "POST", "/1.0/revoke", ["text": "customer/42", "kind": "owner", "dry_run": true], by: backend)
+            #expect(preview.text.contains("cannot be undone"))
             let response = try await kit.send(
                 "POST", "/1.0/revoke", ["text": "customer/42", "kind": "owner"], by: backend)
             #expect(response.status == 409 && response.text.contains("Do not undo"), "\(response)")

@@ -1,4 +1,5 @@
 import Cluster
+import HashTreeCollections
 import Tokens
 import TrustStore
 
@@ -7,6 +8,9 @@ struct RevocationRun {
     /// Bounds the duration of one request. The client repeats the request for the rest.
     static let itemChangesMax: Int = 500
     private static let roundsMax: Int = 10
+    private static let noRoomWarning: String =
+        "There is no room to revoke the subject. Its API keys and stored tokens will be revoked by their IDs instead, "
+        + "which cannot be undone. JWTs that are not stored will keep working."
 
     /// One planning step. A change can uncover more to revoke, so a run plans again after each round of actions.
     private struct Round: Sendable {
@@ -27,6 +31,8 @@ struct RevocationRun {
     private(set) var revoked: [AccessItem] = []
     /// The ID of the first revocation that is not of a stored item.
     private(set) var revocationID: String?
+    /// What a dry run has found besides the warnings of its plan.
+    private(set) var warnings: [String] = []
     private var itemChangesCount: Int = 0
     /// The refusal of a subject's revocation for lack of room. Later rounds then revoke its stored tokens by their IDs.
     private var capacityProblem: Problem?
@@ -45,14 +51,19 @@ struct RevocationRun {
         self.exchange = exchange
         before = round.plan
         after = round.plan
-        guard !isDryRun else { return }
+        guard !isDryRun else {
+            for action in round.actions where Self.revokesSubject(action) {
+                if await lacksRoom(for: action) { warnings = [Self.noRoomWarning] }
+            }
+            return
+        }
         for _ in 0..<Self.roundsMax {
             // The limit applies only to the changes of stored items.
             for action in round.actions where action.items.isEmpty || hasRoomForItemChange {
                 do throws(Problem) {
                     try await apply(action)
                 } catch {
-                    guard error.isAboutCapacity, case .subject? = (action.change as? Revoke)?.target else {
+                    guard error.isAboutCapacity, Self.revokesSubject(action) else {
                         throw error
                     }
                     capacityProblem = error
@@ -64,10 +75,27 @@ struct RevocationRun {
         }
         guard var problem: Problem = capacityProblem else { return }
         let count: Int = revoked.count { $0.kind == .token }
+        let advice: String =
+            exchange.state.supports(.manyBroadRevocations)
+            ? "Suspend the subject to stop them." : "Upgrade every member for more room."
         problem.message =
-            "\(count) API keys and stored tokens were revoked permanently by their IDs, but JWTs that are not stored still work. "
-            + "The subject itself could not be revoked: \(problem.message)"
+            "there is no room to revoke the subject, so its API keys and stored tokens (\(count)) were revoked permanently by their IDs. "
+            + "JWTs that are not stored still work. \(advice) Do not undo other revocations to make room"
         throw problem
+    }
+
+    private static func revokesSubject(_ action: AccessRevocation.Action) -> Bool {
+        guard case .subject? = (action.change as? Revoke)?.target else { return false }
+        return true
+    }
+
+    private func lacksRoom(for action: AccessRevocation.Action) async -> Bool {
+        do throws(Problem) {
+            _ = try await RoleAccess(exchange: exchange).acting(.revoke, making: [action.change])
+        } catch {
+            return error.isAboutCapacity
+        }
+        return exchange.state.broadRevocations.count >= exchange.state.broadRevocationsMax + SignOuts.reservedRows
     }
 
     /// A new value for `AccessRevocation`'s `groupID`. Nil while a member would not understand it.

@@ -84,7 +84,7 @@ enum RevokeEndpoint {
 
     private static func distinctWarnings(of runs: [RevocationRun]) -> [String] {
         var warnings: [String] = []
-        for warning in runs.flatMap(\.before.warnings) where !warnings.contains(warning) {
+        for warning in runs.flatMap({ $0.warnings + $0.before.warnings }) where !warnings.contains(warning) {
             warnings.append(warning)
         }
         return warnings
