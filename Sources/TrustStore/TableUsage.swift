@@ -55,7 +55,7 @@ package struct TableUsage: Sendable, Equatable {
     private static func credentials(in state: TrustState) -> [TableUsage] {
         [
             TableUsage(
-                "named tokens", state.namedTokens.count, of: state.namedTokensMax,
+                "named tokens", state.unexpiredTokenCount, of: state.namedTokensMax,
                 remedy: RoleQuota.Table.storedTokens.remedy),
             TableUsage(
                 "trusted certificates", state.certificates.count, of: StateLimits.certificatesMax,

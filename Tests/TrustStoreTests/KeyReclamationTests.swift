@@ -114,6 +114,7 @@ struct KeyReclamationTests {
         shortLived.expiresAt = Fixtures.startSeconds + 60
         log.apply(shortLived)
         log.apply(RemoveRole(name: "backend"), after: 100_000)
+        #expect(TableUsage.all(in: log.state).first { $0.name == "named tokens" }?.count == ids.count)
         let proposal = TrustStore.Proposal(
             requestID: log.nextRequest(), proposedAfter: .zero, actor: Fixtures.actor, change: Keys.created(22))
         var step = Step(

@@ -69,7 +69,9 @@ package enum RoleQuota {
             }
         return Table.allCases.map { table in
             TableUsage(
-                "\(table.rawValue) (limit for roles)", table.count(in: state), of: table.commonLimit(in: state),
+                "\(table.rawValue) (limit for roles)",
+                table == .storedTokens ? state.unexpiredTokenCount : table.count(in: state),
+                of: table.commonLimit(in: state),
                 remedy: table.remedy + " At this limit, " + consequence)
         }
     }

@@ -117,6 +117,11 @@ package struct TokenTable: Sendable {
         tree(index).ascending { $0.rank >= rank }.lazy.prefix { $0.rank == rank }.prefix(limit).count { _ in true }
     }
 
+    /// Counts the records up to this rank without unpacking them.
+    func count(_ index: TokenIndex, through rank: Int64) -> Int {
+        tree(index).ascending { _ in true }.lazy.prefix { $0.rank <= rank }.count { _ in true }
+    }
+
     /// The time depends on the number of ranks, and not on the number of records.
     func firstOfEachRank(_ index: TokenIndex) -> [NamedTokenRecord] {
         let tree: SortedTree<TokenIndex.Entry> = tree(index)

@@ -75,6 +75,11 @@ extension TrustState {
         supports(.apiKeys) ? StateLimits.namedTokensMax : StateLimits.earlierNamedTokensMax
     }
 
+    /// The stored tokens that take room. Those that had expired at the last entry give way to new ones.
+    var unexpiredTokenCount: Int {
+        namedTokens.count - namedTokens.count(.expiry, through: appliedAtMilliseconds / 1_000)
+    }
+
     /// The most obsolete tokens that are removed at once to make room. Removing a million would stall every member.
     var tokenRemovalsMax: Int { supports(.apiKeys) ? 2_000 : .max }
 }
