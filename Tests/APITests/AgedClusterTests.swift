@@ -166,6 +166,7 @@ struct AgedClusterTests {
         let logged = (0..<RepeatedFailures.failuresMax + 3).count {
             failures.isFirst(.init(level: .info, status: 401, fields: ["peer": "\($0)"]))
         }
+        #expect(failures.isFirst(.init(level: .info, status: 403, fields: [:]), mustBeNamed: true))
         failures.report(to: log.logger)
         #expect(logged == RepeatedFailures.failuresMax && log.lines.count == 1 && log.text.contains(#""count": 3"#))
     }

@@ -137,8 +137,9 @@ extension APIHandler {
             fields["request"] = nil
             fields["peer"] = request.connection.peerAddress?.hostText
             // The log must show each thing that an authenticated caller was denied.
-            if isRefused, caller?.isTrusted == true { fields["target"] = "\(request.head.method.rawValue) \(loggedTarget(request.head))" }
-            if !settings.repeatedFailures.isFirst(.init(level: level, status: status.code, fields: fields)) { level = .debug }
+            let isDenial: Bool = isRefused && caller?.isTrusted == true
+            if isDenial { fields["target"] = "\(request.head.method.rawValue) \(loggedTarget(request.head))" }
+            if !settings.repeatedFailures.isFirst(.init(level: level, status: status.code, fields: fields), mustBeNamed: isDenial) { level = .debug }
         }
         logger.log(
             level: level, "\(request.head.method.rawValue) \(loggedTarget(request.head)) \(status.code)",

@@ -24,15 +24,17 @@ final class RepeatedFailures: Sendable {
     private let counts: Mutex<Counts> = Mutex(Counts())
 
     /// Counts a failure, and returns whether it gets a line of its own.
-    func isFirst(_ failure: Failure) -> Bool {
+    ///
+    /// - Parameter mustBeNamed: true gives the failure a line if there is no room to count it separately.
+    func isFirst(_ failure: Failure, mustBeNamed: Bool = false) -> Bool {
         counts.withLock { counts in
             if let position = counts.repetitions.index(forKey: failure) {
                 counts.repetitions.values[position] += 1
                 return false
             }
             guard counts.repetitions.count < Self.failuresMax else {
-                counts.others += 1
-                return false
+                if !mustBeNamed { counts.others += 1 }
+                return mustBeNamed
             }
             counts.repetitions[failure] = 0
             return true
