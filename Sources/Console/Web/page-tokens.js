@@ -55,7 +55,8 @@ async function all(view) {
     panel(null, null,
       searchForm(view, { name: 'about', label: 'Search tokens', placeholder: 'Name, subject, ID or key' },
         { name: 'scope', label: 'Grants scope', placeholder: 'Any scope' }, statusField, unusedField),
-      partialNote(view, found, 'after') ?? (found.isExact ? exactNote(view, found) : countNote(view, status.stored_tokens, hiddenCount)),
+      query.get('about') ? matchNote(view, found) : countNote(view, status.stored_tokens, hiddenCount),
+      partialNote(view, found, 'after'),
       table(shown, token => token.id, tokenColumns(revoke),
         hiddenCount ? 'This page has only console sign-ins.' : emptyText(view, found, 'tokens', 'No tokens are stored.')),
       searchPager(view, found, 'after')),
@@ -71,8 +72,11 @@ async function withChosen(tokens, kept) {
   return [...byId.values()];
 }
 
-const exactNote = (view, { isOldestFirst }) => listNote(isOldestFirst ? 'Exact matches, oldest first. ' : 'Exact matches. ',
-  link(changedAddress(view, { scan: 1, after: null }), 'Search for partial matches'));
+function matchNote(view, { items, isExact, isOldestFirst }) {
+  if (!isExact) return items.length > 0 && listNote('Partial matches. They contain your text, and can belong to other subjects.');
+  return listNote(isOldestFirst ? 'Exact matches, oldest first. ' : 'Exact matches. ',
+    link(changedAddress(view, { scan: 1, after: null }), 'Search for partial matches'));
+}
 
 const countNote = (view, storedCount, hiddenCount) => storedCount != null && listNote(`${number(storedCount)} stored in total. `,
   hiddenCount > 0 && link(changedAddress(view, { sessions: 1 }), `Show ${count(hiddenCount, 'console sign-in')}`));

@@ -17,20 +17,32 @@ export function findTokens(view, filter) {
   const read = async () => {
     if (text && scanDepth(view) === 'quick') {
       const exact = await exactMatches(text, filter, view.query.get('after'));
-      if (exact.items.length) return { ...exact, isExact: true };
+      // A filter that hides every exact match must not bring up the keys of a similar subject.
+      const isExact = exact.items.length > 0 || await hasExactMatch(text);
+      if (isExact) return { ...exact, isExact };
     }
     return scanPages('/tokens', view, ['id', 'name', 'subject', 'last_four'], { ...filter, order: 'newest' });
   };
-  return costlyRead(view, read, found => hasFilter || (Boolean(text) && !found.isExact));
+  return costlyRead(view, read, found => !found.isExact && (hasFilter || Boolean(text)));
 }
 
 const creationOrder = (a, b) => (`${a.created_at} ${a.id}` < `${b.created_at} ${b.id}` ? -1 : 1);
 
-async function exactMatches(text, filter, after) {
+async function readIndexes(text, query) {
   const indexes = ['subject', 'name_or_id'];
   if (text.length === hintLength) indexes.push('last_four');
-  const lists = await Promise.all(indexes.map(index => get('/tokens', { ...filter, [index]: text, after, limit: rowsMax + 1 })));
-  const byId = new Map(lists.flat().map(token => [token.id, token]));
+  const lists = await Promise.all(indexes.map(index => get('/tokens', { ...query, [index]: text })));
+  return lists.flat();
+}
+
+export async function hasExactMatch(text) {
+  const matches = await readIndexes(text, { limit: 1 });
+  return matches.length > 0;
+}
+
+async function exactMatches(text, filter, after) {
+  const matches = await readIndexes(text, { ...filter, after, limit: rowsMax + 1 });
+  const byId = new Map(matches.map(token => [token.id, token]));
   const tokens = [...byId.values()].sort(creationOrder);
   if (!after && tokens.length <= rowsMax) return { items: tokens.reverse(), next: null };
   // The index of names can be paged only from the oldest token.
