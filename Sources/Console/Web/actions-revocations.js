@@ -34,14 +34,18 @@ export async function revokeEverything() {
 }
 
 /** Pass `token` if it is available: an external issuer's token cannot be revoked by its `jti` claim. */
-export const revokeToken = ({ token, id, name, subject, api_key: isKey, last_four: lastFour }, { keepsRows } = {}) => openDialog({
+export const revokeToken = ({ token, id, name, subject, api_key: isKey, last_four: lastFour }, { keepsRows, onRevoked } = {}) => openDialog({
   title: `Revoke the ${isKey ? 'API key' : 'token'}${name ? ` ${name}` : ''}${subject ? ` of ${subject}` : ''}?`,
   target: tokenTarget({ id, subject, last_four: lastFour }),
   description: `Every member will reject it, and this cannot be undone. Other tokens${subject ? ` of ${subject}` : ''} stay valid.`,
   fields: [reasonField],
   command: ({ reason }) => cli('revoke', { unseen: id != null && hasScope('admin'), reason }, token && !hasScope('admin') ? 'TOKEN' : id ?? 'TOKEN'),
   button: 'Revoke', isDestructive: true, keepsRows,
-  submit: ({ reason }, key) => post('/revocations', { ...(token ? { token } : { token_id: id }), reason: optional(reason) }, key),
+  submit: async ({ reason }, key) => {
+    const revocation = await post('/revocations', { ...(token ? { token } : { token_id: id }), reason: optional(reason) }, key);
+    onRevoked?.();
+    return revocation;
+  },
   then: presentPropagation,
 });
 

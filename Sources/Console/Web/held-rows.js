@@ -1,8 +1,10 @@
 // Keeps the rows of live lists from moving while the user aims at one. Their cells are still updated.
 //
 // A list is an element with `data-list`, whose value is unique on its page. Each of its children has a `data-key`.
+// An element with `data-status` is shown as unknown while its row is held but no longer read.
 
 import { copyOf } from './morph.js';
+import { badge } from './widgets.js';
 
 let usesTouch = false;
 addEventListener('pointerdown', event => (usesTouch = event.pointerType === 'touch'));
@@ -42,6 +44,7 @@ function restoreRows(list, nextList) {
   const lastRemaining = keys.findLastIndex(key => nextRows.has(key));
   const placeholder = (key, position) => {
     const copy = copyOf(rows.get(key));
+    copy.querySelector('[data-status]')?.replaceChildren(badge('neutral', 'Unknown'));
     // Any other missing row may only have been pushed to the next page.
     const isRemoved = isWholeTable || (!hasNewRows && position < lastRemaining);
     if (isRemoved) copy.inert = true;

@@ -38,14 +38,14 @@ async function all(view) {
   const { query, kept } = view;
   const filter = { scope: query.get('scope') || null, status: query.get('status') || null, ...unusedQuery(view) };
   const [found, status] = await Promise.all([findTokens(view, filter), hasScope('read') ? clusterStatus() : {}]);
-  const tokens = await withChosen(found.items, kept);
+  const tokens = withRevoked(found.items, kept);
   const showsSessions = query.has('sessions') || query.has('about');
   const shown = showsSessions ? tokens : tokens.filter(token => !isConsoleSession(token));
   const hiddenCount = tokens.length - shown.length;
-  const revoke = token => {
-    view.kept.chosenId = token.id;
-    revokeToken(token, { keepsRows: true });
-  };
+  const revoke = token => revokeToken(token, {
+    keepsRows: true,
+    onRevoked: () => view.kept.revoked?.set(token.id, { ...token, status: 'revoked', blocked_by: null }),
+  });
   return [
     pageHeader(view.title, hasScope('read')
       ? 'API keys, and tokens that have a name or the admin scope, newest first. Other tokens are not stored.'
@@ -63,11 +63,9 @@ async function all(view) {
   ];
 }
 
-/** Updates the tokens that the user has chosen to revoke, even if the list is not read again or newer tokens have displaced them. */
-async function withChosen(tokens, kept) {
+/** Updates the tokens that the user has revoked, even if the list is not read again or newer tokens have displaced them. */
+function withRevoked(tokens, kept) {
   kept.revoked ??= new Map();
-  const chosen = kept.chosenId && await readToken(kept.chosenId);
-  if (chosen?.status === 'revoked') kept.revoked.set(chosen.id, chosen);
   const byId = new Map([...tokens.map(token => [token.id, token]), ...kept.revoked]);
   return [...byId.values()];
 }
