@@ -38,7 +38,10 @@ export const revokeAccess = (text, kind) => openDialog({
       hint: 'Optional, for example 12h or 3d. What it issued to others before then stays valid.',
     },
   ],
-  command: values => cli('revoke', { ...flags(values), 'dry-run': true }, couldBeSecret(values.text) ? 'TEXT' : values.text),
+  command: values => {
+    const hidesText = values.text !== text && couldBeSecret(values.text);
+    return cli('revoke', { ...flags(values), 'dry-run': true }, hidesText ? 'TEXT' : values.text);
+  },
   button: 'Next',
   submit: async values => {
     const { since } = flags(values);

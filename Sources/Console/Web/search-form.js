@@ -4,6 +4,7 @@ import { present } from './dialog.js';
 import { h } from './dom.js';
 import { addressWith, canOpen } from './routes.js';
 import { screenSearch } from './search-screening.js';
+import { hasExactMatch } from './token-search.js';
 
 /**
  * Each field is a query parameter of the page. On a narrow screen, the filters are collapsed unless one is set.
@@ -50,13 +51,29 @@ function go(view, target) {
   else location.hash = target;
 }
 
-function showTokenOf(view, { input, tokenId }) {
+async function showTokenOf(view, { input, tokenId, isReplaced, isRejected }) {
   input.value = view.query.get(input.name) ?? '';
-  if (tokenId && canOpen('tokens')) return go(view, addressWith({ name: 'tokens' }, { about: tokenId }));
+  const name = tokenId && await pageForToken(view, tokenId);
+  if (view.isClosed) return;
+  const show = name && (() => go(view, addressWith({ name }, { about: tokenId })));
+  if (isReplaced) return presentReplaced(isRejected, show);
+  if (show) return show();
   present('This text is a secret',
     h('p', 'The console could not match it to a token that you can see. It does not search for secrets, because a search becomes part of the URL.'),
     h('button.primary', 'Close'));
 }
+
+/** A token that is not stored can still have a revocation. */
+async function pageForToken(view, tokenId) {
+  if (view.name !== 'revocations') return canOpen('tokens') ? 'tokens' : null;
+  const isListed = canOpen('tokens') && await hasExactMatch(tokenId).catch(() => false);
+  return isListed ? 'tokens' : 'revocations';
+}
+
+const presentReplaced = (isRejected, showKey) => present('This secret was replaced',
+  h('p', isRejected ? 'A rotation replaced this secret, and it is rejected.' : 'A rotation replaced this secret. It works until the overlap ends.',
+    ' The status of its key applies to the new secret.'),
+  h('button', 'Close'), showKey && h('button.primary', { onclick: showKey }, 'Search for its key'));
 
 const confirmSearch = search => present('Is this text a secret?',
   h('p', 'It could be a key, but the console could not match it to one that you can see. ',

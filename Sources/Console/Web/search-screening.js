@@ -2,24 +2,26 @@
 // Until then, the text is sent only in the body of a request.
 
 import { post } from './api.js';
+import { may } from './permissions.js';
 import { canOpen } from './routes.js';
-import { couldBeSecret, extractToken, hasSecretFormat } from './secret-text.js';
+import { couldBeSecret, extractToken, hasSecretFormat, keyCandidates } from './secret-text.js';
 import { claimsOf } from './token-claims.js';
 
 /** A text that is no longer than the displayed end of a key is not a secret. */
 const harmlessLengthMax = 4;
+/** Each candidate costs one request. */
+const candidatesMax = 8;
 
-/** @returns {Promise<{ verdict: 'plain' | 'unsure' | 'secret', tokenId?: string }>} */
+/** @returns {Promise<{ verdict: 'plain' | 'unsure' | 'secret', tokenId?: string, isReplaced?: boolean, isRejected?: boolean }>} */
 export async function screenSearch(text) {
   if (text.length <= harmlessLengthMax) return { verdict: 'plain' };
-  const token = extractToken(text);
-  const { jti } = claimsOf(token);
+  const { jti } = claimsOf(extractToken(text));
   if (typeof jti === 'string') return { verdict: 'secret', tokenId: jti };
   try {
-    const tokenId = await idOfKey(token);
-    if (tokenId || hasSecretFormat(text)) return { verdict: 'secret', tokenId };
+    const key = await findKey(text);
+    if (key || hasSecretFormat(text)) return { verdict: 'secret', ...key };
     const isPlain = !couldBeSecret(text) || await identifiesToken(text);
-    return { verdict: isPlain ? 'plain' : 'unsure' };
+    return { verdict: isPlain ? 'plain' : await verdictOfDryRun(text) };
   } catch {
     // The member did not respond, or the text is a key of another role.
     return { verdict: hasSecretFormat(text) ? 'secret' : 'unsure' };
@@ -29,10 +31,31 @@ export async function screenSearch(text) {
 /** Unlike a verification, an explanation does not count as a use of the key. It has no steps if the user may not request it. */
 const explain = async body => (canOpen('debugger') ? (await post('/tokens/explain', body)).steps : []);
 
-/** The ID of the stored API key that has this secret, or had it before a rotation. */
-async function idOfKey(token) {
-  const step = (await explain({ token })).find(({ check }) => check === 'key');
-  return /\(ID ([\w-]+)\)[^"]*$/.exec(step?.detail ?? '')?.[1];
+async function findKey(text) {
+  const candidates = keyCandidates(text).filter(candidate => candidate.length > harmlessLengthMax);
+  const keys = await Promise.all(candidates.slice(0, candidatesMax).map(keyWithSecret));
+  return keys.find(Boolean);
+}
+
+/** The stored API key that has this secret, or had it before a rotation. */
+async function keyWithSecret(token) {
+  const steps = await explain({ token });
+  const detail = steps.find(({ check }) => check === 'key')?.detail ?? '';
+  const tokenId = /\(ID ([\w-]+)\)[^"]*$/.exec(detail)?.[1];
+  if (!tokenId) return null;
+  return {
+    tokenId,
+    isReplaced: /^a (previous secret|rotation replaced)/.test(detail),
+    isRejected: steps.some(({ check, outcome }) => outcome === 'fail' && check !== 'freshness'),
+  };
+}
+
+/** The dry run of a revocation recognizes every stored subject, name, fingerprint and secret, and changes nothing. */
+async function verdictOfDryRun(text) {
+  if (!may('revoke')) return 'unsure';
+  const { matches } = await post('/revoke', { text, dry_run: true });
+  if (matches.some(match => match.matched_by === 'secret')) return 'secret';
+  return matches.some(match => match.matched_by !== 'format') ? 'plain' : 'unsure';
 }
 
 /** Whether the text is the ID or the name of a token. The member checks the size only of a text that it takes for a secret. */

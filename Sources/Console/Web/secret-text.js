@@ -7,7 +7,12 @@ const encodedJson = /eyJ[\w+/-]{24}/;
 const privateKey = /PRIVATE KEY-----/;
 const uuid = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/i;
 /** A key with 128 random bits has at least 20 characters. */
-const longWords = /\S{20,}/g;
+const longWordLength = 20;
+/** An imported key can be weaker than that. */
+const shortKeyLength = 16;
+const letterDigitChangesMin = 4;
+const subjectShape = /^[a-z]{3,16}\/[\w./@-]+$/;
+const secretLabel = /(api[-_]?key|authorization|token|secret)["']?(: |:["']| ?=)|^bearer /i;
 const unbrokenRun = /[0-9a-z]{20}/i;
 const capitalsMin = 3;
 
@@ -19,10 +24,31 @@ export function extractToken(text) {
 
 export const hasSecretFormat = text => [jwt, apiKey, encodedJson, privateKey].some(format => format.test(text));
 
+/** The parts of a text that could be an imported key, which may be quoted, follow a label, or be wrapped over lines. */
+export function keyCandidates(text) {
+  const value = text.replace(/^["']?[\w -]+["']? *[:=]/, '').replace(/^[\s"']*bearer /i, '');
+  const unwrapped = [text, value].map(part => part.replace(/[\s"'`“”‘’]/g, ''));
+  // Base64 can end in equals signs, so only an inner one separates words.
+  const words = text.split(/[\s"'`“”‘’<>(){},;:&?]+|=(?=[\w+/])/);
+  words.sort((a, b) => b.length - a.length);
+  return [...new Set([extractToken(text), ...unwrapped, ...words])];
+}
+
+function mixesLettersAndDigits(word) {
+  const changes = word.match(/[a-z](?=\d)|\d(?=[a-z])/gi) ?? [];
+  return word.length >= shortKeyLength && changes.length >= letterDigitChangesMin;
+}
+
 function looksRandom(word) {
+  if (word.length < longWordLength) return false;
   const capitals = word.match(/[A-Z]/g) ?? [];
   return unbrokenRun.test(word) || uuid.test(word) || capitals.length >= capitalsMin;
 }
 
 /** An imported key has no format of its own, so this is also true for many IDs. */
-export const couldBeSecret = text => hasSecretFormat(text) || (text.match(longWords) ?? []).some(looksRandom);
+export function couldBeSecret(text) {
+  if (hasSecretFormat(text) || secretLabel.test(text)) return true;
+  if (subjectShape.test(text)) return false;
+  const words = text.split(/\s+/);
+  return words.some(looksRandom) || mixesLettersAndDigits(words.join(''));
+}
