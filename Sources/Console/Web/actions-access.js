@@ -42,7 +42,7 @@ export const revokeAccess = (text, kind) => openDialog({
     const hidesText = values.text !== text && couldBeSecret(values.text);
     return cli('revoke', { ...flags(values), 'dry-run': true }, hidesText ? 'TEXT' : values.text);
   },
-  button: 'Next',
+  button: 'Next', isPreview: true,
   submit: async values => {
     const { since } = flags(values);
     const body = { text: values.text, with_descendants: values.descendants, since: since ? Math.floor(now() / 1000) - seconds(since) : undefined };
@@ -74,7 +74,7 @@ function choose(body, { matches }, options) {
     title: 'Which one do you mean?',
     fields: [{ name: 'choice', label: 'Match', value: '0', options: matches.map((match, index) => [String(index), label(match)]) }],
     command: ({ choice }) => command(matches[choice], { ...options, 'dry-run': true }),
-    button: 'Next',
+    button: 'Next', isPreview: true,
     submit: ({ choice }) => plan(exactly(body, matches[choice])),
     then: found => confirm(body, found, options),
   });

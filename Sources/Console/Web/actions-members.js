@@ -1,7 +1,7 @@
 // The dialogs that manage members and download a backup.
 
 import { get, path, post, remove, request } from './api.js';
-import { openDialog, returnTo } from './dialog.js';
+import { openDialog, returnTo, watchUser } from './dialog.js';
 import { h } from './dom.js';
 import { openEditDialog } from './edit-dialog.js';
 import { encodeInvitation } from './invitations.js';
@@ -27,9 +27,11 @@ export const addMember = () => openDialog({
 });
 
 export async function removeMember({ name }) {
+  const hasMovedOn = watchUser();
   const warning = await get(path`/cluster/members/${name}`).then(
     record => record.removal_warning,
     () => `The console could not check whether other members have all entries. To keep them, run \`credence audit export FILE\` on ${name}.`);
+  if (hasMovedOn()) return;
   confirmRemoval(name, warning);
 }
 

@@ -1,7 +1,7 @@
 // The dialogs that create and undo revocations.
 
 import { path, post, remove } from './api.js';
-import { openDialog, presentResult, returnTo } from './dialog.js';
+import { openDialog, presentResult, returnTo, watchUser } from './dialog.js';
 import { reasonField } from './fields.js';
 import { optional } from './input.js';
 import { credentialCounts, entryList, lossText, warnings } from './plan.js';
@@ -16,7 +16,9 @@ import { tokenTarget } from './token-text.js';
 const rehearse = body => post('/rehearsals', { steps: [], ...body }).catch(() => null);
 
 export async function revokeEverything() {
+  const hasMovedOn = watchUser();
   const loss = (await rehearse({ revoke_everything: true }))?.ends;
+  if (hasMovedOn()) return;
   openDialog({
     title: 'Revoke all tokens?',
     description: [
@@ -50,8 +52,10 @@ export const revokeToken = ({ token, id, name, subject, api_key: isKey, last_fou
 });
 
 export async function undoRevocation(revocation) {
+  const hasMovedOn = watchUser();
   const { id } = revocation;
   const gain = (await rehearse({ undo: id }))?.restores;
+  if (hasMovedOn()) return;
   openDialog({
     title: `Undo revocation ${id}?`,
     target: { Type: revocationKind(revocation), Subject: revocation.subject, ID: revokedId(revocation), Issuer: revocation.issuer, Reason: revocation.reason },

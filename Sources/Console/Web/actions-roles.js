@@ -1,7 +1,7 @@
 // The dialogs that manage roles.
 
 import { path, post, remove } from './api.js';
-import { closeDialog, openDialog, presentResult } from './dialog.js';
+import { closeDialog, openDialog, presentResult, watchUser } from './dialog.js';
 import { h } from './dom.js';
 import { openEditDialog } from './edit-dialog.js';
 import { durationText, lines, seconds, words } from './input.js';
@@ -118,7 +118,9 @@ function presentRemainingCertificates({ certificates }) {
 }
 
 export async function removeRole({ name }) {
+  const hasMovedOn = watchUser();
   const effect = await preview(name, { remove: true }).catch(() => null);
+  if (hasMovedOn()) return;
   openDialog({
     title: `Remove role ${name}?`,
     description: [

@@ -44,10 +44,12 @@ export function changeButtonIf(isAllowed, label, open, style = '') {
  * @param {string} options.button
  * @param {boolean} [options.isDestructive]
  * @param {boolean} [options.keepsRows] the change adds no row to a list, so the user keeps their place in it
+ * @param {boolean} [options.isPreview] `submit` changes nothing, so its result is dropped if the user has canceled
  * @param {boolean} [options.isEdit] keeps the button disabled until a value has changed
  * @param {object} [options.edits] values that the user has already changed
  * @param {string} [options.problem] an error to show from the start
- * @param {(values: object, key: string, changed: object) => Promise<any>} options.submit `key` is an idempotency key
+ * @param {(values: object, key: string, changed: object) => Promise<any>} options.submit `key` is an idempotency key. If it throws an
+ *   error that has `nextDialog`, a dialog with those options replaces this one.
  * @param {(result: any, values: object) => void} [options.then] runs on success. By default, the dialog closes.
  */
 export function openDialog(options) {
@@ -59,6 +61,7 @@ export function openDialog(options) {
   let key = crypto.randomUUID();
   let problem = options.problem;
   let isBusy = false;
+  const isShown = () => dialog.open && form.isConnected;
 
   function draw() {
     const expected = confirmation?.(values), consequence = warning?.(values);
@@ -93,9 +96,13 @@ export function openDialog(options) {
     problem = null;
     draw();
     try {
-      then(await submit(values, key, changed()), values);
+      const result = await submit(values, key, changed());
+      if (isShown()) then(result, values);
+      else reportLate(() => then(result, values));
       dispatchEvent(new CustomEvent('credence-changed', { detail: { reloads: !options.keepsRows } }));
     } catch (error) {
+      if (!isShown()) return reportLate(() => present('An earlier request failed', [h('p', title), h('p.error', errorText(error))], h('button', 'Close')));
+      if (error.nextDialog) return openDialog(error.nextDialog);
       // Unless the request was rejected, it may have taken effect. Keeping the key makes the retry the same change.
       if (error.status >= 400 && error.status < 500) key = crypto.randomUUID();
       isBusy = false;
@@ -106,11 +113,24 @@ export function openDialog(options) {
     }
   }
 
+  /** Canceling does not stop a request, and its result can be a new secret. The result waits until no other dialog is open. */
+  function reportLate(report) {
+    if (options.isPreview) return;
+    if (dialog.open) dialog.addEventListener('close', () => reportLate(report), { once: true });
+    else report();
+  }
+
   draw();
   const followsStep = dialog.open;
   show(form);
   // Pressing Enter twice in one step must not confirm the next one unread.
   if (followsStep && isDestructive) form.querySelector('footer button').focus();
+}
+
+/** Call this before a read that precedes a dialog. The result tells whether the user has since left the page or opened another dialog. */
+export function watchUser() {
+  const address = location.hash;
+  return () => dialog.open || location.hash !== address;
 }
 
 /** Shows a message in the dialog. Each of the buttons closes it. */

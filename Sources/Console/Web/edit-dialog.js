@@ -1,7 +1,7 @@
 // A dialog that edits one item. It never overwrites a change that the user has not seen.
 
 import { request } from './api.js';
-import { errorText, openDialog, present } from './dialog.js';
+import { errorText, openDialog, present, watchUser } from './dialog.js';
 import { h } from './dom.js';
 import { initialValue } from './fields.js';
 
@@ -16,9 +16,13 @@ const quotedLengthMax = 80;
  *   fields to `save(body, key, requestOptions)`.
  */
 export async function openEditDialog(route, describe) {
+  const hasMovedOn = watchUser();
   try {
-    openDialog(dialogFor(await readVersion(route), describe));
+    const version = await readVersion(route);
+    if (hasMovedOn()) return;
+    openDialog(dialogFor(version, describe));
   } catch (error) {
+    if (hasMovedOn()) return;
     present('Could not read the current values', h('p', errorText(error)), h('button', 'Close'));
   }
 }
@@ -38,7 +42,7 @@ function dialogFor({ route, item, etag }, describe) {
     try {
       return await request(route, { method: 'PATCH', body, key, etag, ...requestOptions });
     } catch (error) {
-      if (error.status === preconditionFailed) reportConflict(options, dialogFor(await readVersion(route), describe), edits);
+      if (error.status === preconditionFailed) error.nextDialog = conflictDialog(options, dialogFor(await readVersion(route), describe), edits);
       throw error;
     }
   }
@@ -52,7 +56,7 @@ function dialogFor({ route, item, etag }, describe) {
 }
 
 /** Shows the current values. The user's edits are kept, except in the fields that the other change has touched. */
-function reportConflict(previous, current, edits) {
+function conflictDialog(previous, current, edits) {
   const previousValues = new Map(previous.fields.map(field => [field.name, initialValue(field)]));
   const touched = current.fields.filter(field => initialValue(field) !== previousValues.get(field.name));
   const keptEdits = { ...edits };
@@ -62,7 +66,7 @@ function reportConflict(previous, current, edits) {
     ...touched.map(describeChange),
     touched.length ? 'Check the values, and repeat your edit if it still applies.' : 'The values shown here did not change. Save again to apply your edit.',
   ].join(' ');
-  openDialog({ ...current, edits: keptEdits, problem });
+  return { ...current, edits: keptEdits, problem };
 }
 
 function describeChange(field) {
