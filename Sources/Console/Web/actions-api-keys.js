@@ -13,7 +13,7 @@ import { presentSecret } from './secret.js';
 import { hasScope } from './session.js';
 import { cleared, cli } from './shell.js';
 import { dateTime } from './text.js';
-import { tokenName, tokenTarget } from './token-text.js';
+import { tokenName, tokenStatuses, tokenTarget } from './token-text.js';
 import { notice } from './widgets.js';
 
 /** The API reports the end of the year 9999 for a key that does not expire. */
@@ -91,13 +91,23 @@ export const rotateAPIKey = token => openDialog({
   then: rotated => presentKey(`API key ${tokenName(token)} rotated`, rotated),
 });
 
+function lifetimeField({ expires_at: expiresAt }) {
+  const stored = keyExpiry(expiresAt) ? `The key’s expiry is now ${dateTime(expiresAt, true)} UTC.` : 'The key now has no expiry.';
+  return { name: 'lifetime', label: 'Expires in', stored, hint: `For example 90d, or never. If this is empty, the expiry stays the same. ${stored}` };
+}
+
+function statusLabel(token) {
+  const [, label] = tokenStatuses[token.status];
+  return token.disabled && token.status !== 'disabled' ? `${label} and disabled` : label;
+}
+
 export const editAPIKey = ({ id }) => openEditDialog(path`/tokens/${id}`, (token, save) => ({
   title: `Edit the API key ${tokenName(token)}`,
-  target: tokenTarget(token),
+  target: { ...tokenTarget(token), Status: statusLabel(token) },
   description: 'The secret stays the same.',
   fields: [
     ...grantFields(token, true).filter(field => field.name !== 'subject').map(field => (field.name === 'name' ? { ...field, value: token.name } : field)),
-    { name: 'lifetime', label: 'Expires in', hint: 'For example 90d, or never. If this is empty, the expiry stays the same.' },
+    lifetimeField(token),
     { name: 'metadata', label: 'Metadata', value: token.metadata && JSON.stringify(token.metadata) },
     { name: 'role', label: 'Role', value: token.role ?? '', when: () => hasScope('admin'), hint: 'Holders of this role can manage the key.' },
   ],

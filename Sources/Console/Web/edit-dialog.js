@@ -55,21 +55,30 @@ function dialogFor({ route, item, etag }, describe) {
   return { ...options, button: 'Save', isEdit: true, submit };
 }
 
-/** Shows the current values. The user's edits are kept, except in the fields that the other change has touched. */
+const storedValue = field => field.stored ?? initialValue(field);
+
+/** Shows the current values. The user's edits are kept, but those of fields that the other change has touched are only offered for copying. */
 function conflictDialog(previous, current, edits) {
-  const previousValues = new Map(previous.fields.map(field => [field.name, initialValue(field)]));
-  const touched = current.fields.filter(field => initialValue(field) !== previousValues.get(field.name));
+  const previousValues = new Map(previous.fields.map(field => [field.name, storedValue(field)]));
+  const touched = current.fields.filter(field => storedValue(field) !== previousValues.get(field.name));
   const keptEdits = { ...edits };
   for (const { name } of touched) delete keptEdits[name];
+  const changes = [...touched.map(describeChange), ...changedFacts(previous.target, current.target)];
   const problem = [
     'Not saved, because another change was made while this dialog was open.',
-    ...touched.map(describeChange),
-    touched.length ? 'Check the values, and repeat your edit if it still applies.' : 'The values shown here did not change. Save again to apply your edit.',
+    ...changes,
+    changes.length ? 'Check the values, and repeat your edit if it still applies.' : 'The values shown here did not change. Save again to apply your edit.',
   ].join(' ');
-  return { ...current, edits: keptEdits, problem };
+  const fields = current.fields.map(field => (touched.includes(field) ? { ...field, unsaved: edits[field.name] } : field));
+  return { ...current, fields, edits: keptEdits, problem };
 }
 
+const changedFacts = (previous = {}, current = {}) => Object.entries(current)
+  .filter(([label, value]) => value && value !== previous[label])
+  .map(([label, value]) => `“${label}” is now “${value}”.`);
+
 function describeChange(field) {
+  if (field.stored) return field.stored;
   const value = initialValue(field);
   if (field.type === 'checkbox') return `The option “${field.label}” is now ${value ? 'on' : 'off'}.`;
   if (value.length > quotedLengthMax) return `The field “${field.label}” has a new value.`;

@@ -1,6 +1,7 @@
 // The form controls of a dialog.
 
 import { h } from './dom.js';
+import { copyable } from './widgets.js';
 
 /**
  * @typedef {object} Field
@@ -11,6 +12,8 @@ import { h } from './dom.js';
  * @property {string[][]} [options] pairs of value and label, for a drop-down list
  * @property {string[][]} [presets] pairs of value and label, for buttons that fill in a text field
  * @property {string} [hint]
+ * @property {string} [stored] a sentence that states the stored value, if the field starts empty
+ * @property {string} [unsaved] the user's text, which a concurrent change has displaced
  * @property {boolean} [required]
  * @property {(values: object) => boolean} [when] the field is hidden while this is false
  */
@@ -47,7 +50,8 @@ export function renderField(field, values) {
   let control;
   if (options) control = h('select', common, options.map(([key, title]) => h('option', { value: key, selected: key === value }, title)));
   else control = type === 'textarea' ? h('textarea', { ...text, rows: 4 }) : h('input', { ...text, type });
-  return h('div.field', { hidden }, h('label', { for: id }, label), control, field.presets && presetButtons(field, value), hintText);
+  const unsaved = Boolean(field.unsaved) && h('div', h('p.small.muted', 'Your value, which was not saved:'), copyable(field.unsaved));
+  return h('div.field', { hidden }, h('label', { for: id }, label), control, field.presets && presetButtons(field, value), hintText, unsaved);
 }
 
 function presetButtons({ name, presets }, current) {
