@@ -141,18 +141,30 @@ export function toggleAPIKey(token) {
 }
 
 /** @param {boolean} isUnseen the user sees no stored token of the subject, which can still have others */
-export function toggleSuspension(subject, isSuspended, isUnseen) {
+export const toggleSuspension = (subject, isSuspended, isUnseen) => openDialog(suspensionDialog(subject, isSuspended, isUnseen));
+
+function suspensionDialog(subject, isSuspended, isUnseen) {
   const unseen = isUnseen && !isSuspended;
   const button = isSuspended ? 'Resume' : 'Suspend', verb = button.toLowerCase();
-  openDialog({
+
+  async function submit({ reason }, key) {
+    try {
+      return await everywhere(post(`/subjects/${verb}`, { subject, unseen, reason: optional(reason) }, key));
+    } catch (error) {
+      const mayBeTypo = error.status === 404 && !isSuspended && !unseen;
+      if (mayBeTypo) error.nextDialog = { ...suspensionDialog(subject, false, true), button: 'Suspend anyway', edits: { reason } };
+      throw error;
+    }
+  }
+
+  return {
     title: `${button} ${subject}?`,
     description: !isSuspended && 'Every member rejects all of its tokens and API keys, including later ones, until it is resumed.',
     fields: [reasonField],
     warning: () => unseen && 'No stored token that you can see has this subject. Check its spelling.',
     command: ({ reason }) => cli(`subject ${verb}`, { unseen, reason }, subject),
-    button, isDestructive: !isSuspended,
-    submit: ({ reason }, key) => everywhere(post(`/subjects/${verb}`, { subject, unseen, reason: optional(reason) }, key)),
+    button, isDestructive: !isSuspended, submit,
     then: result => (result.still_works_count || result.warnings.length
       ? presentResult(isSuspended ? 'Resumed' : 'Suspended', remainder(result)) : closeDialog()),
-  });
+  };
 }

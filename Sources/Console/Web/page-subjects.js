@@ -26,9 +26,10 @@ export default async view => {
     canOpen('revocations') ? get('/subjects/suspended', { subject }) : [],
     mayReadHistory && readAudit(view, { subject }),
   ]);
+  const isUnseen = canOpen('tokens') && !tokens.length;
   return [
     detailsHeader(canOpen('tokens') && { name: 'tokens', title: 'Tokens' }, subject, suspension && badge('warn', 'Suspended'),
-      changeButtonIf(mayRevoke, suspension ? 'Resume subject' : 'Suspend subject', () => toggleSuspension(subject, Boolean(suspension), !tokens.length)),
+      changeButtonIf(mayRevoke, suspension ? 'Resume subject' : 'Suspend subject', () => toggleSuspension(subject, Boolean(suspension), isUnseen)),
       changeButtonIf(mayRevoke, 'Revoke access', () => revokeAccess(subject, 'owner'), 'danger')),
     canOpen('tokens') && tokenPanel(view, firstPage(tokens, 'id')),
     // Above the tokens, a new notice would move their buttons.
