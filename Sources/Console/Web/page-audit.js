@@ -8,7 +8,7 @@ import { h } from './dom.js';
 import { may } from './permissions.js';
 import { searchForm } from './search-form.js';
 import { hasScope } from './session.js';
-import { number } from './text.js';
+import { number, sentence } from './text.js';
 import { copyable, empty, notice, pageHeader, panel } from './widgets.js';
 
 const kinds = [
@@ -26,7 +26,9 @@ export default async view => {
   const { query, state } = view;
   if (!may('audit')) return [pageHeader(view.title), panel(null, null, empty('Sign in with the admin scope to read the audit log.'))];
   const [subject, actor, kind, since] = ['subject', 'actor', 'kind', 'since'].map(name => query.get(name) || null);
-  const [found, status] = await Promise.all([readAudit(view, { subject, actor, kind, since }), hasScope('read') ? clusterStatus() : {}]);
+  // The form must stay on the page, so that the user can correct an invalid search.
+  const search = readAudit(view, { subject, actor, kind, since }).catch(error => (error.status === 400 ? { error } : Promise.reject(error)));
+  const [found, status] = await Promise.all([search, hasScope('read') ? clusterStatus() : {}]);
   return [
     pageHeader(view.title, 'Every change to the cluster, newest first. The entries form a hash chain, so that tampering can be detected.',
       h('button', { onclick: () => verify(view), disabled: state.isVerifying }, 'Verify integrity')),
@@ -35,7 +37,9 @@ export default async view => {
     panel(null, null,
       searchForm(view, { name: 'subject', label: 'Subject' }, { name: 'actor', label: 'Actor' }, { name: 'kind', label: 'Type', options: kinds },
         { name: 'since', label: 'Since', placeholder: '12h or 2026-01-31' }),
-      auditTable(view, found, namesById({ status, entries: found.items }))),
+      found.error
+        ? h('div.padded', h('p.error', { role: 'alert' }, sentence(found.error.message)))
+        : auditTable(view, found, namesById({ status, entries: found.items }))),
   ];
 };
 
