@@ -156,8 +156,9 @@ export function describeEntry(entry, names) {
   const field = name => {
     const value = summary[name];
     if (value && name === 'subject') return subjectLink(value);
-    const mayBeStored = entry.kind !== 'note_issued_token';
-    if (value && name === 'token_id' && mayBeStored) return tokenLink(value, tokenName);
+    const isStored = entry.token_subject != null;
+    if (value && name === 'token_id' && isStored) return tokenLink(value, tokenName);
+    if (name === 'token_id' && tokenName) return h('span.name', tokenName);
     return h(/(_id|fingerprint)$/.test(name) ? 'code' : 'span.name', format(value ?? '(unknown)'));
   };
   const hasExpiry = summary.expires_at && !(summary.last_four && summary.expires_at > 2.5e11)
