@@ -6,7 +6,7 @@ import { lastUse } from './last-use.js';
 import { listNote, rowsMax, table } from './listing.js';
 import { addressOfItem, canOpen } from './routes.js';
 import { hasScope } from './session.js';
-import { shortId } from './text.js';
+import { dayMs, now, shortId } from './text.js';
 import { tokenStatuses } from './token-text.js';
 import { badge, panel, unavailable } from './widgets.js';
 
@@ -19,7 +19,9 @@ export async function readCredentials(subject) {
 }
 
 async function readAccess(subject) {
-  const { items } = await get('/access', { of: subject });
+  // A time in the future leaves out what the subject has issued, which for a backend is every key.
+  const since = Math.floor((now() + dayMs) / 1000);
+  const { items } = await get('/access', { of: subject, since });
   return items.filter(item => item.own && item.kind in kinds);
 }
 
