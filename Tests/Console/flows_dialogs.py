@@ -88,3 +88,73 @@ def overlap(desk, cluster):
     page.sees("All earlier secrets stop working immediately.")
     page.submit("Rotate key")
     assert not verify(cluster, key["token"])["valid"]
+
+
+@flow("an edit reports a concurrent change of expiry and status, offers the displaced text, and rounds no number", may_fail=True)
+def changed_expiry(desk, cluster):
+    path = f"tokens/{api_key(cluster, 'edited/2')['id']}"
+    page = desk.admin(path)
+    page.open_dialog("Edit")
+    page.fill("Name", "renamed")
+    page.fill("Expires in", "77d")
+    patch(cluster, path, {"expires_in": 3_600, "disabled": True})
+    expiry = cluster.members[0].get(f"/1.0/{path}")["expires_at"]
+    page.press("Save")
+    page.sees(f"{CONFLICT}. The key’s expiry is now")
+    page.sees("“Status” is now “Disabled”.")
+    assert page.run("document.querySelector('.field .copyable code').innerText") == "77d"
+    page.submit("Save")
+    assert cluster.members[0].get(f"/1.0/{path}")["expires_at"] == expiry
+
+    metadata = {"n": 2**53 + 1, "plan": "a"}
+    path = f"tokens/{api_key(cluster, 'edited/3', metadata=metadata)['id']}"
+    desk.go(page, path)
+    page.open_dialog("Edit")
+    page.fill("Metadata", page.run("document.getElementById('field-metadata').value").replace('"a"', '"b"'))
+    page.press("Save")
+    page.sees("The number in “n” is too large")
+    assert cluster.members[0].get(f"/1.0/{path}")["metadata"] == metadata
+
+
+def hold_responses(page, path):
+    """Delays the responses for a path until the page calls `release()`, which resolves after the console has handled them."""
+    page.run("""((realFetch, path) => {
+        const gate = Promise.withResolvers();
+        const bodies = [];
+        window.fetch = async (url, options) => {
+            if (!url.pathname.endsWith(path)) return realFetch(url, options);
+            const response = realFetch(url, options);
+            const body = response.then(arrived => arrived.json());
+            bodies.push(body);
+            return Object.assign(await response, { json: () => gate.promise.then(() => body) });
+        };
+        window.release = async () => {
+            window.fetch = realFetch;
+            await Promise.all(bodies);
+            gate.resolve();
+            await new Promise(done => setTimeout(done));
+        };
+    })""" + f"(fetch, {path!r})")
+
+
+@flow("a late response closes no other dialog, loses no secret, and opens no dialog on another page")
+def late_responses(desk, cluster):
+    path = f"tokens/{api_key(cluster, 'edited/4')['id']}"
+    page = desk.admin(path)
+    for opener, label, button, route in (("Edit", "Expires in", "Save", path), ("Rotate", "Overlap", "Rotate key", f"{path}/rotate")):
+        page.open_dialog(opener)
+        page.fill(label, "2h")
+        hold_responses(page, route)
+        page.press(button)
+        page.press("Cancel")
+        page.open_dialog("Revoke key")
+        page.run("release()")
+        assert "Revoke the API key" in page.text(), "the dialog was closed or replaced"
+        page.press("Cancel")
+    page.sees("API key production rotated")
+    page.press("Done")
+    hold_responses(page, path)
+    page.press("Edit")
+    desk.go(page, "roles")
+    page.run("release()")
+    assert not page.run("document.querySelector('dialog').open")

@@ -1,8 +1,10 @@
 """Lists that change while the user works with them, and the page of a subject."""
 
+import time
+
 from flow import IN_EFFECT, flow
 from flows_credentials import press_in_row
-from samples import api_key, import_keys, mint, verify
+from samples import api_key, certificate, certificates_named, import_keys, mint, verify
 
 ROWS = "[...document.querySelectorAll('tbody tr')]"
 PLACES = f"{ROWS}.map(row => [row.querySelector('a').hash, row.offsetTop])"
@@ -19,9 +21,12 @@ def steady_tokens(desk, cluster):
     chosen = api_key(cluster, "steady/chosen")
     page = desk.admin("tokens")
     places = page.run(PLACES)
+    # Keys of the same second are ordered by their random IDs.
+    time.sleep(1)
     # More than a page, so that the chosen key is no longer in the member's response.
     import_keys(cluster, {f"late-{number}": "steady/late" for number in range(300)})
     page.sees("Show updates")
+    page.until("the displaced row has no status", f"{ROWS}.some(row => /steady.chosen.*Unknown/s.test(row.innerText))")
     assert_unmoved(page, places)
     page.run(f"{ROWS}.find(row => row.innerText.includes('steady/chosen')).querySelector('button').focus()")
     page.key("Enter")
@@ -101,3 +106,26 @@ def subject_page(desk, cluster):
     assert page.run("document.activeElement.innerText") == "Cancel"
     page.submit("Revoke access")
     assert [verify(cluster, key["token"])["valid"] for key in (first, second, neighbor)] == [False, False, True]
+
+
+@flow("the page of a subject lists its certificates and clients, and holds its rows")
+def subject_credentials(desk, cluster):
+    first = cluster.members[0]
+    api_key(cluster, "mixed/1")
+    first.post("/1.0/certificates", {"name": "mixed/1", "type": "client", "certificate": certificate(cluster, "mixed")})
+    client = first.post("/1.0/clients", {"name": "mixed/1", "scopes": ["a"]})
+    first.post("/1.0/subjects/suspend", {"subject": "mixed/1"})
+    fingerprint = certificates_named(cluster, "mixed/1")[0]["fingerprint"]
+    for token in (mint(cluster), cluster.admin_token):
+        page = desk.page("subjects/mixed%2F1", token=token)
+        links = page.run("[...document.links].map(link => link.hash)")
+        assert f"#/certificates/{fingerprint}" in links and f"#/clients/{client['client_id']}" in links, links
+        page.sees("A suspension does not cover certificates or OAuth clients")
+    page.send("Input.dispatchMouseEvent", type="mouseMoved", x=0, y=0)
+    first.post("/1.0/subjects/resume", {"subject": "mixed/1"})
+    api_key(cluster, "mixed/1", name="latecomer")
+    first.ask("DELETE", f"/1.0/certificates/{fingerprint}")
+    page.until("the removed certificate is marked", "Boolean(document.querySelector('tr[inert] [data-status]'))")
+    assert "latecomer" not in page.text()
+    page.press("Show updates")
+    page.sees("latecomer")

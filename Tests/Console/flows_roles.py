@@ -142,3 +142,21 @@ def effects(desk, cluster):
     page.open_dialog("Create token")
     page.submit("Create token", {"Name": "typo", "Subject": "typo", "Scopes": "role:dosc"})
     page.sees("There is no role named dosc")
+
+
+@flow("a role that cannot list tokens is warned only before it suspends an unknown subject", may_fail=True)
+def mistyped_subject(desk, cluster):
+    key = samples.api_key(cluster, "desk/1")
+    page = desk.page("subjects/desk%2F1", token=team(cluster, "desk", allow=["revoke"]))
+    page.open_dialog("Suspend subject")
+    assert "--unseen" not in page.text()
+    page.submit("Suspend")
+    page.key("Escape")
+    assert verify(cluster, key["token"])["reason"] == "subject_suspended"
+    desk.go(page, "subjects/desk%2Ftypo")
+    page.open_dialog("Suspend subject")
+    page.press("Suspend")
+    page.sees("Check its spelling.")
+    assert not cluster.members[0].get("/1.0/subjects/suspended?subject=desk/typo")
+    page.submit("Suspend anyway")
+    assert cluster.members[0].get("/1.0/subjects/suspended?subject=desk/typo")
