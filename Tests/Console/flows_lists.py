@@ -108,7 +108,7 @@ def subject_page(desk, cluster):
     assert [verify(cluster, key["token"])["valid"] for key in (first, second, neighbor)] == [False, False, True]
 
 
-@flow("the page of a subject lists its certificates and clients, and holds its rows")
+@flow("the page of a subject lists its certificates and clients, and holds its rows", long=True)
 def subject_credentials(desk, cluster):
     first = cluster.members[0]
     api_key(cluster, "mixed/1")

@@ -144,7 +144,7 @@ def effects(desk, cluster):
     page.sees("There is no role named dosc")
 
 
-@flow("a role that cannot list tokens is warned only before it suspends an unknown subject", may_fail=True)
+@flow("a role that cannot list tokens is warned only before it suspends an unknown subject", long=True, may_fail=True)
 def mistyped_subject(desk, cluster):
     key = samples.api_key(cluster, "desk/1")
     page = desk.page("subjects/desk%2F1", token=team(cluster, "desk", allow=["revoke"]))

@@ -113,7 +113,7 @@ def decorated_secrets(desk, cluster):
     assert not [key for key in keys if key[:10] in urls]
 
 
-@flow("subjects and stored fingerprints are not taken for secrets, but a client secret is")
+@flow("subjects and stored fingerprints are not taken for secrets, but a client secret is", long=True)
 def identifiers(desk, cluster):
     first = cluster.members[0]
     page = desk.admin("tokens?about=none")
@@ -148,7 +148,7 @@ def replaced_secret(desk, cluster):
         page.sees("replaced/1")
 
 
-@flow("a revoked unnamed JWT finds its revocation, and the audit log has no dead link and survives a mistyped date", may_fail=True)
+@flow("a revoked unnamed JWT finds its revocation, and the audit log has no dead link and survives a mistyped date", long=True, may_fail=True)
 def unnamed_token(desk, cluster):
     jwt = mint(cluster, subject="unnamed/1")
     cluster.members[0].post("/1.0/revocations", {"token": jwt, "reason": "pasted in a chat"})
