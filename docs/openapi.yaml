@@ -17084,6 +17084,9 @@ components:
         replaced:
           type: boolean
           description: "True for a secret in the overlap of a rotation. Such an entry never corrects a stored key."
+        rotated_from:
+          type: string
+          description: "In an export, the ID of the key whose rotation created this secret. An import skips the secret if that key has been revoked or rotated again."
       description: "An API key that another system issued."
     Introspection:
       type: object
