@@ -12,7 +12,8 @@ struct PackedUseReportTests {
     private func report(_ index: UInt64, _ ids: [String]) -> Entry {
         let note = NoteUse(ids.map { UsedCredential(.token, $0) }, on: UTCDay(containing: 0))
         let proposal = TrustStore.Proposal(
-            requestID: RequestID(high: 1, low: index), proposedAfter: .zero, actor: Actor(id: "a", method: "token", address: nil), change: note)
+            requestID: RequestID(high: 1, low: index), proposedAfter: .zero,
+            actor: Actor(id: "a", method: "token", address: nil), change: note)
         return Entry(
             index: LogIndex(index), term: Term(1), kind: .command,
             payload: Command(proposal, stampedAtMilliseconds: 5).encode())
