@@ -85,6 +85,7 @@ def subject_page(desk, cluster):
     page = desk.admin("audit?kind=rotate_api_key")
     earlier = len(page.requested())
     page.press(subject)
+    page.sees("Suspend subject")
     page.sees(f"rotated API key first of {subject}")
     assert "neighbor" not in page.text()
     lists = [url for url in page.requested()[earlier:] if any(route in url for route in ("/tokens?", "/audit?", "/expiries", "/revocations"))]
