@@ -14156,7 +14156,7 @@ paths:
         -
           name: totals
           in: query
-          description: "Set to false to omit total and weeks, for which the member reads every item. Default: true."
+          description: "Set to false to skip counting total and weeks, for which the member reads every item. Default: true."
           schema:
             type: string
         -
@@ -16788,13 +16788,15 @@ components:
     ExpiryPage:
       type: object
       required:
+        - total
+        - weeks
         - items
         - next_after
       properties:
         total:
           type: integer
           format: int64
-          description: "Absent only with totals=false."
+          description: "The number of items on all pages, or -1 with totals=false."
         weeks:
           type: array
           items:
@@ -16802,7 +16804,7 @@ components:
             items:
               type: integer
               format: int64
-          description: "For each coming week: the number of expiring items that are renewed automatically, and of the others. Absent only with totals=false."
+          description: "For each coming week: the number of expiring items that are renewed automatically, and of the others. Empty with totals=false."
         items:
           type: array
           items:

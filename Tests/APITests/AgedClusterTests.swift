@@ -22,7 +22,7 @@ struct AgedClusterTests {
         _ = try await served.operate("POST", "/1.0/tokens/import", ["keys": .array(keys)])
     }
 
-    @Test("pages of expiries add up to the whole list, also within one second, and totals can be omitted")
+    @Test("pages of expiries add up to the whole list, also within one second, and totals can be skipped")
     func expiries() async throws {
         try await ServedMember.with { served async throws in
             try await importKeys(20, into: served)
@@ -35,7 +35,7 @@ struct AgedClusterTests {
             var after: String? = ""
             while let cursor = after, items.count < 99 {
                 let page = try await served.operate("GET", "/1.0/expiries?totals=false&limit=2&after=\(cursor)")
-                #expect(page["total"] == nil && page["weeks"] == nil)
+                #expect(page["total"] == -1 && page["weeks"] == [])
                 items += page["items"]?.arrayValue ?? []
                 after = page["next_after"]?.stringValue
             }

@@ -45,10 +45,10 @@ package struct MetricsHistoryFields: Fields {
 package struct ExpiryPageFields: Fields {
     package static let summary: String = "One page of trusted items, by expiry time."
 
-    package let total = OptionalField("total", .integer, "Absent only with totals=false.")
-    package let weeks = OptionalField(
+    package let total = Field("total", .integer, "The number of items on all pages, or -1 with totals=false.")
+    package let weeks = Field(
         "weeks", .array(.array(.integer)),
-        "For each coming week: the number of expiring items that are renewed automatically, and of the others. Absent only with totals=false."
+        "For each coming week: the number of expiring items that are renewed automatically, and of the others. Empty with totals=false."
     )
     package let items = Field("items", .objects(ExpiringItemFields.self))
     package let nextAfter = NullableField(

@@ -47,7 +47,9 @@ enum ExpiryEndpoint {
                 name: "about", summary: "Return only items whose name or ID contains this string."),
             EndpointDocument.Parameter(
                 name: "totals",
-                summary: "Set to false to omit total and weeks, for which the member reads every item. Default: true."),
+                summary:
+                    "Set to false to skip counting total and weeks, for which the member reads every item. Default: true."
+            ),
         ] + EndpointDocument.Parameter.page)
 
     private static func kind(in query: QueryParameters) throws(Problem) -> ExpiringItem.Kind? {
@@ -78,8 +80,9 @@ enum ExpiryEndpoint {
         -> JSON
     {
         Body<ExpiryPageFields> {
-            $0.total = totals?.count
-            $0.weeks = totals?.weeks.map { [$0.renewed, $0.other] }
+            // Released clients require both fields.
+            $0.total = totals?.count ?? -1
+            $0.weeks = totals?.weeks.map { [$0.renewed, $0.other] } ?? []
             $0.items = found.prefix(limit).map { $0.body(in: list.view.state, at: list.now) }
             $0.nextAfter = found.count > limit ? found[limit - 1].place.text : nil
         }.json
