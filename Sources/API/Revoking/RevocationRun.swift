@@ -78,9 +78,10 @@ struct RevocationRun {
         let advice: String =
             exchange.state.supports(.manyBroadRevocations)
             ? "Suspend the subject to stop them." : "Upgrade every member for more room."
+        let rest: String = round.actions.isEmpty ? "" : "It has more that still work, so repeat the request. "
         problem.message =
-            "there is no room to revoke the subject, so its API keys and stored tokens (\(count)) were revoked permanently by their IDs. "
-            + "JWTs that are not stored still work. \(advice) Do not undo other revocations to make room"
+            "there is no room to revoke the subject, so \(count) of its API keys and stored tokens were revoked permanently by their IDs. "
+            + "\(rest)JWTs that are not stored still work. \(advice) Do not undo other revocations to make room"
         throw problem
     }
 
