@@ -131,7 +131,8 @@ extension APIHandler {
         hasOwnDetail: Bool, _ credential: RejectedCredential? = nil
     ) {
         let isRefused = status.code == 401 || status.code == 403 || status.code == 400 && hasOwnDetail
-        var level: Logger.Level = status.code >= 500 ? .warning : isRefused || status.code == 201 ? .info : .debug
+        var level: Logger.Level = isRefused || status.code == 201 ? .info : .debug
+        if status.code >= 500 { level = .warning }
         if isRefused || status.code >= 500, level >= logger.logLevel {
             var fields: [String: String] = metadata(request, label, caller, detail, credential).mapValues(\.description)
             fields["request"] = nil
