@@ -24,6 +24,28 @@ struct AudienceTests {
         }
     }
 
+    @Test("a root URL may be requested with or without its slash, and the token has the listed spelling")
+    func rootURL() async throws {
+        try await with { kit in
+            let listed: JSON = ["https://a.example", "http://b.example:81/", "https://c.example/mcp", "d.example"]
+            let client = try await kit.client("agent", ["audiences": listed])
+            let first = try await kit.token(client, for: ["https://a.example/", "http://b.example:81"])
+            #expect(try await kit.claims(first)["aud"] == ["https://a.example", "http://b.example:81/"])
+            let both = try await kit.token(client, for: ["https://a.example/", "https://a.example"])
+            #expect(try await kit.claims(both)["aud"] == "https://a.example")
+            let exchanged = try await kit.token(client, for: ["https://a.example/"], exchanging: first)
+            #expect(try await kit.claims(exchanged)["aud"] == "https://a.example")
+            #expect(try await kit.error(client, for: ["http://b.example:81"], exchanging: both) == "invalid_target")
+            for other in [
+                "https://a.example//", "http://a.example/", "https://c.example/mcp/", "d.example/", "https://",
+            ] {
+                #expect(try await kit.error(client, for: [other]) == "invalid_target", "\(other)")
+            }
+            let open = try await kit.client("open")
+            #expect(try await kit.claims(kit.token(open, for: ["https://a.example/"]))["aud"] == "https://a.example/")
+        }
+    }
+
     @Test("removing an audience rejects the client's tokens for it, also after an exchange")
     func removal() async throws {
         try await with { kit in

@@ -9,7 +9,8 @@ extension OAuthGrant {
     /// For the client credentials grant.
     func audiences(requested: [String], by client: OAuthClient) throws(OAuthError) -> [String] {
         guard let limit = client.limit(in: view.state) else { return requested }
-        let audiences: [String] = requested.isEmpty ? limit.defaults(in: view.state) : requested
+        var audiences: [String] = RootURL.respelled(requested) { limit.allows([$0], in: view) }
+        if audiences.isEmpty { audiences = limit.defaults(in: view.state) }
         try require(audiences, within: limit, of: "the client")
         return audiences
     }
@@ -43,6 +44,12 @@ extension OAuthGrant {
             try require(audiences, within: origin, of: "the role behind subject_token")
         }
         return audiences
+    }
+
+    /// Whether the client may exchange `token` for a token with this audience.
+    func allows(_ audience: String, to client: OAuthClient, exchanging token: VerifiedToken) -> Bool {
+        guard let granted = try? audiences(requested: [audience], by: client, exchanging: token) else { return false }
+        return (try? scopes(of: token, for: granted)) != nil
     }
 
     /// The audience of an external token stands for the cluster, so it is not passed on.

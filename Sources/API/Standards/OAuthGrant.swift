@@ -99,7 +99,8 @@ struct OAuthGrant {
         _ text: String, _ request: OAuthTokenRequest, _ client: OAuthClient
     ) throws(OAuthError) -> MintRequest {
         let token = try exchangeableToken(text)
-        let audiences = try audiences(requested: request.audiences, by: client, exchanging: token)
+        let requested: [String] = RootURL.respelled(request.audiences) { allows($0, to: client, exchanging: token) }
+        let audiences = try audiences(requested: requested, by: client, exchanging: token)
         let scopes = try grantedScopes(
             requested: request.scopes, by: client, available: scopes(of: token, for: audiences))
 
