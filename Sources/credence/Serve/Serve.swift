@@ -23,7 +23,7 @@ struct Serve: Verb {
               credence serve --dev
             """)
 
-    @Flag(help: "Run a temporary cluster on loopback for development or tests, and print its credentials. With --listen 127.0.0.1:0, it picks free ports.")
+    @Flag(help: "Run a temporary cluster for development or tests, and print its credentials. It listens on loopback unless you pass --listen. With --listen 127.0.0.1:0, it picks free ports.")
     var dev: Bool = false
     @Option(help: "With --dev, print the addresses and credentials in this format.") var format: OutputFormat?
     @Option(help: "Data directory. Default: /var/lib/credence for root, otherwise $XDG_STATE_HOME/credence.", completion: .directory)
@@ -53,7 +53,7 @@ struct Serve: Verb {
     @Option(help: "How long to keep serving requests after SIGTERM while /readyz returns 503, so that load balancers can remove this member first (5s, 1m). Default: 0.")
     var shutdownDelay: String?
     @Option(help: "Join token from `credence cluster add`, or - to read it from standard input. It is ignored once the member has joined that cluster.") var join: String?
-    @Option(help: "Write the initial admin token to this file (mode 0600) instead of printing it.", completion: .file()) var saveToken: String?
+    @Option(help: "Write the initial admin token to this file (mode 0600) instead of printing it. With --dev, the cluster CA is written to FILE.ca.crt.", completion: .file()) var saveToken: String?
     @Flag(help: "Exit after bootstrapping or joining the cluster.") var exitAfterInit = false
     @Option(help: "Whether to encrypt the keystore with a passphrase: true (default) or false.")
     var encryptKeystore: String?
@@ -83,7 +83,7 @@ struct Serve: Verb {
     func perform() async throws(CommandFailure) {
         Terminal.endOnSignalsAsFirstProcess()
         let hangUps = try await HangUps.watch()
-        if dev { return try await DevelopmentServer(self).run(hangUps) }
+        if dev { return try await DevelopmentServer.run(self, hangUps) }
         guard format == nil else { throw .usage("--format needs --dev; for logs, use --log-format") }
         let settings = try ServeSettings(self)
         let logLevel = SharedLogLevel(settings.logLevel)
