@@ -94,6 +94,8 @@ package enum Feature: Sendable {
     case keyReclamation
     /// The audit archive stores reports of last use in a packed form. An older binary cannot open it.
     case packedUseReports
+    /// An OAuth client has fixed claims and a default `typ` header for its tokens.
+    case clientTokenFormats
 
     package var level: Int64 {
         switch self {
@@ -109,7 +111,8 @@ package enum Feature: Sendable {
             .revokedImportOutcomes, .severalPreviousSecrets, .verifierTraces:
             5
         case .clusterListRevisions, .reversibleRevocations, .previousVerifiers, .testCopies, .verifierBacklogs,
-            .routedFrames, .diskProbes, .stalledDiskReports, .manyBroadRevocations, .keyReclamation, .packedUseReports:
+            .routedFrames, .diskProbes, .stalledDiskReports, .manyBroadRevocations, .keyReclamation, .packedUseReports,
+            .clientTokenFormats:
             6
         }
     }

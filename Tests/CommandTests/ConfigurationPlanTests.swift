@@ -175,6 +175,21 @@ struct ConfigurationPlanTests {
         }
     }
 
+    @Test("a client's claims keep their types through a file and an export, in any order")
+    func clientClaims() throws {
+        func bodies(_ file: String, on cluster: String) throws -> [JSONObject] {
+            try Self.plan(file, on: cluster).changes.flatMap(ChangeRequest.all).compactMap(\.body)
+        }
+        func file(_ more: String) -> String { "clients: [{name: c, scopes: [a], \(more)}]" }
+        let full = file("token_type: jwt, claims: {z: [7, '7', 007, 1.5, {b: True}, 'true'], a: Web}")
+        let claims: JSON = ["a": "Web", "z": [7, "7", "007", .double(1.5), ["b": true], "true"]]
+        #expect(try bodies(full, on: file("")) == [["claims": claims, "token_type": "JWT"]])
+        #expect(try bodies(file(""), on: full) == [["claims": [:], "token_type": "at+jwt"]])
+        #expect(try bodies(ConfigurationText.yaml(ConfigurationReader.read(full)), on: full).isEmpty)
+        #expect(Self.problem { try Self.plan(file("claims: {sub: x}"), on: full) }.contains("reserves"))
+        #expect(Self.problem { try Self.plan(file("claims: {role: }"), on: full) }.contains("must have a value"))
+    }
+
     @Test("audiences keep their order, and an empty list is sent only to remove one")
     func audiences() throws {
         func bodies(_ file: String, on cluster: String = "version: 1") throws -> [JSONObject] {

@@ -147,6 +147,24 @@ def client_audiences(desk, cluster):
     assert sent == [{"name": "gateway", "scopes": ["a"], "audiences": ["one.example", "two.example"], "exchange_from": ["in.example"]}], sent
 
 
+@flow("a client's fixed claims and token type are set, shown and removed", long=True)
+def client_claims(desk, cluster):
+    def stored():
+        return next(client for client in cluster.members[0].get("/1.0/clients") if client["name"] == "archiver")
+
+    page = desk.admin("clients")
+    page.open_dialog("Create client")
+    page.choose("Token type (typ)", "JWT")
+    page.submit("Create client", {"Name": "archiver", "Fixed claims": '{"policy": "readonly"}'})
+    page.press("Done")
+    assert (stored()["claims"], stored()["token_type"]) == ({"policy": "readonly"}, "JWT"), stored()
+    desk.go(page, "clients/" + stored()["client_id"])
+    page.sees('{"policy":"readonly"}')
+    page.open_dialog("Edit")
+    page.submit("Save", {"Fixed claims": ""})
+    assert "claims" not in stored() and stored()["token_type"] == "JWT", stored()
+
+
 @flow("an API key is created, rotated, explained and revoked, and is shown only once", long=True)
 def api_key(desk, cluster):
     page = desk.admin("tokens")

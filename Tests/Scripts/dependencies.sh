@@ -78,6 +78,9 @@ prepare_ci_programs() {
 
 prepare_long_programs() {
     prepare_libraries
+    if [ -n "${CREDENCE_PROGRAMS-}" ]; then
+        micromamba install --quiet --yes --prefix "$scratch/programs" --channel conda-forge minio-server || true
+    fi
     install_missing lxd-client || true
     install_program glewlwyd glewlwyd || true
     install_program prometheus prometheus || true

@@ -267,7 +267,7 @@ enum Fixtures {
             on: UTCDay(containing: startSeconds)),
         ChangeSettings(SettingsChange([.trackUse: false, .useReportSeconds: 60])),
         signInChange,
-    ] + renewals + ClientAudiencesTests.changes + RenewalSerialTests.changes + APIKeyCommandTests.changes + RestoredStateTests.changes + APIKeyCommandTests.edits + AdmissionTests.changes + RevocationListDifferenceTests.changes
+    ] + renewals + ClientAudiencesTests.changes + RenewalSerialTests.changes + APIKeyCommandTests.changes + RestoredStateTests.changes + APIKeyCommandTests.edits + AdmissionTests.changes + RevocationListDifferenceTests.changes + ClientTokenFormatTests.changes
         + APIKeyCommandTests.conditions + ReversibleRevocationTests.changes + KeyReclamationTests.changes
 
     /// Each of these is granted, if they are applied in order and 20 seconds apart.

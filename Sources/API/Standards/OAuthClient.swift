@@ -63,6 +63,12 @@ struct OAuthClient {
         certificatesClaim = nil
     }
 
+    /// The claims that an administrator has fixed for the client's own tokens.
+    var fixedClaims: JSONObject { record?.claims?.object ?? JSONObject() }
+
+    /// The `typ` header of a token whose request names no type.
+    var defaultTokenType: MintRequest.TokenType { record?.tokenType == .jwt ? .jwt : .accessToken }
+
     /// Nil if the client itself may name any audience. The rules of an external token are checked separately.
     func limit(in state: TrustState) -> AudienceLimit? {
         if let entry { return AudienceLimit(of: entry, in: state) }

@@ -19,7 +19,11 @@ struct OAuthGrant {
         case .clientCredentials: mint = try credentials(request, client)
         case .exchange(let token): mint = try narrowed(token, request, client)
         }
-        mint.type = request.tokenType
+        mint.type = request.tokenType ?? client.defaultTokenType
+        // The client's default changes only the header, so its tokens keep the audience that an access token gets.
+        if request.tokenType == nil, mint.type == .jwt, mint.audiences.isEmpty, let cluster = exchange.state.cluster {
+            mint.audiences = [cluster.issuer]
+        }
         if let seconds = request.lifetimeSeconds {
             mint.lifetimeSeconds = min(seconds, mint.lifetimeSeconds ?? exchange.state.settings.tokenSecondsDefault)
         }
@@ -78,6 +82,7 @@ struct OAuthGrant {
         if let secondsMax = client.limit(in: exchange.state)?.secondsMax {
             mint.lifetimeSeconds = min(secondsMax, exchange.state.settings.tokenSecondsDefault)
         }
+        mint.claims = client.fixedClaims
         mint.client = MintRequest.Client(id: client.id)
         mint.client?.certificates = client.certificatesClaim
         return mint

@@ -21,13 +21,14 @@ struct OAuthTokenRequest {
     /// When the user signed in, and the previous token of that sign-in. It can only cause a rejection, so it needs no
     /// proof.
     let history: SignInHistory?
-    /// Selects the `typ` header of the issued token, which some applications check.
-    let tokenType: MintRequest.TokenType
+    /// Selects the `typ` header of the issued token, which some applications check. Nil for the client's default.
+    let tokenType: MintRequest.TokenType?
 
     init(_ form: FormBody) throws(OAuthError) {
         grant = try Self.grant(in: form)
-        let requestedType = try form.oauthValue(\.requestedTokenType) ?? OAuthName.accessTokenType
-        tokenType = try Self.tokenType("requested_token_type", requestedType)
+        tokenType = try form.oauthValue(\.requestedTokenType).map { (text) throws(OAuthError) in
+            try Self.tokenType("requested_token_type", text)
+        }
         clientID = try form.oauthValue(\.clientID)
         assertion = try Self.assertion(in: form)
         scopes = try Self.scopes(in: form)

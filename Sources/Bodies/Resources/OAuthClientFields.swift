@@ -1,4 +1,5 @@
-import JOSE
+package import JOSE
+import Tokens
 import TrustStore
 
 package struct OAuthClientFields: Fields {
@@ -16,6 +17,7 @@ package struct OAuthClientFields: Fields {
     package let use = Included<ClientUseFields>()
     package let audiences = OptionalField("audiences", .strings, "If empty, the setting client_audiences decides.")
     package let exchangeFrom = OptionalField("exchange_from", .strings)
+    package let format = Included<ClientTokenFormatFields>()
     package let propagation = Included<ChangeEffectFields>()
 
     package init() {}
@@ -28,6 +30,7 @@ package struct NewOAuthClientFields: Fields {
         "Scopes that the client's tokens may have. read allows introspection, and admin allows administration."
     )
     package let limits = Included<ClientAudienceFields>()
+    package let format = Included<ClientTokenFormatFields>()
 
     package init() {}
 }
@@ -38,6 +41,7 @@ package struct OAuthClientChangeFields: Fields {
         "scopes", .strings(max: StateLimits.scopesMax).checked(flaw(inClientScopes:)),
         "Scopes that the client's tokens may have.")
     package let limits = Included<ClientAudienceFields>()
+    package let format = Included<ClientTokenFormatFields>()
 
     package init() {}
 }
@@ -51,6 +55,18 @@ package struct ClientAudienceFields: Fields {
     package let exchangeFrom = OptionalField(
         "exchange_from", .patterns,
         "Patterns for the audiences of the tokens that the client may exchange for one of its own audiences.")
+
+    package init() {}
+}
+
+/// A response omits the fields that have their default value.
+package struct ClientTokenFormatFields: Fields {
+    package let claims = OptionalField(
+        "claims", .anyObject.checked { ClientClaims($0).flaw },
+        "Fixed claims of the tokens from the client credentials grant, up to 2 KiB. An update replaces all of them.")
+    package let tokenType = OptionalField(
+        "token_type", .values(ClientTokenType.self),
+        "The typ header of the client's tokens, unless a request has requested_token_type. Default: at+jwt.")
 
     package init() {}
 }

@@ -173,7 +173,8 @@ struct ConfigurationPlan {
             existing[$0].name
         }
         // Clients may share a name, so those that agree in the most fields are paired first.
-        for fields in [["scopes", "audiences", "exchange_from"], ["scopes"]] {
+        let limits: [String] = ["scopes", "audiences", "exchange_from"]
+        for fields in [limits + ["claims", "token_type"], limits, ["scopes"]] {
             for index in wanted.indices where matches[index] == nil {
                 let entry: ConfigurationEntry = wanted[index]
                 let twin: Int? = free[entry.name]?.firstIndex { position in

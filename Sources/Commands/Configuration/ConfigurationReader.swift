@@ -139,6 +139,7 @@ struct ConfigurationReader {
         case .claims:
             return Self.object(pairs(node, name, names: nil).map { ($0.name, texts($0.value, $0.name)) })
         case .rules: return rules(node)
+        case .object: return typedObject(node, name)
         case .publicKeys: return publicKeys(node)
         case .text, .boolean, .integer, .seconds, .choice, .certificate, .certificateBundle:
             guard let text = text(node, name) else { return nil }
@@ -232,6 +233,22 @@ struct ConfigurationReader {
         case .scalar(let text, _): .string(text)
         case .sequence: .array(elements(node, "keys").map { untyped($0) })
         case .mapping: Self.object(pairs(node, "keys", names: nil).map { ($0.name, untyped($0.value)) })
+        }
+    }
+
+    private mutating func typedObject(_ node: YAML, _ name: String) -> JSON {
+        Self.object(pairs(node, name, names: nil).map { ($0.name, typed($0.value, name)) })
+    }
+
+    /// An unquoted number, boolean or null keeps its type. Every other scalar is a string.
+    private mutating func typed(_ node: YAML, _ name: String) -> JSON {
+        switch node.content {
+        case .mapping: return typedObject(node, name)
+        case .sequence: return .array(elements(node, name).map { typed($0, name) })
+        case .scalar(_, let style):
+            guard !node.isNull, let text: String = text(node, name) else { return .null }
+            guard style == .plain, let value = try? JSON(parsing: text.lowercased()) else { return .string(text) }
+            return value
         }
     }
 

@@ -1,6 +1,7 @@
 import Crypto
 import HTTP
 import JOSE
+import Tokens
 import TrustStore
 
 /// Checks the entries of a file with the rules that the cluster applies, so that an invalid entry stops `apply` before its first change.
@@ -85,6 +86,8 @@ enum ConfigurationRules {
             "must be omitted, or be an ID that a cluster assigned")
         try checkScopes(entry.texts("scopes"), "scopes")
         for field in ["audiences", "exchange_from"] { try checkPatterns(entry.texts(field), field) }
+        let claimsFlaw: String? = entry.values["claims"]?.objectValue.flatMap { ClientClaims($0).flaw }
+        try require(claimsFlaw == nil, "claims", claimsFlaw ?? "")
         try check(ChangeOAuthClient(id: placeholderID, name: entry.name, scopes: entry.texts("scopes")))
     }
 

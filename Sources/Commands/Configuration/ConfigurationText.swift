@@ -44,6 +44,7 @@ enum ConfigurationText {
     private static func lines(_ name: String, _ value: JSON) -> [String] {
         let key: String = BlockYAML.quoted(name) + ":"
         switch value {
+        case .object where name == "claims": return [key + " " + inline(value)]
         case .object(let object) where !object.isEmpty: return [key] + lines(object).map { "  " + $0 }
         case .array(let elements) where elements.contains(where: { $0.objectValue != nil }):
             return [key] + elements.flatMap(listItemLines)

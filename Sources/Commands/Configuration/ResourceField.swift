@@ -21,6 +21,8 @@ struct ResourceField: Sendable {
         /// The conditions of an issuer rule: a map from claim names to patterns.
         case claims
         case rules
+        /// Any JSON object.
+        case object
     }
 
     let name: String
@@ -69,8 +71,16 @@ struct ResourceField: Sendable {
         case .claims:
             let claims: [JSONObject.Member] = (value.objectValue?.members ?? []).sorted { $0.name < $1.name }
             return .object(JSONObject(uniqueMembers: claims.map { .init(name: $0.name, value: Self.sorted($0.value)) }))
+        case .object: return Self.withSortedNames(value)
         case .rules: return .array((value.arrayValue ?? []).map { .object(ResourceKind.ruleFields.canonical($0)) })
         }
+    }
+
+    private static func withSortedNames(_ value: JSON) -> JSON {
+        if let elements: [JSON] = value.arrayValue { return .array(elements.map(withSortedNames)) }
+        guard let object: JSONObject = value.objectValue else { return value }
+        let members: [JSONObject.Member] = object.members.map { .init(name: $0.name, value: withSortedNames($0.value)) }
+        return .object(JSONObject(uniqueMembers: members.sorted { $0.name < $1.name }))
     }
 
     /// Compares bytes, as the cluster does. `String` would treat canonically equivalent Unicode strings as duplicates.
@@ -88,6 +98,7 @@ extension ResourceField.ValueType {
         case .integer, .seconds: 0
         case .texts, .orderedTexts, .rules: .array([])
         case .publicKeys, .claims: .null
+        case .object: .object([:])
         }
     }
 }

@@ -56,6 +56,10 @@ enum ResourceKind: String, CaseIterable, Sendable {
                 .required("name", .text), .optional("client_id", .text), .required("scopes", .texts),
                 // The first audience is the default of a token request.
                 .optional("audiences", .orderedTexts).permissiveByDefault, .optional("exchange_from", .texts),
+                .optional("claims", .object),
+                .optional(
+                    "token_type", .choice(ClientTokenType.allCases.map(\.rawValue)),
+                    default: .string(ClientTokenType.accessToken.rawValue)),
             ]
         }
     }

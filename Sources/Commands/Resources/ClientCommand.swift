@@ -64,6 +64,34 @@ struct ClientAudienceOptions: ParsableArguments {
     }
 }
 
+/// The options that adapt a client's tokens to the service that receives them.
+struct ClientTokenFormatOptions: ParsableArguments {
+    @Option(help: "Fixed claims of the tokens that this client gets for itself, as a JSON object.")
+    var claims: String?
+    @Option(help: "Value of the typ header of this client's tokens: at+jwt (default) or JWT.")
+    var tokenType: String?
+
+    /// Has only the options that were passed.
+    func body(for connection: ConnectionOptions) async throws(CommandFailure) -> Body<ClientTokenFormatFields> {
+        var body = Body<ClientTokenFormatFields>()
+        if let claims {
+            guard let object = try? JSON(parsing: claims).objectValue else {
+                throw .usage(#"--claims must be a JSON object, such as '{"policy": "readonly"}', or '{}' for none"#)
+            }
+            body.claims = object
+        }
+        if let tokenType {
+            let type = ClientTokenType.allCases.first { $0.rawValue.lowercased() == tokenType.lowercased() }
+            guard let type else { throw .usage("--token-type must be at+jwt or JWT") }
+            body.tokenType = type.rawValue
+        }
+        if !body.object.isEmpty {
+            try await connection.remote().requireVersion(minor: 6, alternative: "omit --claims and --token-type")
+        }
+        return body
+    }
+}
+
 extension ClientCommand {
     struct Create: Verb {
         static let configuration = CommandConfiguration(
@@ -72,7 +100,7 @@ extension ClientCommand {
                 The secret is shown only once.
 
                 Example:
-                  credence client create billing --scope invoices:read --audience invoices
+                  credence client create billing --scope orders:read --audience api.example
                 """)
         @Argument(help: "Display name of the client.") var name: String
         @Option(
@@ -82,6 +110,7 @@ extension ClientCommand {
         )
         var scopes: [String] = []
         @OptionGroup var limits: ClientAudienceOptions
+        @OptionGroup var tokenFormat: ClientTokenFormatOptions
         @OptionGroup var existing: IfNotExists
         @OptionGroup var connection: ConnectionOptions
 
@@ -95,10 +124,12 @@ extension ClientCommand {
                 try await ExistingResources(remote: connection.remote()).client(named: name)
             }
             if exists { return }
+            let format: Body<ClientTokenFormatFields> = try await tokenFormat.body(for: connection)
             let body = Body<NewOAuthClientFields> {
                 $0.name = name
                 $0.scopes = ClientCommand.names(scopes)
                 $0.limits = limits.body
+                $0.format = format
             }
             try ClientCommand.show(await connection.remote().post(ClientCommand.path, body.object), connection)
             await UnknownRoleWarning.print(for: ClientCommand.names(scopes), try connection.remote())
@@ -140,9 +171,9 @@ extension ClientCommand {
 
     struct Edit: Verb {
         static let configuration = CommandConfiguration(
-            abstract: "Change a client's name, scopes or audiences.",
+            abstract: "Change a client's name, scopes, audiences or claims.",
             discussion:
-                "Each option replaces the current value, and --audience '' removes the list. Existing tokens with a scope or an audience that the client no longer has are rejected."
+                "Each option replaces the current value. --audience '' removes the list, and --claims '{}' removes the claims. Existing tokens with a scope or an audience that the client no longer has are rejected."
         )
         @Argument(help: ClientArgument.help, completion: Completion.names("clients")) var id: String
         @Option(help: "New name.") var name: String?
@@ -151,15 +182,18 @@ extension ClientCommand {
             help: "Replace the scopes that this client's tokens may have.")
         var scopes: [String] = []
         @OptionGroup var limits: ClientAudienceOptions
+        @OptionGroup var tokenFormat: ClientTokenFormatOptions
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
             var body = Body<OAuthClientChangeFields>()
             body.name = name
             body.limits = limits.body
+            body.format = try await tokenFormat.body(for: connection)
             if !scopes.isEmpty { body.scopes = ClientCommand.names(scopes) }
             guard !body.object.isEmpty else {
-                throw .usage("nothing to change; pass --name, --scope, --audience or --exchange-from")
+                throw .usage(
+                    "nothing to change; pass --name, --scope, --audience, --exchange-from, --claims or --token-type")
             }
             let remote: Remote = try connection.remote()
             try await remote.confirm(.patch, ClientArgument.target(id, remote), body.object)

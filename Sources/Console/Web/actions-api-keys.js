@@ -6,7 +6,7 @@ import { closeDialog, openDialog, presentResult } from './dialog.js';
 import { h } from './dom.js';
 import { openEditDialog } from './edit-dialog.js';
 import { overlapField, overlapWarning, reasonField } from './fields.js';
-import { durationText, optional, seconds, words } from './input.js';
+import { durationText, optional, parseJSON, seconds, words } from './input.js';
 import { lifetimeMax } from './permissions.js';
 import { remainder } from './plan.js';
 import { presentSecret } from './secret.js';
@@ -19,20 +19,7 @@ import { notice } from './widgets.js';
 /** The API reports the end of the year 9999 for a key that does not expire. */
 export const keyExpiry = time => (time?.startsWith('9999-') ? null : time);
 
-function rejectRounded(name, value) {
-  if (typeof value !== 'number' || Math.abs(value) <= Number.MAX_SAFE_INTEGER) return value;
-  throw new RangeError(`The number in “${name}” is too large for the console, which would round it. Use the CLI to read and set this metadata.`);
-}
-
-function parseMetadata(text) {
-  if (!text) return undefined;
-  try {
-    return JSON.parse(text, rejectRounded);
-  } catch (error) {
-    if (error instanceof RangeError) throw error;
-    throw new Error('The metadata is not valid JSON. Enter an object, such as {"plan": "pro"}.');
-  }
-}
+const parseMetadata = text => parseJSON(text, 'The metadata is not valid JSON. Enter an object, such as {"plan": "pro"}.');
 
 const unconfirmed = 'The change is stored, but not every member has confirmed it. Check the Members page.';
 

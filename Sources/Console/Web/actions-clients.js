@@ -6,15 +6,17 @@ import { openDialog, returnTo } from './dialog.js';
 import { h } from './dom.js';
 import { openEditDialog } from './edit-dialog.js';
 import { overlapField, overlapWarning } from './fields.js';
-import { lines, optional, seconds, words } from './input.js';
+import { lines, optional, parseJSON, seconds, words } from './input.js';
 import { presentRoleWarnings, withRoleWarnings } from './role-warnings.js';
 import { presentSecret } from './secret.js';
 import { cleared, cli } from './shell.js';
 
+const defaultTokenType = 'at+jwt';
+
 const clientFields = (client = {}) => [
   { name: 'name', label: 'Name', value: client.name, required: true },
   {
-    name: 'scopes', label: 'Scopes', value: client.scopes?.join(' '), required: true,
+    name: 'scopes', label: 'Scopes', value: client.scopes?.join(' '),
     hint: 'The scopes that this client’s tokens may have, separated by spaces.',
   },
   {
@@ -25,7 +27,15 @@ const clientFields = (client = {}) => [
     name: 'exchangeFrom', label: 'Exchange from', type: 'textarea', value: client.exchange_from?.join('\n'),
     hint: 'Optional. The client may exchange a token with one of these audiences for a token with its own audiences. One per line.',
   },
+  {
+    name: 'claims', label: 'Fixed claims', value: client.claims && JSON.stringify(client.claims),
+    hint: 'Optional. A JSON object that is added to the client’s new tokens, such as {"policy": "readonly"}.',
+  },
+  { name: 'tokenType', label: 'Token type (typ)', value: client.token_type ?? defaultTokenType, options: [defaultTokenType, 'JWT'] },
 ];
+
+const parseClaims = text => parseJSON(text, 'The claims are not valid JSON. Enter an object, such as {"policy": "readonly"}.');
+const unlessDefault = tokenType => (tokenType === defaultTokenType ? undefined : tokenType);
 
 /** The option for a list of an edit dialog. */
 const repeated = text => (text === '' ? cleared(text) : lines(text));
@@ -40,11 +50,13 @@ export const createClient = () => openDialog({
   description: 'The client gets an ID and a secret for the OAuth 2.0 client credentials grant.',
   fields: clientFields(),
   warning: adminWarning,
-  command: ({ name, scopes, audiences, exchangeFrom }) =>
-    cli('client create', { scope: words(scopes).join(','), audience: lines(audiences), 'exchange-from': lines(exchangeFrom) }, name),
+  command: ({ name, scopes, audiences, exchangeFrom, claims, tokenType }) => cli('client create', {
+    scope: words(scopes).join(','), audience: lines(audiences), 'exchange-from': lines(exchangeFrom), claims, 'token-type': unlessDefault(tokenType),
+  }, name),
   button: 'Create client',
-  submit: ({ name, scopes, audiences, exchangeFrom }, key) => withRoleWarnings(post('/clients', {
+  submit: ({ name, scopes, audiences, exchangeFrom, claims, tokenType }, key) => withRoleWarnings(post('/clients', {
     name, scopes: words(scopes), audiences: optional(lines(audiences)), exchange_from: optional(lines(exchangeFrom)),
+    claims: parseClaims(claims), token_type: unlessDefault(tokenType),
   }, key), words(scopes)),
   then: presentClientSecret,
 });
@@ -52,14 +64,16 @@ export const createClient = () => openDialog({
 export const editClient = ({ client_id: id }) => openEditDialog(path`/clients/${id}`, (client, save) => ({
   title: `Edit client ${client.name}`,
   target: { 'Client ID': client.client_id },
-  description: 'If you remove a scope, the client’s existing tokens with that scope are rejected.',
+  description: 'If you remove a scope, the client’s existing tokens with that scope are rejected. Existing tokens keep their claims.',
   fields: clientFields(client),
   warning: adminWarning,
-  command: (_, { name, scopes, audiences, exchangeFrom }) => cli('client edit', {
-    name, scope: words(scopes)?.join(','), audience: repeated(audiences), 'exchange-from': repeated(exchangeFrom),
+  command: (_, { name, scopes, audiences, exchangeFrom, claims, tokenType }) => cli('client edit', {
+    name, scope: cleared(words(scopes)?.join(',')), audience: repeated(audiences), 'exchange-from': repeated(exchangeFrom),
+    claims: claims === '' ? '{}' : claims, 'token-type': tokenType,
   }, client.client_id),
-  submit: (_, key, { name, scopes, audiences, exchangeFrom }) => withRoleWarnings(save({
+  submit: (_, key, { name, scopes, audiences, exchangeFrom, claims, tokenType }) => withRoleWarnings(save({
     name, scopes: words(scopes), audiences: lines(audiences), exchange_from: lines(exchangeFrom),
+    claims: claims === '' ? {} : parseClaims(claims), token_type: tokenType,
   }, key), words(scopes)),
   then: presentRoleWarnings,
 }));

@@ -42,3 +42,19 @@ export function wholeNumber(text) {
   if (!/^-?\d{1,15}$/.test(text)) throw new Error(`“${text}” is not a whole number.`);
   return Number(text);
 }
+
+function rejectRounded(name, value) {
+  if (typeof value !== 'number' || Math.abs(value) <= Number.MAX_SAFE_INTEGER) return value;
+  throw new RangeError(`The number in “${name}” is too large for the console, which would round it. Use the CLI to read and set this value.`);
+}
+
+/** An empty or unchanged field gives undefined. Invalid JSON throws an error with this message. */
+export function parseJSON(text, message) {
+  if (!text) return undefined;
+  try {
+    return JSON.parse(text, rejectRounded);
+  } catch (error) {
+    if (error instanceof RangeError) throw error;
+    throw new Error(message);
+  }
+}

@@ -46,6 +46,8 @@ async function details(view) {
       Scopes: tags(client.scopes),
       Audiences: tags(client.audiences, 'Any audience'),
       'Exchange from': client.exchange_from?.length > 0 && tags(client.exchange_from),
+      'Fixed claims': client.claims && h('code', JSON.stringify(client.claims)),
+      'Token type (typ)': client.token_type,
       'Secret created': timestamp(client.secret_since),
       'Last used': lastUse({ ...client, previous_secret_last_used_on: null }),
       'Previous secret last used': usedOn(client.previous_secret_last_used_on),

@@ -35,6 +35,9 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
     package var audiences: [String]?
     /// Patterns for the audiences of the tokens that the client may exchange. An empty list removes the stored one.
     package var exchangeFrom: [String]?
+    /// Replaces all fixed claims. An empty object removes them.
+    package var claims: ClientClaims?
+    package var tokenType: ClientTokenType?
     /// The change is rejected if the client has another version. Nil skips the check.
     package var expectedVersion: LogIndex?
 
@@ -55,13 +58,15 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
         visit("expected_version", &expectedVersion, since: Self.conditionLevel)
         visit("audiences", &audiences, .rolePatterns, shown: true, since: Feature.clientAudiences.level)
         visit("exchange_from", &exchangeFrom, .rolePatterns, shown: true, since: Feature.clientAudiences.level)
+        visit("claims", &claims, .clientClaims, shown: true, since: Feature.clientTokenFormats.level)
+        visit("token_type", &tokenType, shown: true, since: Feature.clientTokenFormats.level)
     }
 
-    /// Whether the update may have removed access. Any change to the audience patterns counts.
+    /// Whether the update may have removed access. Any change to the audience patterns or to the claims counts.
     private func narrows(from before: TrustState, to after: TrustState) -> Bool {
         guard let old = before.oauthClients[id], let new = after.oauthClients[id] else { return false }
         return new.scopes.lacksAny(of: old.scopes) || new.audiences != old.audiences
-            || new.exchangeFrom != old.exchangeFrom
+            || new.exchangeFrom != old.exchangeFrom || new.claims != old.claims
     }
 
     /// A restore repeats a rotation, without its overlap. Changes to other fields are lost.
@@ -90,6 +95,8 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
         if let scopes { record.client.scopes = scopes }
         if let audiences { record.client.audiences = audiences.isEmpty ? nil : audiences }
         if let exchangeFrom { record.client.exchangeFrom = exchangeFrom.isEmpty ? nil : exchangeFrom }
+        if let claims { record.client.claims = claims.unlessEmpty }
+        if let tokenType { record.client.tokenType = tokenType.unlessDefault }
         try record.client.checkWhole()
         if let secret { try Self.rotate(&record, to: secret, in: step) }
         record.version = step.index

@@ -19,6 +19,10 @@ package struct NewOAuthClient: AppliedChange {
     package var audiences: [String]?
     /// Patterns for the audiences of the tokens that it may exchange for one of its own audiences.
     package var exchangeFrom: [String]?
+    /// Additional claims of the tokens from the client credentials grant.
+    package var claims: ClientClaims?
+    /// Nil stands for `accessToken`.
+    package var tokenType: ClientTokenType?
 
     init() {}
 
@@ -36,6 +40,8 @@ package struct NewOAuthClient: AppliedChange {
         visit("secret_hash", &secretHash, .hash)
         visit("audiences", &audiences, .rolePatterns, shown: true, since: Feature.clientAudiences.level)
         visit("exchange_from", &exchangeFrom, .rolePatterns, shown: true, since: Feature.clientAudiences.level)
+        visit("claims", &claims, .clientClaims, shown: true, since: Feature.clientTokenFormats.level)
+        visit("token_type", &tokenType, shown: true, since: Feature.clientTokenFormats.level)
     }
 
     func checkWhole() throws(CommandRefusal) {

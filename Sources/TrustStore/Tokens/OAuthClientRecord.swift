@@ -38,6 +38,8 @@ package struct OAuthClientRecord: Sendable, Equatable {
     package var secretHash: [UInt8] { client.secretHash }
     package var audiences: [String]? { client.audiences }
     package var exchangeFrom: [String]? { client.exchangeFrom }
+    package var claims: ClientClaims? { client.claims }
+    package var tokenType: ClientTokenType? { client.tokenType }
 
     /// The hashes of the secrets that are valid at `now`.
     package func secretHashes(at now: Int64) -> [[UInt8]] {

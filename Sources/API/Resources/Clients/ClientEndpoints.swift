@@ -53,6 +53,8 @@ enum ClientEndpoints {
             var client = NewOAuthClient(name: body.name, scopes: body.scopes)
             client.audiences = body.limits.audiences?.unlessEmpty
             client.exchangeFrom = body.limits.exchangeFrom?.unlessEmpty
+            client.claims = body.format.clientClaims?.unlessEmpty
+            client.tokenType = body.format.clientTokenType?.unlessDefault
             let grant: ClientGrant = try await exchange.member.createClient(
                 client, by: exchange.actor, requestID: requestID)
             return Answer.created(describe(grant).json, location: "\(path)/\(grant.id)")
@@ -67,6 +69,10 @@ enum ClientEndpoints {
             let hasLists = exchange.state.supports(.clientAudiences)
             change.audiences = hasLists ? body.limits.audiences : body.limits.audiences?.unlessEmpty
             change.exchangeFrom = hasLists ? body.limits.exchangeFrom : body.limits.exchangeFrom?.unlessEmpty
+            let hasFormats: Bool = exchange.state.supports(.clientTokenFormats)
+            change.claims = hasFormats ? body.format.clientClaims : body.format.clientClaims?.unlessEmpty
+            change.tokenType = hasFormats ? body.format.clientTokenType : body.format.clientTokenType?.unlessDefault
+            let replacesClaims: Bool = client.claims != nil && change.claims != nil && change.claims != client.claims
             if change != ChangeOAuthClient(id: client.id) {
                 _ = try await exchange.propose(condition.applied(to: change))
             }
@@ -76,6 +82,7 @@ enum ClientEndpoints {
             }
             return Answer.sync(changed ?? .object([:]))
                 .noting(Notice.administratorClient, if: body.scopes?.grantsAdministration == true)
+                .noting(Notice.previousClientClaims, if: replacesClaims)
         },
         .post(path + "/{id}/secret", rotation, reading: ClientSecretRotationFields.self) {
             (exchange, body) async throws in
@@ -166,6 +173,13 @@ enum ClientEndpoints {
             $0.use = Body(ofClient: UseTracking(state)?.lastUse(of: client))
             $0.audiences = client.audiences ?? []
             $0.exchangeFrom = client.exchangeFrom ?? []
+            $0.format.claims = client.claims?.object
+            $0.format.tokenType = client.tokenType?.rawValue
         }.json
     }
+}
+
+extension Body<ClientTokenFormatFields> {
+    fileprivate var clientClaims: ClientClaims? { self.claims.map(ClientClaims.init) }
+    fileprivate var clientTokenType: ClientTokenType? { self.tokenType.flatMap(ClientTokenType.init) }
 }

@@ -1,0 +1,122 @@
+import Bodies
+import Cluster
+import JOSE
+import Notation
+import Testing
+import Tokens
+import TrustStore
+
+@testable import API
+
+@Suite("Fixed claims and the default token type of a client", .timeLimit(.minutes(30)))
+struct ClientClaimsTests {
+    private func with(holdsFeatureLevel: Bool = false, _ body: (AudienceKit) async throws -> Void) async throws {
+        try await ServedMember.with(holdsFeatureLevel: holdsFeatureLevel) { served async throws in
+            try await body(AudienceKit(served: served))
+        }
+    }
+
+    private func edit(_ client: AudienceKit.Client, _ fields: JSON, _ kit: AudienceKit) async throws -> Reception {
+        let admin = try await kit.served.mint("root", ["admin"])
+        return try await kit.served.send("PATCH", "/1.0/clients/\(client.id)", fields, token: admin)
+    }
+
+    private func type(of token: String) throws -> JSON? {
+        let header = try #require(Base64URL.decode(String(token.prefix { $0 != "." })))
+        return try JSON(parsing: String(decoding: header, as: UTF8.self))["typ"]
+    }
+
+    @Test("new tokens have the current claims, and an edit says that existing tokens keep theirs")
+    func claims() async throws {
+        try await with { kit in
+            let client = try await kit.client("app", ["claims": ["policy": "readonly", "tenant": ["id": 7]]])
+            let first = try await kit.token(client)
+            #expect(try await kit.claims(first)["tenant"] == ["id": 7])
+            let renamed = try await edit(client, ["name": "other"], kit)
+            #expect(renamed.metadata["claims"]?["policy"] == "readonly" && renamed.fields["credence-notice"] == nil)
+
+            let replaced = try await edit(client, ["claims": ["role": "web"]], kit)
+            #expect(replaced.fields["credence-notice"] == Notice.previousClientClaims)
+            let second = try await kit.claims(kit.token(client))
+            #expect(second["role"] == "web" && second["policy"] == nil)
+            #expect(try await kit.claims(first)["policy"] == "readonly")
+
+            #expect(try await edit(client, ["claims": [:]], kit).metadata["claims"] == nil)
+            #expect(try await kit.claims(kit.token(client))["role"] == nil)
+        }
+    }
+
+    @Test("an exchanged token has the claims of neither client")
+    func exchange() async throws {
+        try await with { kit in
+            let app = try await kit.client("app", ["claims": ["policy": "readwrite"]])
+            let gateway = try await kit.client("gateway", ["claims": ["role": "owner"]])
+            let claims = try await kit.claims(kit.token(gateway, exchanging: kit.token(app)))
+            #expect(claims["policy"] == nil && claims["role"] == nil)
+        }
+    }
+
+    @Test("reserved names, null values and claims beyond the limits are rejected")
+    func invalid() async throws {
+        func sized(_ bytes: Int) -> JSON { ["a": .string(String(repeating: "x", count: bytes - #"{"a":""}"#.count))] }
+        func nested(_ depth: Int) -> JSON { depth == 0 ? 1 : ["a": nested(depth - 1)] }
+        let names = MintRequest.reservedClaims + ["Sub", "projects", "sid", "credence_later", ""]
+        var invalid: [JSON] = names.map { [$0: "x"] }
+        invalid += [["a": .null], sized(ClientClaims.bytesMax + 1), nested(ClientClaims.depthMax + 1), "text"]
+        try await with { kit in
+            let client = try await kit.client("app")
+            for claims in invalid {
+                #expect(try await edit(client, ["claims": claims], kit).status == 400, "\(claims.encodedString)")
+            }
+            for claims in [sized(ClientClaims.bytesMax), nested(ClientClaims.depthMax)] {
+                #expect(try await edit(client, ["claims": claims], kit).status == 200)
+                #expect(try await kit.claims(kit.token(client))["a"] == claims["a"])
+            }
+        }
+    }
+
+    @Test("a client that holds a role can neither set claims nor pass its own on")
+    func role() async throws {
+        try await with { kit in
+            let roles = RoleKit(served: kit.served)
+            _ = try await roles.holder(of: RoleKit.shop)
+            let client = try await kit.client("app", ["scopes": ["role:shop"], "claims": ["policy": "readonly"]])
+            let holder = try await kit.token(client)
+            let claims: JSON = ["policy": "readwrite"]
+            let edited = try await kit.served.send(
+                "PATCH", "/1.0/clients/\(client.id)", ["claims": claims], token: holder)
+            #expect(edited.status == 403)
+            #expect(try await roles.issue(by: holder, ["claims": claims]).status == 403)
+            #expect(try await kit.claims(roles.token(by: holder))["policy"] == nil)
+        }
+    }
+
+    @Test("the default type changes only the header, and a request overrides it")
+    func tokenType() async throws {
+        try await with { kit in
+            let client = try await kit.client("app", ["token_type": "JWT"])
+            let token = try await kit.token(client)
+            #expect(try type(of: token) == "JWT")
+            #expect(try await type(of: kit.token(client, exchanging: token)) == "JWT")
+            let response = try await kit.request(client, more: "&requested_token_type=\(OAuthName.accessTokenType)")
+            let accessToken = try #require(response.json["access_token"]?.stringValue)
+            #expect(try type(of: accessToken) == "at+jwt")
+            #expect(try await kit.claims(token)["aud"] == kit.claims(accessToken)["aud"])
+            #expect(try await edit(client, ["token_type": "other"], kit).status == 400)
+            #expect(try await edit(client, ["token_type": "at+jwt"], kit).status == 200)
+            #expect(try await type(of: kit.token(client)) == "at+jwt")
+        }
+    }
+
+    @Test("below feature level 6, only the default values are accepted")
+    func mixedCluster() async throws {
+        try await with(holdsFeatureLevel: true) { kit in
+            try await kit.served.member.propose(RaiseFeatureLevel(5), by: .system)
+            let defaults: JSONObject = ["claims": [:], "token_type": "at+jwt"]
+            let client = try await kit.client("app", defaults)
+            #expect(try await edit(client, .object(defaults), kit).status == 200)
+            #expect(try await edit(client, ["claims": ["a": 1]], kit).status == 409)
+            #expect(try await edit(client, ["token_type": "JWT"], kit).status == 409)
+        }
+    }
+}
