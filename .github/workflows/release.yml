@@ -26,6 +26,8 @@ jobs:
           mkdir .build-package
           docker run --rm --volume "$PWD:/credence" --workdir /credence swift:6.3-bookworm sh -ec \
             'git config --global --add safe.directory /credence; cluster/release/artifacts "$0" packages' "$GITHUB_REF_NAME"
+      - name: Start the tarball's server outside the build container
+        run: cluster/release/artifacts "$GITHUB_REF_NAME" smoke-test
       - name: Build the image
         run: cluster/release/artifacts "$GITHUB_REF_NAME" image
       - uses: actions/upload-artifact@v4
