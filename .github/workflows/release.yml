@@ -22,9 +22,12 @@ jobs:
         with:
           persist-credentials: false
       - name: Build the package and the tarball on Debian 12
+        env:
+          DEBFULLNAME: ${{ vars.DEBFULLNAME }}
+          DEBEMAIL: ${{ vars.DEBEMAIL }}
         run: |
           mkdir .build-package
-          docker run --rm --volume "$PWD:/credence" --workdir /credence swift:6.3-bookworm sh -ec \
+          docker run --rm --env DEBFULLNAME --env DEBEMAIL --volume "$PWD:/credence" --workdir /credence swift:6.3-bookworm sh -ec \
             'git config --global --add safe.directory /credence; cluster/release/artifacts "$0" packages' "$GITHUB_REF_NAME"
       - name: Start the tarball's server outside the build container
         run: cluster/release/artifacts "$GITHUB_REF_NAME" smoke-test
