@@ -1,10 +1,12 @@
-"""Prints the results of cluster/bench as a Markdown table, and draws the verification results as a bar chart.
+"""Prints the results of cluster/bench as Markdown tables, and draws the verification results as a bar chart.
 
     report.py RESULTS.tsv CHART.svg
 
 Each line of RESULTS.tsv has a measurement, a side and the value of one round. The chart is written only if verification was measured.
+The Nth values of all sides of a measurement are from the same round.
 """
 
+import math
 import re
 import statistics
 import sys
@@ -14,7 +16,6 @@ Results = dict[str, dict[str, list[float]]]
 
 NAMES = {
     "credence": "Credence",
-    "baseline": "Baseline",
     "haproxy": "HAProxy",
     "envoy": "Envoy",
     "vault": "Vault",
@@ -45,10 +46,54 @@ def cell(values: list[float]) -> str:
     return f"{number(statistics.median(values))} ({number(min(values))} to {number(max(values))})"
 
 
+def baselines(results: Results) -> list[str]:
+    return sorted({side for row in results.values() for side in row if side not in NAMES})
+
+
 def table(results: Results) -> str:
     sides = [side for side in NAMES if any(side in row for row in results.values())]
-    lines = [["Measurement", *(NAMES[side] for side in sides)], ["---"] * (len(sides) + 1)]
-    lines += [[measurement, *(cell(row.get(side, [])) for side in sides)] for measurement, row in results.items()]
+    sides[1:1] = baselines(results)
+    rows = [[measurement, *(cell(row.get(side, [])) for side in sides)] for measurement, row in results.items()]
+    return markdown(["Measurement", *(NAMES.get(side, side) for side in sides)], rows)
+
+
+def median_interval(values: list[float]) -> tuple[float, float] | None:
+    """The sign test's interval, which contains the true median with at least 95% confidence. It needs six values."""
+    ordered = sorted(values)
+    interval = None
+    tail_probability = 0.0
+    for rank in range(len(ordered)):
+        tail_probability += math.comb(len(ordered), rank) / 2 ** len(ordered)
+        if tail_probability > 0.025:
+            break
+        interval = (ordered[rank], ordered[-1 - rank])
+    return interval
+
+
+def ratio_cells(pairs: list[tuple[float, float]]) -> list[str]:
+    ratios = [own / other for own, other in pairs]
+    interval = median_interval(ratios)
+    return [
+        str(len(ratios)),
+        f"{statistics.median(ratios):.2f}",
+        f"{interval[0]:.2f} to {interval[1]:.2f}" if interval else "too few rounds",
+        f"{min(ratios):.2f} to {max(ratios):.2f}",
+    ]
+
+
+def ratio_table(results: Results, baseline: str) -> str:
+    rows = []
+    for measurement, row in results.items():
+        pairs = list(zip(row.get("credence", []), row.get(baseline, [])))
+        # A difference, such as added latency, can be zero or negative.
+        has_ratios = pairs and all(other > 0 for _, other in pairs)
+        if has_ratios:
+            rows.append([measurement, *ratio_cells(pairs)])
+    return markdown(["Measurement", "Rounds", "Median ratio", "95% interval", "Range"], rows)
+
+
+def markdown(headings: list[str], rows: list[list[str]]) -> str:
+    lines = [headings, ["---"] * len(headings), *rows]
     widths = [max(map(len, column)) for column in zip(*lines)]
     return "\n".join("| " + " | ".join(text.ljust(width) for text, width in zip(line, widths)) + " |" for line in lines)
 
@@ -56,7 +101,7 @@ def table(results: Results) -> str:
 def verification_medians(results: Results) -> dict[int, dict[str, float]]:
     """The median CPU time of each product, by the number of active tokens."""
     return {
-        int(match[1]): {side: statistics.median(values) for side, values in row.items() if side != "baseline"}
+        int(match[1]): {side: statistics.median(row[side]) for side in NAMES if side in row}
         for measurement, row in results.items()
         if (match := VERIFICATION.fullmatch(measurement))
     }
@@ -67,7 +112,7 @@ def chart(groups: dict[int, dict[str, float]]) -> str:
     longest = max(value for group in groups.values() for value in group.values())
     y = 28
     shapes = [f'<text x="16" y="{y}" font-size="16" font-weight="bold">{title}</text>']
-    for count, group in groups.items():
+    for count, group in sorted(groups.items()):
         y += LINE_HEIGHT + 12
         shapes.append(f'<text x="16" y="{y}" font-weight="bold">{count:,} active token{"" if count == 1 else "s"}</text>')
         for side, value in group.items():
@@ -88,6 +133,9 @@ def main() -> None:
     results_path, chart_path = map(Path, sys.argv[1:])
     results = read(results_path)
     print(table(results))
+    for baseline in baselines(results):
+        print(f"\nCredence divided by {baseline} in the same round. Below 1 is better, except for a rate per second.\n")
+        print(ratio_table(results, baseline))
     print(f"\nThe value of each round is in {results_path}")
     if groups := verification_medians(results):
         chart_path.write_text(chart(groups), encoding="utf-8")

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Starts, queries and stops the processes of cluster/bench. This file is sourced.
-# A side is a column of the results: credence, baseline or one of the alternatives.
+# A side is a column of the results: credence, baseline1, baseline2 and so on, or one of the alternatives.
 # shellcheck disable=SC2034 # the other files read these variables
 
 declare -A pids=() url=() ports=() side_of=()

@@ -3,7 +3,7 @@
 
 # Stores the value of one round. A measurement ends with its unit.
 record() { # measurement side value
-    printf '%s\t%s\t%s\n' "$1" "$2" "$3" >>"$work/results.tsv"
+    printf '%s\t%s\t%s\n' "$1" "${heading[$2]-$2}" "$3" >>"$work/results.tsv"
     printf '%-10s %10s  %s\n' "$2" "$3" "$1"
 }
 
