@@ -32,9 +32,9 @@ start_aged_member() { # side key-count
     record "first start, $2 keys: s until the audit log is indexed" "$1" "$(divide $(($(microseconds) - began)) 1000000 1)"
 }
 
-record_everyday_operations() { # side key-count round
+record_everyday_operations() { # side key-count
     local operation unit value name="$1-aged-$2"
-    aged measure "$work/$name/credence.sock" "${pids[$name]}" "$3" "$1" >"$work/operations"
+    aged measure "$work/$name/credence.sock" "${pids[$name]}" "$round" "$1" >"$work/operations"
     while IFS=$'\t' read -r operation unit value; do
         record "$operation, $2 keys: $unit" "$1" "$value"
     done <"$work/operations"
@@ -50,20 +50,20 @@ record_csv_list() { # side key-count
 }
 
 row_aged() {
-    local count side round
-    for count in $((aged_key_count / 10)) "$aged_key_count"; do
+    local count side cases=()
+    local counts=($((aged_key_count / 10)) "$aged_key_count")
+    for count in "${counts[@]}"; do
         step "An aged cluster with $count keys"
         prepare_aged_data "$count"
-        for side in "${credence_sides[@]}"; do start_aged_member "$side" "$count"; done
-        for round in $(seq "$rounds"); do
-            for side in "${credence_sides[@]}"; do
-                record_everyday_operations "$side" "$count" "$round"
-                record_csv_list "$side" "$count"
-            done
+        for side in "${credence_sides[@]}"; do
+            start_aged_member "$side" "$count"
+            cases+=("record_everyday_operations $side $count" "record_csv_list $side $count")
         done
+    done
+    interleave "${cases[@]}"
+    for count in "${counts[@]}"; do
         for side in "${credence_sides[@]}"; do
             record "peak memory, $count keys: MiB" "$side" "$(awk '/^VmHWM:/ { printf "%.0f", $2 / 1024 }' "/proc/${pids[$side-aged-$count]}/status")"
         done
-        stop_servers
     done
 }

@@ -15,15 +15,11 @@ record_memory() { # measurement side name
 # ---------------------------------------------------------------- certificates
 
 # Each round revokes 20 certificates that are still valid.
-record_certificate_revocations() { # count
-    local side name
-    for _ in $(seq "$rounds"); do
-        for side in "${credence_sides[@]}"; do
-            name="$side-certificates"
-            record "revoking one of $1 certificates: ms" "$side" "$(head -n 20 "$work/$name.valid" | certificates time-revocations "$name")"
-            sed -i 1,20d "$work/$name.valid"
-        done
-    done
+record_certificate_revocations() { # side count
+    local taken name="$1-certificates-$2"
+    taken="$(head -n 20 "$work/$name.valid" | certificates time-revocations "$name")"
+    record "revoking one of $2 certificates: ms" "$1" "$taken"
+    sed -i 1,20d "$work/$name.valid"
 }
 
 # Revokes all certificates, and checks with OpenSSL that the cluster's CRL has the last one.
@@ -44,22 +40,25 @@ check_cluster_list() { # name
 }
 
 row_certificates() {
-    local side count issued=0
+    local side count name cases=()
+    local large="certificates-$certificate_count"
+    [ "$certificate_count" -ge $((200 * rounds)) ] || fail "$rounds rounds need CERTIFICATES=$((200 * rounds)) or more"
     step "$certificate_count client certificates"
-    for side in "${credence_sides[@]}"; do start_member "$side" "$side-certificates"; done
     for count in $((certificate_count / 10)) "$certificate_count"; do
         for side in "${credence_sides[@]}"; do
-            certificates issue "$side-certificates" $((issued + 1)) "$count" >>"$work/$side-certificates.valid"
+            name="$side-certificates-$count"
+            start_member "$side" "$name"
+            certificates issue "$name" 1 "$count" >"$work/$name.valid"
+            cases+=("record_certificate_revocations $side $count")
         done
-        issued="$count"
-        record_certificate_revocations "$count"
     done
+    interleave "${cases[@]}"
     for side in "${credence_sides[@]}"; do
-        for _ in 1 2 3; do fetch --unix-socket "$work/$side-certificates/credence.sock" --output /dev/null "http://localhost/1.0/certificates?recursion=1"; done
+        for _ in 1 2 3; do fetch --unix-socket "$work/$side-$large/credence.sock" --output /dev/null "http://localhost/1.0/certificates?recursion=1"; done
     done
     let_memory_settle
-    for side in "${credence_sides[@]}"; do record_memory "member after three lists of $certificate_count certificates" "$side" "$side-certificates"; done
-    check_cluster_list credence-certificates
+    for side in "${credence_sides[@]}"; do record_memory "member after three lists of $certificate_count certificates" "$side" "$side-$large"; done
+    check_cluster_list "credence-$large"
 }
 
 # ---------------------------------------------------------------- a CA's CRL

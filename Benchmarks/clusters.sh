@@ -43,13 +43,13 @@ leader_of() { cluster_status "$1" '.members[] | select(.leader) | .name'; } # cl
 # ---------------------------------------------------------------- changes
 
 # Hundreds of handshakes can take seconds. The warm-up keeps them out of the measurement for every side.
-warm_up_seconds() { say "$((1 + connections / 64))"; }
+warm_up_milliseconds() { say "$((250 + 16 * connections))"; }
 
 revoke_for_a_round() { # cluster
     local leader before ticks load_cpus="0-$((processors - 1))"
     leader="$(leader_of "$1")"
     before="$(revoked_count "$leader")" ticks="$(cpu_ticks "$1")"
-    WARM_UP="$(warm_up_seconds)" load revoke "$leader" --header "Authorization: Bearer $(cat "$work/${1}1.token")" \
+    WARM_UP="$(divide "$(warm_up_milliseconds)" 1000 3)" load revoke "$leader" --header "Authorization: Bearer $(cat "$work/${1}1.token")" \
         --header 'Content-Type: application/json' "${url[$leader]}/1.0/revocations"
     [ "$(revoked_count "$leader")" -ge "$((before + load_count))" ] || fail "$leader stores fewer revocations than it confirmed"
     change_cpu="$(cpu_per_change "$1" "$ticks" "$(($(revoked_count "$leader") - before))")"
@@ -63,7 +63,7 @@ put_for_a_round() {
     # A put of a 20-byte key and value, framed for gRPC.
     printf '\0\0\0\0\x2c\x0a\x14bench-0123456789-000\x12\x14bench-0123456789-000' >"$work/put"
     rm -f "$work/puts"
-    h2load --threads 1 --clients "$connections" --max-concurrent-streams 1 --warm-up-time "$(warm_up_seconds)" --duration "$seconds" --data "$work/put" \
+    h2load --threads 1 --clients "$connections" --max-concurrent-streams 1 --warm-up-time "$(warm_up_milliseconds)ms" --duration "$seconds" --data "$work/put" \
         --log-file "$work/puts" -H 'content-type: application/grpc' -H 'te: trailers' "${url[$leader]}/etcdserverpb.KV/Put" >"$work/h2load.log"
     # h2load logs the status 0 for each request that was still in flight when the round ended.
     [ "$(awk '$2 == 0' "$work/puts" | wc -l)" -le "$connections" ] || fail "etcd did not respond to every put"
@@ -87,6 +87,7 @@ cpu_per_change() { # cluster ticks-before changes
 }
 
 record_changes() { # side
+    if [ "$1" = etcd ]; then put_for_a_round; else revoke_for_a_round "$1-changes"; fi
     record "revocations, $connections concurrent: per second" "$1" "$load_rate"
     [ "$connections" = 1 ] || return 0
     record "revocations, 1 concurrent: median ms" "$1" "$(divide "$load_median" 1000 2)"
@@ -94,47 +95,50 @@ record_changes() { # side
 }
 
 row_changes() {
-    local side connections has_etcd=false
+    local side connections cases=()
     step "Revocations on three members, and puts on three etcd members, all with TLS and fsync"
-    for side in "${credence_sides[@]}"; do grow_cluster "$side" "$side-changes" 3; done
-    if start_etcd; then has_etcd=true; fi
-    for connections in $client_counts; do
-        for _ in $(seq "$rounds"); do
-            for side in "${credence_sides[@]}"; do
-                revoke_for_a_round "$side-changes"
-                record_changes "$side"
-            done
-            if $has_etcd; then
-                put_for_a_round
-                record_changes etcd
-            fi
-        done
+    for side in "${credence_sides[@]}"; do
+        grow_cluster "$side" "$side-changes" 3
+        cases+=("record_changes $side")
     done
+    if start_etcd; then cases+=("record_changes etcd"); fi
+    # The sides are compared, and the numbers of clients are not. Many clients leave background work that would disturb a single one.
+    for connections in $client_counts; do interleave "${cases[@]}"; done
 }
 
 # ---------------------------------------------------------------- members
 
-# Records the CPU use of the leader, and the median of the other members. All sides are measured at the same time.
-record_idle_costs() { # count
-    local side number leader readers=() members
-    for side in "${credence_sides[@]}"; do
-        leader="$(leader_of "$side-m")"
-        members=("${pids[$leader]}")
-        for number in $(seq "$1"); do [ "$side-m$number" = "$leader" ] || members+=("${pids[$side-m$number]}"); done
-        python3 Benchmarks/processor_shares.py "$idle_seconds" "${members[@]}" >"$work/$side.shares" &
-        readers+=($!)
+# Writes the CPU use of the leader, and then that of each other member.
+measure_idle_cluster() { # cluster count
+    local number leader members
+    leader="$(leader_of "$1")"
+    members=("${pids[$leader]}")
+    for number in $(seq "$2"); do [ "$1$number" = "$leader" ] || members+=("${pids[$1$number]}"); done
+    python3 Benchmarks/processor_shares.py "$idle_seconds" "${members[@]}" >"$work/$1.shares"
+}
+
+# Records the CPU use of the leader, and the median of the other members. All clusters are measured at the same time.
+record_idle_costs() { # count...
+    local count side reader readers=()
+    for count in "$@"; do
+        for side in "${credence_sides[@]}"; do
+            measure_idle_cluster "$side-$count-m" "$count" &
+            readers+=($!)
+        done
     done
-    wait "${readers[@]}"
-    for side in "${credence_sides[@]}"; do
-        record "$1 idle members: % of a core on the leader" "$side" "$(head -n 1 "$work/$side.shares")"
-        record "$1 idle members: % of a core on another member" "$side" "$(tail -n +2 "$work/$side.shares" | median)"
+    for reader in "${readers[@]}"; do wait "$reader"; done
+    for count in "$@"; do
+        for side in "${credence_sides[@]}"; do
+            record "$count idle members: % of a core on the leader" "$side" "$(head -n 1 "$work/$side-$count-m.shares")"
+            record "$count idle members: % of a core on another member" "$side" "$(tail -n +2 "$work/$side-$count-m.shares" | median)"
+        done
     done
 }
 
 record_propagation() { # side count
     local number sockets=() leader since_response since_request leader_cpu everywhere
-    for number in $(seq "$2"); do sockets+=("$work/$1-m$number/credence.sock"); done
-    leader="$(leader_of "$1-m")"
+    for number in $(seq "$2"); do sockets+=("$work/$1-$2-m$number/credence.sock"); done
+    leader="$(leader_of "$1-$2-m")"
     python3 -B Benchmarks/last_refusal.py "${pids[$leader]}" "$work/$leader/credence.sock" "${sockets[@]}" >"$work/times"
     read -r since_response since_request leader_cpu everywhere <"$work/times"
     record "$2 members: ms from the request until all reject the token" "$1" "$since_request"
@@ -144,7 +148,8 @@ record_propagation() { # side count
 }
 
 row_members() {
-    local count side needed
+    local count side needed counts=()
+    local cases=()
     # The script that polls the members has a connection to each.
     ulimit -n "$(ulimit -Hn)"
     for count in $member_counts; do
@@ -155,12 +160,14 @@ row_members() {
             continue
         fi
         step "$count members on this machine"
-        for side in "${credence_sides[@]}"; do grow_cluster "$side" "$side-m" "$count"; done
-        # The work that follows a join must not count as idle cost.
-        sleep "$idle_seconds"
-        record_idle_costs "$count"
-        for _ in $(seq "$rounds"); do
-            for side in "${credence_sides[@]}"; do record_propagation "$side" "$count"; done
+        counts+=("$count")
+        for side in "${credence_sides[@]}"; do
+            grow_cluster "$side" "$side-$count-m" "$count"
+            cases+=("record_propagation $side $count")
         done
     done
+    # The work that follows a join must not count as idle cost.
+    sleep "$idle_seconds"
+    record_idle_costs "${counts[@]}"
+    interleave "${cases[@]}"
 }

@@ -73,9 +73,9 @@ record_request_time() { # name count what curl-argument...
     record "$3, $2 keys: ms" credence "$(divide "$taken" 0.001 1)"
 }
 
-record_lookups() { # name count round
+record_lookups() { # name count
     local number
-    number="$(printf '%07d' $(($2 - $3)))"
+    number="$(printf '%07d' $(($2 - round)))"
     record_request_time "$1" "$2" "list a page of 100" "http://localhost/1.0/tokens?limit=100&order=newest"
     record_request_time "$1" "$2" "look up a name" "http://localhost/1.0/tokens?name_or_id=key-$number"
     record_request_time "$1" "$2" "look up a subject" "http://localhost/1.0/tokens?subject=customer/$number"
@@ -132,13 +132,20 @@ look_up_in_postgresql() {
     load_cpu="$(divide "$((($(database_ticks) - before) * 1000000 / $(getconf CLK_TCK)))" "$count" 1)"
 }
 
+record_key_verification() { # side
+    if [ "$1" = postgresql ]; then look_up_in_postgresql; else present "$1-keys1" "$verify_path" "$work/keys.present" "$key_count"; fi
+    record "verifying a random one of $key_count keys: CPU µs per request" "$1" "$load_cpu"
+}
+
 row_keys() {
-    local round began side name has_postgresql=false small=$((key_count / 10)) measurement="verifying a random one of $key_count keys: CPU µs per request"
+    local round began side name small=$((key_count / 10))
+    local cases=()
     step "$key_count API keys"
     write_keys "$key_count"
     for side in "${credence_sides[@]}"; do record_import "$side"; done
-    start_member credence keys-small
+    start_member credence keys-small --request-loops 1
     import_keys keys-small "$small"
+    taskset --all-tasks --pid --cpu-list "$server_cpus" "${pids[keys-small]}" >/dev/null
     for round in $(seq "$rounds"); do
         for side in "${credence_sides[@]}"; do
             name="$side-keys1"
@@ -151,19 +158,8 @@ row_keys() {
             expect_status 401 "$name" "an unknown key" --header "Authorization: Bearer acme_$(printf '%032d' 0)" "${url[$name]}$verify_path"
         done
     done
-    if start_postgresql; then has_postgresql=true; fi
-    for round in $(seq "$rounds"); do
-        for side in "${credence_sides[@]}"; do
-            present "$side-keys1" "$verify_path" "$work/keys.present" "$key_count"
-            record "$measurement" "$side" "$load_cpu"
-        done
-        if $has_postgresql; then
-            look_up_in_postgresql
-            record "$measurement" postgresql "$load_cpu"
-        fi
-    done
-    for round in $(seq "$rounds"); do
-        record_lookups keys-small "$small" "$round"
-        record_lookups credence-keys1 "$key_count" "$round"
-    done
+    for side in "${credence_sides[@]}"; do cases+=("record_key_verification $side"); done
+    if start_postgresql; then cases+=("record_key_verification postgresql"); fi
+    interleave "${cases[@]}"
+    interleave "record_lookups keys-small $small" "record_lookups credence-keys1 $key_count"
 }

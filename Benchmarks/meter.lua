@@ -3,7 +3,8 @@
 --     result COUNT REQUESTS_PER_SECOND SERVER_CPU_MICROSECONDS_PER_REQUEST MEDIAN_MICROSECONDS P99_MICROSECONDS
 --
 -- The run counts for DURATION seconds after WARM_UP seconds, which keeps the handshakes out. If COUNT is set, it ends after that many
--- responses instead. SERVER_PID names the process whose CPU time is read. The latencies are valid only with one connection.
+-- responses instead, which follow WARM_UP_COUNT uncounted ones.
+-- SERVER_PID names the process whose CPU time is read. The latencies are valid only with one connection.
 local ffi = require("ffi")
 ffi.cdef("int clock_gettime(int clock, long *time); int clock_getcpuclockid(int pid, int *clock);")
 
@@ -19,6 +20,7 @@ end
 local count_max, duration = tonumber(os.getenv("COUNT") or ""), tonumber(os.getenv("DURATION"))
 local connections = tonumber(os.getenv("CONNECTIONS"))
 local counts_from = seconds_of(MONOTONIC) + (count_max and 0 or tonumber(os.getenv("WARM_UP")))
+local warm_up_left = tonumber(os.getenv("WARM_UP_COUNT") or "0")
 local began, server_began, sent_at
 local latencies, unanswered = {}, 0
 local meter = {}
@@ -38,6 +40,10 @@ function meter.received()
   local now = seconds_of(MONOTONIC)
   unanswered = unanswered - 1
   if now < counts_from then return end
+  if warm_up_left > 0 then
+    warm_up_left = warm_up_left - 1
+    return
+  end
   if not began then
     began, server_began = now, seconds_of(server_clock[0])
     return

@@ -33,7 +33,8 @@ def read(path: Path) -> Results:
     for line in path.read_text(encoding="utf-8").splitlines():
         measurement, side, value = line.split("\t")
         results.setdefault(measurement, {}).setdefault(side, []).append(float(value))
-    return results
+    # The cases of a round are recorded in random order.
+    return dict(sorted(results.items()))
 
 
 def number(value: float) -> str:

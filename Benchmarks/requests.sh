@@ -12,6 +12,16 @@ present_each() { # name path credentials first count
     FIRST_LINE="$4" COUNT="$(($5 - $4 + 2 * connections))" present "$1" "$2" "$3" "$5"
 }
 
+# These requests cover the handshakes, and the credentials that were in flight when the previous round ended.
+first_uses_uncounted=$((4 * connections))
+
+# Presents this round's share of the credentials, so that the server has seen all of them after the last round.
+present_new() { # name path credentials count
+    local first=$(($4 * (round - 1) / rounds))
+    local end=$(($4 * round / rounds))
+    FIRST_LINE="$first" WARM_UP_COUNT="$first_uses_uncounted" COUNT="$((end - first - first_uses_uncounted))" present "$@"
+}
+
 issue_in_vault() { # type credentials
     CREDENTIALS="$2" TOKEN='"client_token":"([^"]+)"' OWNER="$vault_owner_pattern" \
         BODY='{"type":"'"$1"'","policies":["default"],"ttl":"1h","meta":{"user":"USER"}}' \
@@ -20,18 +30,31 @@ issue_in_vault() { # type credentials
 
 # ---------------------------------------------------------------- verify
 
-# Presents the new tokens once, unless the member has no cache that can hold them.
-warm_signature_cache() { # side first count
-    local before entries
-    entries="$(metric "$1" credence_signature_cache_entries)"
-    [ -n "$entries" ] && [ "$3" -gt 1 ] || return 0
-    say "Presenting $(($3 - $2)) new tokens to $1"
-    before="$(resident_kibibytes "$1")"
-    present_each "$1" "$verify_path" "$tokens" "$2" "$3"
-    record "first use of a token, up to $3 active: CPU µs per request" "$1" "$load_cpu"
-    record "signature cache, $3 active: bytes per token" "$1" \
-        "$(divide "$(metric "$1" credence_signature_cache_bytes)" "$(metric "$1" credence_signature_cache_entries)" 1)"
-    record "growth of the process, $2 to $3 active: bytes per token" "$1" "$(divide $((($(resident_kibibytes "$1") - before) * 1024)) $(($3 - $2)) 1)"
+record_first_use() { # side count
+    present_new "$1" "$verify_path" "$tokens" "$2"
+    record "first use of a token: CPU µs per request" "$1" "$load_cpu"
+}
+
+warm_signature_caches() { # count
+    local side entries cases=()
+    local -A before
+    if [ "$(($1 / rounds))" -le "$((2 * first_uses_uncounted))" ]; then
+        cannot "the first use of a token, because TOKENS is too small for $rounds rounds"
+        for side in "${credence_sides[@]}"; do present_each "$side" "$verify_path" "$tokens" 0 "$1"; done
+        return 0
+    fi
+    for side in "${credence_sides[@]}"; do
+        before[$side]="$(resident_kibibytes "$side")"
+        cases+=("record_first_use $side $1")
+    done
+    interleave "${cases[@]}"
+    for side in "${credence_sides[@]}"; do
+        entries="$(metric "$side" credence_signature_cache_entries)"
+        [ -n "$entries" ] || continue
+        record "signature cache, $1 active: entries" "$side" "$entries"
+        record "signature cache, $1 active: bytes per token" "$side" "$(divide "$(metric "$side" credence_signature_cache_bytes)" "$entries" 1)"
+        record "growth of the process, $1 active: bytes per token" "$side" "$(divide $((($(resident_kibibytes "$side") - before[$side]) * 1024)) "$1" 1)"
+    done
 }
 
 # Service tokens are the ones that Vault can revoke. Each batch is created into a file of its own, and is then appended.
@@ -41,8 +64,18 @@ add_vault_tokens() { # first count
     awk '{ printf "%-200s\n", $0 }' "$work/vault.new" >>"$work/vault.tokens"
 }
 
+record_verification() { # side count
+    if [ "$1" = vault ]; then
+        OWNER="$vault_owner_pattern" present vault /v1/auth/token/lookup-self "$work/vault.tokens" "$2"
+    else
+        present "$1" "$verify_path" "$tokens" "$2"
+    fi
+    record "verification, $2 active: CPU µs per request" "$1" "$load_cpu"
+}
+
 row_verify() {
     local side sides=("${credence_sides[@]}") count previous=0 has_vault=false
+    local cases=()
     need_tokens "$(largest_token_count)"
     step "Verification over TLS 1.3 with $connections connections"
     for side in "${credence_sides[@]}"; do start_pinned_member "$side" "$side"; done
@@ -54,25 +87,18 @@ row_verify() {
         expect_status 403 vault "an unknown token" --header "Authorization: Bearer hvs.unknown" "${url[vault]}/v1/auth/token/lookup-self"
     fi
     for count in $(tr -s ' ' '\n' <<<"$token_counts" | sort -nu); do
-        if $has_vault && [ "$count" -gt "$vault_tokens_max" ]; then
-            cannot "Vault with $count or more active tokens, because VAULT_TOKENS_MAX is $vault_tokens_max"
-            stop_server vault
-            has_vault=false
+        for side in "${sides[@]}"; do cases+=("record_verification $side $count"); done
+        $has_vault || continue
+        if [ "$count" -gt "$vault_tokens_max" ]; then
+            cannot "Vault with $count active tokens, because VAULT_TOKENS_MAX is $vault_tokens_max"
+            continue
         fi
-        if $has_vault; then add_vault_tokens "$previous" "$count"; fi
-        for side in "${credence_sides[@]}"; do warm_signature_cache "$side" "$previous" "$count"; done
-        for _ in $(seq "$rounds"); do
-            for side in "${sides[@]}"; do
-                present "$side" "$verify_path" "$tokens" "$count"
-                record "verification, $count active: CPU µs per request" "$side" "$load_cpu"
-            done
-            if $has_vault; then
-                OWNER="$vault_owner_pattern" present vault /v1/auth/token/lookup-self "$work/vault.tokens" "$count"
-                record "verification, $count active: CPU µs per request" vault "$load_cpu"
-            fi
-        done
+        add_vault_tokens "$previous" "$count"
+        cases+=("record_verification vault $count")
         previous="$count"
     done
+    warm_signature_caches "$(largest_token_count)"
+    interleave "${cases[@]}"
 }
 
 # ---------------------------------------------------------------- certificate
@@ -93,8 +119,18 @@ issue_certificate() { # name
 
 certificate_header() { say ":$(openssl x509 -in "$1" -outform DER | base64 --wrap 0):"; } # file
 
+record_loopback_token() { # side
+    present "$1-certificate" /auth/verify "$tokens" 1
+    record "cached token over plain HTTP: CPU µs per request" "$1" "$load_cpu"
+}
+
+record_trusted_certificate() { # side
+    HEADER=Client-Cert present "$1-certificate" "$certificate_path" "$work/$1-certificate.certificates" 1
+    record "cached certificate over plain HTTP: CPU µs per request" "$1" "$load_cpu"
+}
+
 row_certificate() {
-    local side name
+    local side name cases=()
     need_tokens 1
     need_server_certificate
     step "A cached certificate and a cached token on the loopback listener, with $connections connections"
@@ -104,18 +140,14 @@ row_certificate() {
         start_pinned_member "$side" "$name" --listen-loopback "${ports[$name-loopback]}"
         url["$name"]="http://127.0.0.1:${ports[$name-loopback]}"
         check_rejections "$name" "${url[$name]}$verify_path"
-        issue_certificate "$name" || cannot "$side does not accept a certificate at $certificate_path"
+        cases+=("record_loopback_token $side")
+        if issue_certificate "$name"; then
+            cases+=("record_trusted_certificate $side")
+        else
+            cannot "$side does not accept a certificate at $certificate_path"
+        fi
     done
-    for _ in $(seq "$rounds"); do
-        for side in "${credence_sides[@]}"; do
-            name="$side-certificate"
-            present "$name" /auth/verify "$tokens" 1
-            record "cached token over plain HTTP: CPU µs per request" "$side" "$load_cpu"
-            [ -e "$work/$name.certificates" ] || continue
-            HEADER=Client-Cert present "$name" "$certificate_path" "$work/$name.certificates" 1
-            record "cached certificate over plain HTTP: CPU µs per request" "$side" "$load_cpu"
-        done
-    done
+    interleave "${cases[@]}"
 }
 
 # ---------------------------------------------------------------- issue
@@ -127,28 +159,35 @@ check_issued() { # name path
     present_each "$1" "$2" "$work/issued" 0 "$((load_count < issued_checked_max ? load_count : issued_checked_max))"
 }
 
+issue_measurement="issuing a token: CPU µs per request"
+
+record_issuing() { # side
+    local name="$1-issue"
+    CREDENTIALS="$work/issued" TOKEN='"token":"([^"]+)"' OWNER='"id":"([^"]+)"' \
+        BODY='{"subject":"USER","scopes":["'"$scope"'"],"audience":["'"$audience"'"],"expires_in":3600}' \
+        load issue "$name" --header "Authorization: Bearer $(cat "$work/$name.token")" --header 'Content-Type: application/json' "${url[$name]}/1.0/tokens"
+    record "$issue_measurement" "$1" "$load_cpu"
+    OWNER=X-Auth-Token-Id check_issued "$name" "$verify_path"
+}
+
+record_issuing_in_vault() {
+    issue_in_vault batch "$work/issued"
+    record "$issue_measurement" vault "$load_cpu"
+    OWNER="$vault_owner_pattern" check_issued vault /v1/auth/token/lookup-self
+}
+
+record_signature() { record "an ES256 signature alone: CPU µs" openssl "$(signature_microseconds)"; }
+
 row_issue() {
-    local side name has_vault=false measurement="issuing a token: CPU µs per request"
+    local side cases=(record_signature)
     need_tokens 1
     step "Issuing tokens over TLS 1.3 with $connections connections"
-    for side in "${credence_sides[@]}"; do start_pinned_member "$side" "$side-issue"; done
-    if start_vault; then has_vault=true; fi
-    for _ in $(seq "$rounds"); do
-        for side in "${credence_sides[@]}"; do
-            name="$side-issue"
-            CREDENTIALS="$work/issued" TOKEN='"token":"([^"]+)"' OWNER='"id":"([^"]+)"' \
-                BODY='{"subject":"USER","scopes":["'"$scope"'"],"audience":["'"$audience"'"],"expires_in":3600}' \
-                load issue "$name" --header "Authorization: Bearer $(cat "$work/$name.token")" --header 'Content-Type: application/json' "${url[$name]}/1.0/tokens"
-            record "$measurement" "$side" "$load_cpu"
-            OWNER=X-Auth-Token-Id check_issued "$name" "$verify_path"
-        done
-        if $has_vault; then
-            issue_in_vault batch "$work/issued"
-            record "$measurement" vault "$load_cpu"
-            OWNER="$vault_owner_pattern" check_issued vault /v1/auth/token/lookup-self
-        fi
-        record "an ES256 signature alone: CPU µs" openssl "$(signature_microseconds)"
+    for side in "${credence_sides[@]}"; do
+        start_pinned_member "$side" "$side-issue"
+        cases+=("record_issuing $side")
     done
+    if start_vault; then cases+=(record_issuing_in_vault); fi
+    interleave "${cases[@]}"
 }
 
 signature_microseconds() {
@@ -185,7 +224,9 @@ start_verifier() { # side name
 }
 
 row_nginx() {
-    local side connections=1 alone
+    local side connections=1 round
+    local cases=("record_latency nginx")
+    local -A medians
     install_program nginx-light nginx || { cannot "nginx is not installed" && return 0; }
     need_tokens "$nginx_tokens"
     step "Latency through nginx on one connection, with and without a local verifier"
@@ -196,20 +237,23 @@ row_nginx() {
         start_proxy "$side-nginx" "${ports[$side-verifier]}" ''
         check_rejections "$side-nginx" "${url[$side-nginx]}/"
         present_each "$side-nginx" / "$tokens" 0 "$nginx_tokens"
+        cases+=("record_latency $side")
     done
-    for _ in $(seq "$rounds"); do
-        OWNER='' present nginx / "$tokens" "$nginx_tokens"
-        alone="$load_median"
-        record_latency nginx
+    interleave "${cases[@]}"
+    for round in $(seq "$rounds"); do
         for side in "${credence_sides[@]}"; do
-            present "$side-nginx" / "$tokens" "$nginx_tokens"
-            record_latency "$side"
-            record "latency that verification adds to the median: µs" "$side" "$((load_median - alone))"
+            record "latency that verification adds to the median: µs" "$side" "$((${medians[$side $round]} - ${medians[nginx $round]}))"
         done
     done
 }
 
 record_latency() { # side
+    if [ "$1" = nginx ]; then
+        OWNER='' present nginx / "$tokens" "$nginx_tokens"
+    else
+        present "$1-nginx" / "$tokens" "$nginx_tokens"
+    fi
+    medians["$1 $round"]="$load_median"
     record "request through nginx: median µs" "$1" "$load_median"
     record "request through nginx: 99th percentile µs" "$1" "$load_p99"
 }

@@ -23,6 +23,8 @@ stop_server() { # name
     [ -n "$pid" ] || return 0
     unset "pids[$1]"
     kill -TERM "$pid" 2>/dev/null || true
+    # A suspended process would never handle the signal.
+    kill -CONT "$pid" 2>/dev/null || true
     wait "$pid" 2>/dev/null || true
 }
 
@@ -107,7 +109,7 @@ resident_kibibytes() { # name
 # Runs a wrk script against a server. Sets load_count, load_rate, load_cpu, load_median and load_p99, as meter.lua describes them.
 # The settings of the script are passed in the environment.
 load() { # script name wrk-argument...
-    local warm_up="${WARM_UP:-0.5}" report
+    local warm_up="${WARM_UP:-0.25}" report
     report="$(SERVER_PID="${pids[$2]}" DURATION="$seconds" WARM_UP="$warm_up" CONNECTIONS="$connections" SEED="$((SRANDOM >> 1))" \
         taskset -c "$load_cpus" wrk --threads 1 --connections "$connections" --duration "$((seconds + 60 + ${COUNT:-0} / 100))s" \
         --script "Benchmarks/$1.lua" "${@:3}")" || fail "$2 gave a wrong response; the reason is above"

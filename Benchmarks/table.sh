@@ -7,6 +7,19 @@ record() { # measurement side value
     printf '%-10s %10s  %s\n' "$2" "$3" "$1"
 }
 
+# Runs every case once in each round, so that a drift in the machine's speed affects all of them alike. The order is random, so that no
+# case always follows the background work of the same server. A case is a command whose words have no spaces. It can read $round.
+interleave() { # case...
+    local round order entry words
+    for round in $(seq "$rounds"); do
+        mapfile -t order < <(shuf --echo "$@")
+        for entry in "${order[@]}"; do
+            read -r -a words <<<"$entry"
+            "${words[@]}"
+        done
+    done
+}
+
 cannot() { # reason
     say "NOT MEASURED: $*" | tee --append "$work/notes"
 }
