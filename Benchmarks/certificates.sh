@@ -2,7 +2,7 @@
 # The benchmarks of many client certificates, and of a CA's large CRL. This file is sourced.
 
 certificates() { # command name argument...
-    python3 -B Benchmarks/certificates.py "$1" "$work/$2/credence.sock" "${@:3}"
+    run_with_cryptography Benchmarks/certificates.py "$1" "$work/$2/credence.sock" "${@:3}"
 }
 
 # Long enough for a member to return its free memory.
@@ -63,6 +63,13 @@ row_certificates() {
 
 # ---------------------------------------------------------------- a CA's CRL
 
+# Writes the CA office.crt, and its CRLs from 0.crl on.
+make_authority() { # refresh-count
+    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=office -addext keyUsage=critical,keyCertSign,cRLSign \
+        -keyout "$work/office.key" -out "$work/office.crt" 2>/dev/null
+    run_with_cryptography Benchmarks/certificates.py write-lists "$work" "$serial_count" "$1"
+}
+
 import_list() { # name number
     local entries
     entries="$(ask_member "$1" authority import-crl office "$work/$2.crl" --format json | jq .entries)"
@@ -78,9 +85,7 @@ row_crl() {
     local side name number what="$refresh_count refreshes of $serial_count serial numbers"
     local -A kibibytes ticks
     step "A CRL with $serial_count serial numbers"
-    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=office -addext keyUsage=critical,keyCertSign,cRLSign \
-        -keyout "$work/office.key" -out "$work/office.crt" 2>/dev/null
-    python3 -B Benchmarks/certificates.py write-lists "$work" "$serial_count" "$refresh_count"
+    make_authority "$refresh_count"
     for side in "${credence_sides[@]}"; do
         name="$side-crl"
         start_member "$side" "$name"

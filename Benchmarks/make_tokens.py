@@ -48,4 +48,5 @@ def main() -> None:
         sys.stdout.buffer.write(b"%s Bearer %s.%s\n" % (subject, signed, signature))
 
 
-main()
+if __name__ == "__main__":
+    main()

@@ -98,6 +98,11 @@ row_verify() {
         previous="$count"
     done
     warm_signature_caches "$(largest_token_count)"
+    make_client_tokens
+    for side in "${credence_sides[@]}"; do
+        trust_client "$side"
+        cases+=("record_client_tokens $side")
+    done
     interleave "${cases[@]}"
 }
 
@@ -111,13 +116,41 @@ issue_certificate() { # name
     ask_member "$1" trust issue --name bench --out "$work/$1-client" --restricted --projects plant >/dev/null 2>&1
     header="$(certificate_header "$work/$1-client.crt")"
     subject="$(fetch --header "Client-Cert: $header" --output /dev/null --write-out '%header{x-auth-subject}' "${url[$1]}$certificate_path")" || return 1
-    fingerprint="$(openssl x509 -in "$work/$1-client.crt" -outform DER | sha256sum | cut -d ' ' -f 1)"
+    fingerprint="$(fingerprint_of "$work/$1-client.crt")"
     [ "$subject" = "$fingerprint" ] || fail "$1 named the subject '$subject' for the certificate $fingerprint"
     expect_status '40[13]' "$1" "an untrusted certificate" --header "Client-Cert: $(certificate_header "$work/server.crt")" "${url[$1]}$certificate_path"
     say "$fingerprint $header" >"$work/$1.certificates"
 }
 
+fingerprint_of() { openssl x509 -in "$1" -outform DER | sha256sum | cut -d ' ' -f 1; } # file
+
 certificate_header() { say ":$(openssl x509 -in "$1" -outform DER | base64 --wrap 0):"; } # file
+
+sign_office_client() { # name serial-number
+    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$1" -CA "$work/office.crt" -CAkey "$work/office.key" \
+        -set_serial "$2" -addext basicConstraints=CA:FALSE -addext extendedKeyUsage=clientAuth -keyout "$work/$1.key" -out "$work/$1.crt" 2>/dev/null
+}
+
+# Writes a CA with a large CRL, one certificate that the CRL lists, and one that it does not list.
+make_office_clients() {
+    local listed
+    make_authority 0
+    listed="$(openssl crl -inform DER -in "$work/0.crl" -noout -text | awk '/Serial Number:/ { last = $3 } END { print last }')"
+    sign_office_client listed "0x$listed"
+    sign_office_client unlisted "0x5$(openssl rand -hex 15)0"
+    say "$(fingerprint_of "$work/unlisted.crt") $(certificate_header "$work/unlisted.crt")" >"$work/office.certificates"
+}
+
+trust_office() { # name
+    ask_member "$1" authority add "$work/office.crt" --restricted --projects plant >/dev/null
+    import_list "$1" 0
+    expect_status '40[13]' "$1" "a certificate in the CRL" --header "Client-Cert: $(certificate_header "$work/listed.crt")" "${url[$1]}$certificate_path"
+}
+
+record_office_certificate() { # side
+    HEADER=Client-Cert present "$1-certificate" "$certificate_path" "$work/office.certificates" 1
+    record "cached certificate of a CA with $serial_count serial numbers in its CRL: CPU µs per request" "$1" "$load_cpu"
+}
 
 record_loopback_token() { # side
     present "$1-certificate" /auth/verify "$tokens" 1
@@ -133,7 +166,8 @@ row_certificate() {
     local side name cases=()
     need_tokens 1
     need_server_certificate
-    step "A cached certificate and a cached token on the loopback listener, with $connections connections"
+    make_office_clients
+    step "Cached certificates and a cached token on the loopback listener, with $connections connections"
     for side in "${credence_sides[@]}"; do
         name="$side-certificate"
         assign_ports "$name-loopback"
@@ -142,7 +176,8 @@ row_certificate() {
         check_rejections "$name" "${url[$name]}$verify_path"
         cases+=("record_loopback_token $side")
         if issue_certificate "$name"; then
-            cases+=("record_trusted_certificate $side")
+            trust_office "$name"
+            cases+=("record_trusted_certificate $side" "record_office_certificate $side")
         else
             cannot "$side does not accept a certificate at $certificate_path"
         fi

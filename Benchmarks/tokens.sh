@@ -26,10 +26,14 @@ need_tokens() { # count
 }
 
 make_tokens() { # audience scope first count
+    run_with_cryptography Benchmarks/make_tokens.py "$signing_key" "$issuer" "$@"
+}
+
+run_with_cryptography() { # script argument...
     local python=python3
     # Debian's package serves only Debian's interpreter, which may not be the first on the PATH.
     python3 -c 'import cryptography' 2>/dev/null || python=/usr/bin/python3
-    "$python" Benchmarks/make_tokens.py "$signing_key" "$issuer" "$@"
+    "$python" -B "$@"
 }
 
 largest_token_count() { tr -s ' ' '\n' <<<"$token_counts" | sort -n | tail -n 1; }
