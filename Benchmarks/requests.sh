@@ -233,10 +233,11 @@ signature_microseconds() {
 
 nginx_tokens=1000
 
-# The example configuration, without an access log and without a limit on the requests of a connection.
+# The example configuration for the prepared tokens, without an access log and without a limit on the requests of a connection.
 start_proxy() { # name member-port sed-script
     assign_ports "$1"
     start_nginx "$1" < <(sed -e "s/127.0.0.1:8080/127.0.0.1:${ports[$1]}/; s/127.0.0.1:9000/127.0.0.1:${ports[application]}/; s/:8451/:$2/" \
+        -e "s|scope=[^&]*&audience=[^&;]*|scope=$scope\&audience=$audience|" \
         -e 's/access_log access.log;/access_log off; keepalive_requests 1000000000;/' -e "$3" cluster/proxies/nginx.conf)
 }
 
