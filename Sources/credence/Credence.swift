@@ -7,9 +7,13 @@ struct Credence: Noun {
         commandName: "credence",
         abstract: "A clustered auth store that issues, verifies and revokes API keys, JWTs and client certificates.",
         discussion: """
+            To try Credence without any setup, run `credence serve --dev`.
+
             Examples:
+              credence serve --dev
               credence init
-              credence token create --subject alice --scope orders:read
+              credence token create --subject customer/42 --scope orders:read \\
+                --audience api.example
               credence cluster status
               credence doctor
             """,

@@ -54,6 +54,23 @@ struct HelpTests {
         for command in CommandDescription.root.subcommands { #expect(all.contains("\n  \(command.name)")) }
     }
 
+    @Test("the first example starts a development server")
+    func firstExample() {
+        #expect(Self.examples(of: .root).first.map(Self.words) == ["credence", "serve", "--dev"])
+    }
+
+    @Test("the examples of tokens and roles use the subject, scopes and audience of the manual")
+    func runningExample() {
+        let prefixes = ["--subject": "customer/", "--scope": "orders:", "--audience": "api.example"]
+        let nouns = CommandDescription.root.subcommands.filter { ["token", "role"].contains($0.name) }
+        for line in ([.root] + nouns.flatMap(\.verbs)).flatMap(Self.examples) {
+            let words = Self.words(of: line)
+            for (option, value) in zip(words, words.dropFirst()) {
+                #expect(value.hasPrefix(prefixes[option] ?? ""), "\(line)")
+            }
+        }
+    }
+
     @Test("every example parses as a command")
     func examplesParse() throws {
         let root: CommandDescription = .root

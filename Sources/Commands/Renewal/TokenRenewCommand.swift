@@ -17,7 +17,7 @@ struct TokenRenewCommand: Verb {
 
             Example:
               credence token renew --remote prod --secret-file billing.client \\
-                --audience invoices --out billing.token
+                --audience api.example --out billing.token
             """)
     @Option(help: "File that holds the token. An existing file keeps its owner, mode and ACL.", completion: .file())
     var out: String

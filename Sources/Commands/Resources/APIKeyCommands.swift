@@ -46,7 +46,7 @@ extension TokenCommand {
                 Each option replaces the current value. The command returns when every member enforces the change.
 
                 Example:
-                  credence token edit orders-42 --scope orders,reports
+                  credence token edit orders-42 --scope orders:read,orders:write
                 """)
 
         @Argument(help: ArgumentHelp(StoredTokenArgument.help), completion: Completion.names("tokens")) var id: String

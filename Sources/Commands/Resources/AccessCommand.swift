@@ -22,7 +22,7 @@ extension AccessCommand {
                 Unnamed tokens without the admin scope are not stored, so they do not appear here. `credence revoke` revokes them too.
 
                 Example:
-                    credence access list alice
+                  credence access list customer/42
                 """)
         @Argument(help: AccessCommand.holderHelp, completion: Completion.names("certificates")) var holder: String
         @Option(help: "Omit what the owner issued before this time: a timestamp, a date, or a duration such as 2d.")

@@ -145,8 +145,8 @@ extension ClusterCommand {
             abstract: "Re-encrypt all cluster secrets with a new key that only current members receive.",
             discussion: """
                 Run this after removing a member whose disk may be compromised. That disk cannot decrypt \
-                anything that is encrypted from now on. It still contains the existing signing keys, so also \
-                replace them with `credence key rotate` and `credence revoke`.
+                anything that is encrypted from now on. It still contains the existing signing keys and the \
+                key of the cluster CA. To replace those as well, run `credence cluster rotate-secrets` instead.
                 """)
         @OptionGroup var connection: ConnectionOptions
 

@@ -22,7 +22,7 @@ extension IssuerCommand {
                     kubernetes.io/serviceaccount/name=deployer. The claims scope and scp are compared word by word.
 
                     Example:
-                      credence issuer rule add github --scope deploy \\
+                      credence issuer rule add github --scope orders:read \\
                         --match repository=org/app --match 'ref=refs/heads/*'
                     """)
             @Argument(help: "Name of the issuer.", completion: Completion.names("issuers")) var issuer: String

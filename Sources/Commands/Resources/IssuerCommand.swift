@@ -26,7 +26,8 @@ extension IssuerCommand {
                 Example:
                   credence issuer add github --audience credence.example \\
                     --issuer https://token.actions.githubusercontent.com
-                  credence issuer rule add github --match repository=org/app --scope deploy
+                  credence issuer rule add github --match repository=org/app \\
+                    --scope orders:read
                 """)
         @Argument(help: "Name for the issuer. The subjects of its tokens become NAME:SUBJECT.") var name: String
         @Option(help: "Issuer URL, exactly as it appears in the iss claim of its tokens.") var issuer: String

@@ -16,7 +16,7 @@ struct RevokeCommand: Noun {
             If it equals a subcommand, put -- before it. See `credence revoke credential --help` for all options.
 
             Example:
-              credence revoke alice --with-descendants --since 2d
+              credence revoke customer/42 --with-descendants --since 2d
             """,
         subcommands: [
             RevokeCredentialCommand.self, RevocationCommand.List.self, Undo.self, Tokens.self, Everything.self,

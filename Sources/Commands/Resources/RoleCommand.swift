@@ -82,8 +82,8 @@ extension RoleCommand {
                 Create the role before the tokens, clients and issuer rules that have its scope.
 
                 Examples:
-                  credence role create shop --allow tokens,revoke --subject 'shop/*' \\
-                    --scope 'shop:*' --audience shop.example --expires-in-max 30d
+                  credence role create shop --allow tokens,revoke --subject 'customer/*' \\
+                    --scope 'orders:*' --audience api.example --expires-in-max 30d
                   credence role create collector --allow audit
                 """)
         @Argument(help: "Name of the role.") var name: String
@@ -152,7 +152,7 @@ extension RoleCommand {
                 that kind. Tokens that were issued through the role are rejected if they exceed the new limits.
 
                 Example:
-                  credence role edit shop --scope shop:read --expires-in-max 7d
+                  credence role edit shop --scope orders:read --expires-in-max 7d
                 """)
         @Argument(help: "Name of the role.", completion: Completion.names("roles")) var name: String
         @OptionGroup var limits: RoleLimitOptions

@@ -20,16 +20,16 @@ extension TokenCommand {
                 Only the token is printed to standard output.
 
                 Examples:
-                  credence token create --subject alice --scope orders:read \\
-                    --audience orders --expires-in 12h
+                  credence token create --subject customer/42 --scope orders:read \\
+                    --audience api.example --expires-in 12h
                   credence token create --api-key --prefix acme --name orders-42 \\
-                    --subject customer/42 --scope orders --audience api.example
+                    --subject customer/42 --scope orders:read --audience api.example
                 """)
 
         @Option(help: "Subject (sub) of the token: the user or service that it identifies.") var subject: String
         @Option(
             name: [.customLong("scope"), .customLong("scopes")],
-            help: "Scopes to grant: read, write, sign, admin, or custom scopes. Separate with commas or repeat the option.")
+            help: "Scopes to grant, such as orders:read. Separate with commas or repeat the option. Only a JWT can have the built-in scopes read, write, sign and admin.")
         var scopes: [String] = []
         @Option(help: "Audience (aud) of the token: the service that should accept it. Can be repeated.") var audience: [String] = []
         @Option(name: [.long, .customLong("ttl")], help: "Token lifetime, in seconds or with a unit (30m, 12h, 7d).") var expiresIn: String?
@@ -107,7 +107,7 @@ extension TokenCommand {
             abstract: "Verify a token. Exits with code 4 if it is not valid.",
             discussion: """
                 Example:
-                  credence token verify - --scope orders:read --audience orders
+                  credence token verify - --scope orders:read --audience api.example
                 """)
 
         @Argument(help: "The token, or - to read it from standard input.") var token: String
@@ -138,7 +138,7 @@ extension TokenCommand {
                 is rejected.
 
                 Example:
-                  credence token explain - --audience orders
+                  credence token explain - --audience api.example
                 """)
 
         @Argument(help: ArgumentHelp(StoredTokenArgument.help)) var token: String

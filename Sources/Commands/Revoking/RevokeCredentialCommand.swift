@@ -14,7 +14,7 @@ struct RevokeCredentialCommand: Verb {
             You can omit the word "credential". The command exits with code 0 only if the text matched, and every member rejects what it matched.
 
             Example:
-              credence revoke alice --with-descendants --since 2d
+              credence revoke customer/42 --with-descendants --since 2d
             """)
 
     @Argument(
