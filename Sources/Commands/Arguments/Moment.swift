@@ -76,7 +76,9 @@ package enum Moment {
         throws(CommandFailure) -> ClosedRange<Int64>
     {
         do throws(TimeText.Flaw) {
-            return try TimeText.seconds(text, now: now, direction)
+            let range = try TimeText.seconds(text, now: now, direction)
+            if let notice = UnitNotice.time(text, option: option) { Terminal.error(notice) }
+            return range
         } catch {
             throw .usage(error == .unreadable ? "\(option) \(error)" : "\(option): \(error)")
         }

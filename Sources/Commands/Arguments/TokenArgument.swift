@@ -65,10 +65,17 @@ package enum Lifetime {
         }
     }
 
+    /// Parses `--overlap`, and prints the duration on standard error.
+    static func overlapSeconds(_ text: String) throws(CommandFailure) -> Int64 {
+        let overlap = try seconds(text, option: "--overlap")
+        Terminal.error(UnitNotice.overlap(seconds: overlap))
+        return overlap
+    }
+
     /// Whole days. Any other duration is rejected, because rounding would change the lifetime of a credential.
     static func days(_ text: String, option: String) throws(CommandFailure) -> Int64 {
         let (days, rest) = try seconds(text, option: option).quotientAndRemainder(dividingBy: 86_400)
-        guard rest == 0 else { throw .usage("\(option) must be a whole number of days, such as 1, 48h or \"6 weeks\"") }
+        guard rest == 0 else { throw .usage("\(option) must be a whole number of days with a unit, such as 90d, 48h or \"6 weeks\"") }
         return days
     }
 }

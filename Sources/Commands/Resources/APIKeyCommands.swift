@@ -27,7 +27,7 @@ extension TokenCommand {
 
         func perform() async throws(CommandFailure) {
             var body = Body<APIKeyRotationFields>()
-            if let overlap { body.overlapSeconds = try Lifetime.seconds(overlap, option: "--overlap") }
+            if let overlap { body.overlapSeconds = try Lifetime.overlapSeconds(overlap) }
             body.prefix = prefix
             let remote: Remote = try connection.remote()
             let rotated: Body<IssuedTokenFields> = try await remote.postLong(

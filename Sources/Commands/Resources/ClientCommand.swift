@@ -213,7 +213,7 @@ extension ClientCommand {
 
         func perform() async throws(CommandFailure) {
             var body = Body<ClientSecretRotationFields>()
-            if let overlap { body.overlapSeconds = try Lifetime.seconds(overlap, option: "--overlap") }
+            if let overlap { body.overlapSeconds = try Lifetime.overlapSeconds(overlap) }
             let remote: Remote = try connection.remote()
             let response: JSON = try await remote.post(ClientArgument.target(id, remote) + "/secret", body.object)
             try ClientCommand.show(response, connection)

@@ -133,7 +133,7 @@ extension ClusterCommand {
 
         private func overlapSeconds() throws(CommandFailure) -> Int64 {
             let hasUnit = Int64(overlap) == nil
-            let seconds = try Lifetime.seconds(hasUnit ? overlap : overlap + "d", option: "--overlap")
+            let seconds = try Lifetime.overlapSeconds(hasUnit ? overlap : overlap + "d")
             let ninetyDays: Int64 = 90 * 86_400
             guard (0...ninetyDays).contains(seconds) else { throw .usage("--overlap must be 0 to 90 days") }
             return seconds

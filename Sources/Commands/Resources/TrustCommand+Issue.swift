@@ -25,7 +25,8 @@ extension TrustCommand {
         @Option(help: .hidden) var days: String?
         @Option(
             name: [.long, .customLong("ttl")],
-            help: "Lifetime of the certificate (12h, 7d), at least 30s. Default: 90d.") var expiresIn: String?
+            help: "Lifetime of the certificate, in seconds or with a unit (12h, 7d), at least 30s. Default: 90d.")
+        var expiresIn: String?
         @Flag(help: "Let the client renew the certificate with `credence trust renew`, until it is revoked.")
         var renewable = false
         @Option(help: "Free-text description.") var description: String?

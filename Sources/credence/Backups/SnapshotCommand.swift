@@ -165,7 +165,7 @@ extension SnapshotCommand {
         @Option(help: "File with the passphrase of the backup. Default: the passphrase of the new keystore.", completion: .file())
         var snapshotPassphraseFile: String?
         @OptionGroup var rebuild: RebuildOptions
-        @Option(help: "With a directory or --replay, the last change to apply: its index in the audit log, or a time such as 2026-01-31T12:00:00Z.") var until: String?
+        @Option(help: "With a directory or --replay, the last change to apply: its index in the audit log, or a time such as 2026-01-31T12:00:00Z. A number is always an index.") var until: String?
         @Option(help: .hidden, completion: .file()) var auditExport: String?
         @Flag(help: "Do not prompt for confirmation.") var yes = false
         @Flag(help: "Restore a copy for testing, which signs with keys of its own. The original members and verifiers ignore the copy, even if they reach it at one of their addresses.")
@@ -174,6 +174,7 @@ extension SnapshotCommand {
         func perform() async throws(CommandFailure) {
             let before = try rebuild.cutoff()
             guard auditExport == nil || rebuild.replay.isEmpty else { throw .usage("--audit-export cannot be combined with --replay") }
+            if let until, let index = UInt64(until), let notice = UnitNotice.index(index, option: "--until") { Terminal.error(notice) }
             let catalog = try BackupCatalog.named(by: file, exports: rebuild.replay)
             guard until == nil || catalog != nil || !rebuild.replay.isEmpty else { throw .usage("--until requires --replay, or a directory") }
             guard auditExport == nil || catalog == nil else { throw .usage("--audit-export cannot be combined with a directory") }
