@@ -7,6 +7,9 @@ package enum OutputFormat: String, ExpressibleByArgument, CaseIterable {
 }
 
 extension OutputFormat {
+    /// Scripts may parse any other output, so only this one can change between releases.
+    package var isTableOnTerminal: Bool { self == .table && Terminal.isOutputTerminal }
+
     /// The whole value for a program to read; nil for `table`, which is for people.
     package func text(of value: JSON) -> String? {
         switch self {

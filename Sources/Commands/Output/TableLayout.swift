@@ -31,14 +31,17 @@ package struct TableLayout {
 
         var isEmpty: Bool { cells.count > 1 && cells.dropFirst().allSatisfy { $0.isEmpty || $0 == "-" } }
 
+        func widthMin(ofRows rows: [Int]) -> Int {
+            let heading = words(cells[0]).map(\.count).max() ?? 0
+            return rows.reduce(heading) { max($0, widthMin(ofRow: $1)) }
+        }
+
         /// A long word in text overflows its column, so that it does not widen all other rows.
-        var widthMin: Int {
-            var widest = words(cells[0]).map(\.count).max() ?? 0
-            for cell in cells.dropFirst() {
-                let canShrink = fit.shortForm == .firstLine || words(cell).count > 1
-                widest = max(widest, canShrink ? min(cell.count, textWidthMin) : cell.count)
-            }
-            return widest
+        func widthMin(ofRow row: Int) -> Int {
+            let length = cells[row].count
+            guard length > textWidthMin else { return length }
+            let canShrink = fit.shortForm == .firstLine || words(cells[row]).count > 1
+            return canShrink ? textWidthMin : length
         }
     }
 
@@ -57,7 +60,8 @@ package struct TableLayout {
         guard !self.fits(columns.map(\.width)) else { return }
         columns.removeAll(where: \.isEmpty)
         shortenTimesToDates()
-        var minimums = columns.map(\.widthMin)
+        let rows = rowsThatSetWidths()
+        var minimums = columns.map { $0.widthMin(ofRows: rows) }
         omitOptionalColumns(minimums: &minimums)
         narrowWidestColumns(downTo: minimums)
     }
@@ -72,6 +76,14 @@ package struct TableLayout {
             output += Self.wrapped("(--format csv also shows: \(omitted.joined(separator: ", ")))", width)
         }
         return output.joined(separator: "\n")
+    }
+
+    /// A row that is too wide in any layout overflows alone, so that the other rows still fit.
+    private func rowsThatSetWidths() -> [Int] {
+        guard let rows = columns.first?.cells.indices.dropFirst() else { return [] }
+        let required = columns.filter { $0.fit.priority == nil }
+        let fitting = rows.filter { row in fits(required.map { $0.widthMin(ofRow: row) }) }
+        return fitting.isEmpty ? Array(rows) : fitting
     }
 
     private mutating func shortenTimesToDates() {

@@ -246,12 +246,20 @@ struct RevocationCommand: Noun {
         static let configuration = CommandConfiguration(abstract: "List revocations, oldest first.")
         @OptionGroup var connection: ConnectionOptions
 
+        static func target(of revocation: Body<RevocationFields>, namesToken: Bool) -> String? {
+            if namesToken, let id = revocation.tokenID, let name = revocation.label.tokenName, let subject = revocation.label.tokenSubject {
+                return "\(id) (\(name) of \(subject))"
+            }
+            return [revocation.tokenID, revocation.subject, revocation.certificate, revocation.keyID, revocation.session, revocation.issuer].compactMap(\.self).first
+        }
+
         func perform() async throws(CommandFailure) {
+            let namesTokens = connection.format.isTableOnTerminal
             connection.format.show(
                 try await connection.remote().list("/1.0/revocations", by: \RevocationFields.id),
                 columns: [
                     .init("ID", \.id), .init("KIND", \.kind),
-                    .init("WHAT") { [$0.tokenID, $0.subject, $0.certificate, $0.keyID, $0.session, $0.issuer].compactMap(\.self).first.map(JSON.string) },
+                    .init("WHAT") { Self.target(of: $0, namesToken: namesTokens).map(JSON.string) },
                     .init("ISSUED UP TO") { Terminal.isOutputTerminal ? $0.before.map { .string(RFC3339.text($0)) } : $0[\.before] }.optional(), .init("REVOKED", \.createdAt).shortened(to: .date).optional(priority: 2),
                     .init("BY", \.createdBy).optional(), .init("REASON", \.reason).optional(priority: 1),
                 ])
