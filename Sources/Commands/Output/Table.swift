@@ -32,6 +32,12 @@ package struct Table {
             return column
         }
 
+        package func preferring(width: Int) -> Column {
+            var column: Column = self
+            column.fit.preferredWidth = width
+            return column
+        }
+
         package func shortened(to form: TableLayout.ShortForm) -> Column {
             var column: Column = self
             column.fit.shortForm = form

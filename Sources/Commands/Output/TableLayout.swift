@@ -15,6 +15,8 @@ package struct TableLayout {
         /// Columns with the lowest priority are omitted first. Nil if the column is always shown.
         var priority: Int?
         var shortForm: ShortForm?
+        /// Optional columns are omitted before this column wraps at a smaller width.
+        var preferredWidth: Int = 0
     }
 
     private struct Column {
@@ -30,6 +32,8 @@ package struct TableLayout {
         }
 
         var isEmpty: Bool { cells.count > 1 && cells.dropFirst().allSatisfy { $0.isEmpty || $0 == "-" } }
+
+        var preferredWidth: Int { min(width, fit.preferredWidth) }
 
         func widthMin(ofRows rows: [Int]) -> Int {
             let heading = words(cells[0]).map(\.count).max() ?? 0
@@ -93,9 +97,9 @@ package struct TableLayout {
         }
     }
 
-    /// Omits columns until the others fit at their smallest widths. Among equal priorities, the rightmost goes first.
+    /// Omits columns until the others fit when narrowed. Among equal priorities, the rightmost goes first.
     private mutating func omitOptionalColumns(minimums: inout [Int]) {
-        while !fits(minimums) {
+        while !fits(zip(minimums, columns).map { max($0, $1.preferredWidth) }) {
             guard let lowest = columns.compactMap(\.fit.priority).min(),
                 let position = columns.lastIndex(where: { $0.fit.priority == lowest })
             else { return }

@@ -259,7 +259,7 @@ struct RevocationCommand: Noun {
                 try await connection.remote().list("/1.0/revocations", by: \RevocationFields.id),
                 columns: [
                     .init("ID", \.id), .init("KIND", \.kind),
-                    .init("WHAT") { Self.target(of: $0, namesToken: namesTokens).map(JSON.string) },
+                    .init("WHAT") { Self.target(of: $0, namesToken: namesTokens).map(JSON.string) }.preferring(width: 24),
                     .init("ISSUED UP TO") { Terminal.isOutputTerminal ? $0.before.map { .string(RFC3339.text($0)) } : $0[\.before] }.optional(), .init("REVOKED", \.createdAt).shortened(to: .date).optional(priority: 2),
                     .init("BY", \.createdBy).optional(), .init("REASON", \.reason).optional(priority: 1),
                 ])

@@ -42,7 +42,8 @@ extension AuditCommand {
                 isCut = isCut || newest.count > limit
                 newest.removeFirst(max(0, newest.count - limit))
             }
-            connection.format.show(newest, columns: AuditTable.columns)
+            let columns = connection.format.isTableOnTerminal ? ChangeText(entries: newest).columns : AuditTable.columns
+            connection.format.show(newest, columns: columns)
             if let missing, try await periodMayInclude(missing, at: pages.remote) {
                 let isFull: Bool = newest.count == limit
                 missing.warn(after: isFull ? newest[0].index : 0)
@@ -127,9 +128,9 @@ struct AuditFilter: ParsableArguments {
 
 enum AuditTable {
     static var columns: [Table.Column<Body<AuditEntryFields>>] { [
-        .init("INDEX", \.index), .init("TIME", \.time), .init("KIND", \.kind), .init("ACTOR") { actor(of: $0) }.shortened(to: .firstLine),
-        .init("BY", heading: "AUTH METHOD") { $0.actor?[\.method] }.optional(), .init("FROM", heading: "ADDRESS") { $0.actor?[\.address] }.optional(),
-        .init("OUTCOME") { ($0.code ?? $0.outcome).map(JSON.string) }, .init("SUMMARY") { .string(summary($0)) }.shortened(to: .firstLine).optional(priority: 1),
+        .init("INDEX", \.index), .init("TIME", \.time), .init("KIND", \.kind), .init("ACTOR") { actor(of: $0) },
+        .init("BY", heading: "AUTH METHOD") { $0.actor?[\.method] }, .init("FROM", heading: "ADDRESS") { $0.actor?[\.address] },
+        .init("OUTCOME") { ($0.code ?? $0.outcome).map(JSON.string) }, .init("SUMMARY") { .string(summary($0)) },
     ] }
 
     private static func actor(of entry: Body<AuditEntryFields>) -> JSON? {
