@@ -103,6 +103,17 @@ struct AuditCommandTests {
         }
     }
 
+    @Test("blank lines after the end marker are ignored, and data after them is not", arguments: ["\n", "\r\n\n"])
+    func trailingBlankLines(blank: String) throws {
+        let (path, check) = try Self.export(Self.texts(2))
+        defer { TemporaryDirectory.remove(path) }
+        let padded = try Data(contentsOf: URL(filePath: path)) + Data(blank.utf8)
+        try padded.write(to: URL(filePath: path))
+        #expect(try Self.verify(path) == check)
+        try (padded + Data("{}\n".utf8)).write(to: URL(filePath: path))
+        #expect(throws: AuditFault.self) { try Self.verify(path) }
+    }
+
     @Test("an export never takes the place of a file")
     func noOverwriting() throws {
         let (path, _) = try Self.export(Self.texts(1))

@@ -94,6 +94,8 @@ enum AuditExportFile {
                 guard line == Array(firstLine.utf8) else { throw .unreadable("the file does not start with an audit export header that this version supports") }
                 return hasBegun = true
             }
+            // An editor may have appended blank lines.
+            if isAtEnd, line.isEmpty { return }
             guard !isAtEnd else { throw damaged("the file has data after the end marker") }
             guard let json = try? JSON(trusting: line) else { throw damaged("its line in the file is corrupt") }
             if let base = Self.point(json["base"]), line == Array(AuditExportFile.line("base", base.index, base.chain).utf8) {
