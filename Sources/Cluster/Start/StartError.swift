@@ -86,7 +86,8 @@ extension StartError: CustomStringConvertible {
         case .joinTokenExpired(let expiredAt):
             "the join token expired at \(RFC3339.text(expiredAt)); create a new one with `credence cluster add NAME`"
         case .joinRefused(let address, let reason):
-            "\(address) rejected the join request: \(reason); if the token is wrong, used or expired, create a new one with `credence cluster add NAME`"
+            "\(address) rejected the join request: \(reason); if the token is wrong, used or expired, create a new one with `credence cluster add NAME`. "
+                + "If this member joined before and its data was wiped, run `credence cluster remove NAME` first"
         case .joinUnreachable(let attempts):
             "cannot join through any member listed in the join token: \(attempts.joined(separator: "; "))"
         case .addressInvalid(let address):

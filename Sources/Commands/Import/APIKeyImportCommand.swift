@@ -67,7 +67,16 @@ struct APIKeyImportCommand: Verb {
     }
 
     private func keyLifetimeSecondsMax(at remote: Remote) async throws(CommandFailure) -> Int64 {
-        let settings = try await remote.get(ConfigCommand.path)
+        let settings: JSON
+        do throws(CommandFailure) {
+            settings = try await remote.get(ConfigCommand.path)
+        } catch {
+            // The member names the read scope, which is enough only for this first request.
+            guard error.code == .missingScope else { throw error }
+            throw .refused(
+                "not authorized: an import requires the admin scope; an administrator can import keys for a role with --role"
+            )
+        }
         guard let seconds = settings[ClusterSetting.apiKeySecondsMax.rawValue]?.integerValue else {
             throw .refused("this member does not support API keys; upgrade every member to 0.4.0 or later")
         }
