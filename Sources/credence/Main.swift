@@ -40,7 +40,9 @@ enum Invocation {
                 Terminal.failure(Redaction.applied(to: mistyped.message))
                 return .usage
             }
-            return report(parsing: error)
+            let status = report(parsing: error)
+            if status == .usage, let advice = OptionGuess.advice(for: arguments) { Terminal.error(advice) }
+            return status
         }
         if command is any Noun {
             Terminal.error(HelpLayout.arranged(Credence.helpMessage(for: type(of: command))))

@@ -26,7 +26,9 @@ struct MistypedCommand: Equatable {
             if parent.hasDefaultSubcommand { return nil }
             self.word = word
             self.parent = parent.line
-            candidates = Self.candidates(for: word, followedBy: rest.first { !$0.hasPrefix("-") }, below: parent, root: root)
+            let isNounOrVerb = parent.path.count <= 2
+            let guessed = isNounOrVerb ? CommandGuess.commands(noun: arguments[0], verb: arguments.dropFirst().first, root: root) : []
+            candidates = !guessed.isEmpty ? guessed : Self.candidates(for: word, followedBy: rest.first { !$0.hasPrefix("-") }, below: parent, root: root)
             return
         }
         return nil
