@@ -221,9 +221,9 @@ struct OutputTests {
         let long = Table([.init("A", "a")], rows: [["a": .string(String(repeating: "x", count: 30))]])
         #expect(long.text(.plain, width: 20) == "A\n" + String(repeating: "x", count: 30))
         let wide = Table(
-            [.init("ID", "id"), .init("BY", "id").optional(), .init("AT", "at").shortened(to: .date), .init("WHY", "why").shortened(to: .firstLine)],
+            [.init("ID", "id"), .init("BY", "id").optional(), .init("AT", "at").shortened(to: .date), .init("WHY", "why")],
             rows: [["id": "0123456789abcdef", "at": "2026-01-02T03:04:05Z", "why": "a reason that has many words"]])
-        #expect(wide.text(.plain, width: 50) == "ID                AT          WHY\n0123456789abcdef  2026-01-02  a reason that has " + "\u{2026}\n(--format csv also shows: BY)")
+        #expect(wide.text(.plain, width: 50) == "ID                AT          WHY\n0123456789abcdef  2026-01-02  a reason that has\n" + String(repeating: " ", count: 30) + "many words\n(--format csv also shows: BY)")
     }
 
     @Test("text of several lines stands below its name, ready to be copied")

@@ -1,13 +1,11 @@
 import Notation
 
 /// Fits a table into a terminal. Text wraps between words, and wrapping never splits a word, because someone may copy
-/// it. Only a column with the short form `firstLine` can cut a word.
+/// it.
 package struct TableLayout {
     package enum ShortForm {
         /// A time loses its time of day.
         case date
-        /// Text is abridged to one line.
-        case firstLine
     }
 
     /// What may happen to a column if the table is too wide.
@@ -44,7 +42,7 @@ package struct TableLayout {
         func widthMin(ofRow row: Int) -> Int {
             let length = cells[row].count
             guard length > textWidthMin else { return length }
-            let canShrink = fit.shortForm == .firstLine || words(cells[row]).count > 1
+            let canShrink = words(cells[row]).count > 1
             return canShrink ? textWidthMin : length
         }
     }
@@ -119,11 +117,7 @@ package struct TableLayout {
     private func fits(_ widths: [Int]) -> Bool { widths.reduce(0, +) + Self.gap * (widths.count - 1) <= width }
 
     private func lines(ofRow row: Int) -> [String] {
-        let cells: [[String]] = columns.map { column in
-            let cell: String = column.cells[row]
-            let isCut: Bool = column.fit.shortForm == .firstLine && cell.count > column.width
-            return isCut ? [Self.abridged(cell, column.width - 1) + "…"] : Self.wrapped(cell, column.width)
-        }
+        let cells: [[String]] = columns.map { Self.wrapped($0.cells[row], $0.width) }
         return (0..<(cells.map(\.count).max() ?? 1)).map { number in
             var line: String = ""
             // The distance to the start of the next column. It is negative after a word that overflowed.
@@ -139,16 +133,6 @@ package struct TableLayout {
             }
             return Self.trimmed(line)
         }
-    }
-
-    /// Keeps each word that still fits, even after a longer one was skipped. If no word fits, the text is cut at
-    /// `width`.
-    private static func abridged(_ text: String, _ width: Int) -> String {
-        var kept = ""
-        for word in words(text) where kept.count + word.count <= width {
-            kept += word
-        }
-        return kept.isEmpty ? String(text.prefix(width)) : kept
     }
 
     private static func wrapped(_ text: String, _ width: Int) -> [String] {
