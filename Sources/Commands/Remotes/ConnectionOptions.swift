@@ -18,7 +18,7 @@ package struct ConnectionOptions: ParsableArguments {
     @Option(help: "SHA-256 fingerprint of the cluster's server certificate, as shown by Credence, openssl or a browser. Default: $CREDENCE_FINGERPRINT.")
     package var fingerprint: String?
 
-    @Option(help: "File with one or more CA certificates for verifying the server certificate, instead of --fingerprint. Default: the system's CAs.", completion: .file())
+    @Option(help: "File with one or more CA certificates for verifying the server certificate, instead of --fingerprint. `credence remote add` saves them for later commands. Default: the system's CAs, or the file in $SSL_CERT_FILE.", completion: .file())
     var ca: String?
 
     @Option(name: .customLong("remote"), help: "Name of a saved cluster from `credence remote list`. Default: $CREDENCE_REMOTE.")

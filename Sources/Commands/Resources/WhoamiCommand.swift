@@ -5,7 +5,8 @@ import JOSE
 /// `credence whoami`.
 struct WhoamiCommand: Verb {
     static let configuration = CommandConfiguration(
-        commandName: "whoami", abstract: "Show the identity that the cluster sees for you.")
+        commandName: "whoami", abstract: "Show the identity that the cluster sees for you.",
+        discussion: "`credence token verify` shows the scopes of a token.")
 
     @OptionGroup var connection: ConnectionOptions
 
