@@ -2,7 +2,8 @@
 package enum ShellWord {
     /// Returns the text unchanged if no shell interprets it, and in single quotes otherwise.
     ///
-    /// Control characters become U+FFFD, because the command is displayed on a terminal before it is copied.
+    /// Control characters become U+FFFD, because the command is displayed on a terminal before it is copied. Other
+    /// invisible characters, such as a zero-width joiner, can be part of a name, so `printf` produces them.
     package static func quoted(_ text: some StringProtocol) -> String {
         guard !isPlain(text) else { return String(text) }
         var word = "'"
@@ -10,7 +11,11 @@ package enum ShellWord {
             switch scalar {
             // fish interprets both characters inside single quotes, so they are escaped outside of them.
             case "'", "\\": word += "'\\\(scalar)'"
-            default: word.unicodeScalars.append(isControl(scalar) ? "\u{FFFD}" : scalar)
+            case _ where scalar.properties.generalCategory == .control: word += "\u{FFFD}"
+            case _ where isControl(scalar):
+                let octal: String = String(scalar).utf8.map { "\\" + String($0, radix: 8) }.joined()
+                word += #"'"$(printf '\#(octal)')"'"#
+            default: word.unicodeScalars.append(scalar)
             }
         }
         return word + "'"

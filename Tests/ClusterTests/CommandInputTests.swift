@@ -11,8 +11,9 @@ extension ClusterTests {
         func quoting(shell: String) async throws {
             let words = [
                 "plain", "", "a b", "$(echo x)", "`echo x`", "it's", "a\\", "\\'", "'\u{301};echo x", "=ls", "~", "*",
-                "{a,b}", "(x)", "!!",
+                "{a,b}", "(x)", "!!", "a\u{200D}b", "\u{202E}\u{E000}",
             ]
+            #expect(ShellWord.quoted("a\u{202E}b").allSatisfy { $0.isASCII })
             let run = try await Command.run(
                 shell, ["-c", "printf '%s\\n' " + words.map { ShellWord.quoted($0) }.joined(separator: " ")])
             #expect(Array(run.output.utf8) == Array(words.map { $0 + "\n" }.joined().utf8), "\(run.transcript)")
