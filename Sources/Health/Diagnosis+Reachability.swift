@@ -54,6 +54,8 @@ extension Diagnosis {
         }
         return Finding(
             check: check, outcome: .failure, detail: "cannot reach \(unreachable.joined(separator: ", "))",
-            advice: "open the port between these machines in both directions", alarm: "members-do-not-reach-each-other")
+            advice:
+                "if a member has just started, run the doctor again; otherwise open the port between these machines in both directions, or from a verifier to the voters",
+            alarm: "members-do-not-reach-each-other")
     }
 }
