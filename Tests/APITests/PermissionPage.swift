@@ -42,7 +42,7 @@ enum PermissionPage {
         - `client-certificate` can also be a client assertion signed with the certificate's key.
         - A token from a trusted external issuer can be exchanged without any other credential.
 
-        Cross-site browser requests can reach only the public `GET` operations outside `/1.0`, even if the browser has a trusted certificate. The plain HTTP listener (`--listen-loopback`) serves only these paths:
+        Cross-site browser requests can reach only the public `GET` operations outside `/1.0`, even if the browser has a trusted certificate. The plain HTTP listener (`--listen-loopback`) serves the following paths. A verifier also serves `/metrics`, `/oauth2/introspect` and `/kubernetes/tokenreview` there.
 
         """
             + loopbackPaths + roleOperations + """

@@ -33,7 +33,7 @@ data: /var/lib/credence
 # voters: 5
 
 # A plain HTTP port on 127.0.0.1 and ::1 for local proxies. It serves verification and health checks only. Default: none.
-# listen-loopback: 8480
+# listen-loopback: 8451
 
 # Load balancers that may report the client's address, as IP addresses or CIDR ranges. Default: none.
 # trusted-proxy: ["10.0.0.10", "10.0.1.0/24"]
