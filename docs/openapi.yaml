@@ -9887,6 +9887,16 @@ paths:
                   items:
                     type: string
                   description: "Patterns for the audiences of the tokens that the client may exchange for one of its own audiences."
+                claims:
+                  type:
+                    - object
+                    - "null"
+                  description: "Fixed claims of the tokens from the client credentials grant, up to 2 KiB. An update replaces all of them."
+                token_type:
+                  type:
+                    - string
+                    - "null"
+                  description: "The typ header of the client's tokens, unless a request has requested_token_type. Default: at+jwt."
               additionalProperties: false
               required:
                 - name
@@ -10084,6 +10094,16 @@ paths:
                   items:
                     type: string
                   description: "Patterns for the audiences of the tokens that the client may exchange for one of its own audiences."
+                claims:
+                  type:
+                    - object
+                    - "null"
+                  description: "Fixed claims of the tokens from the client credentials grant, up to 2 KiB. An update replaces all of them."
+                token_type:
+                  type:
+                    - string
+                    - "null"
+                  description: "The typ header of the client's tokens, unless a request has requested_token_type. Default: at+jwt."
               additionalProperties: false
       responses:
         "200":
@@ -18543,6 +18563,16 @@ components:
           type: array
           items:
             type: string
+        claims:
+          type: object
+          additionalProperties: true
+          description: "Fixed claims of the tokens from the client credentials grant, up to 2 KiB. An update replaces all of them."
+        token_type:
+          type: string
+          x-extensible-enum:
+            - "at+jwt"
+            - JWT
+          description: "The typ header of the client's tokens, unless a request has requested_token_type. Default: at+jwt."
         effective_everywhere:
           type: boolean
           description: "In the response to a change, whether it is certain that every member enforces it."
