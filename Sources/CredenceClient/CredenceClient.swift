@@ -5,7 +5,7 @@
 /// ```swift
 /// let credence = try CredenceClient(
 ///     members: ["https://10.0.0.1:8443", "https://10.0.0.2:8443"], trust: .caFile("ca.crt"))
-/// switch try await credence.verify(token, audience: "reports.example", scopes: ["reports"]) {
+/// switch try await credence.verify(token, audience: "api.example", scopes: ["orders:read"]) {
 /// case .accepted(let caller): print("Hello, \(caller.subject)")
 /// case .rejected(let rejection): print("Rejected: \(rejection.reason)")
 /// }

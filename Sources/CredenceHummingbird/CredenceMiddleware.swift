@@ -13,8 +13,8 @@
     ///
     /// ```swift
     /// let router = Router(context: BasicCredenceRequestContext.self)
-    /// router.group("reports")
-    ///     .add(middleware: CredenceMiddleware(credence, audience: "reports.example", scopes: ["reports"]))
+    /// router.group("orders")
+    ///     .add(middleware: CredenceMiddleware(credence, audience: "api.example", scopes: ["orders:read"]))
     ///     .get { _, context in "Hello, \(try context.requireCaller().subject)" }
     /// ```
     public struct CredenceMiddleware<Context: CredenceRequestContext>: RouterMiddleware {

@@ -169,7 +169,7 @@ extension ClusterTests {
         }
 
         private func expectBoundTokens(_ proxy: CertificateProxy) async throws {
-            let create = "credence token create --subject alice --scope reports --audience reports.example"
+            let create = "credence token create --subject customer/42 --scope orders:read --audience api.example"
             let bound = try await proxy.shell.run(
                 "\(create) --certificate-fingerprint \(try await proxy.shell.fingerprint("own"))")
             let headers: JSON = ["Authorization": .string("Bearer \(bound)")]
@@ -191,7 +191,7 @@ extension ClusterTests {
                     ["certificate": "own"],
                 ], to: proxy.boundPort)
             #expect(results.map(\.status) == [200, 401, 401, 401, 401, 401])
-            #expect(results[0].seen["x-auth-subject"] == ["alice"] && results[0].seen["authorization"].isEmpty)
+            #expect(results[0].seen["x-auth-subject"] == ["customer/42"] && results[0].seen["authorization"].isEmpty)
         }
 
         private func expectRevocations(_ proxy: CertificateProxy) async throws {

@@ -18,11 +18,11 @@ extension ClusterTests {
                 let member = await cluster[0]
                 let admin = await cluster.adminToken
                 let good = try await member.mint(
-                    "alice", scopes: ["reports"], by: admin, ["audience": "reports.example"])
-                let low = try await member.mint("bob", by: admin, ["audience": "reports.example"])
-                let elsewhere = try await member.mint("eve", scopes: ["reports"], by: admin, ["audience": "b"])
+                    "customer/42", scopes: ["orders:read"], by: admin, ["audience": "api.example"])
+                let low = try await member.mint("bob", by: admin, ["audience": "api.example"])
+                let elsewhere = try await member.mint("eve", scopes: ["orders:read"], by: admin, ["audience": "b"])
                 let gone = try await member.mint(
-                    "gone", scopes: ["reports"], by: admin, ["audience": "reports.example"])
+                    "gone", scopes: ["orders:read"], by: admin, ["audience": "api.example"])
                 _ = try await member.revoke(gone, by: admin)
                 var cases: [(request: JSON, status: JSON)] = []
                 for (token, status) in [
@@ -55,7 +55,7 @@ extension ClusterTests {
                 #expect(answers.count == cases.count, "\(run.transcript)")
                 for (answer, (request, status)) in zip(answers, cases) {
                     #expect(answer["status"] == status, "\(request.encodedString.prefix(200)): \(answer)")
-                    #expect(answer["fields"]?["x-auth-subject"] == (status == 200 ? "alice" : nil))
+                    #expect(answer["fields"]?["x-auth-subject"] == (status == 200 ? "customer/42" : nil))
                     #expect(answer["fields"]?.objectValue?.members.count == (status == 200 ? 5 : 0))
                 }
             }

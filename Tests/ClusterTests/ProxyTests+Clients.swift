@@ -20,7 +20,7 @@ extension ClusterTests.ProxyTests {
                 let seen = SeenRequest(answer)
                 #expect(answer.status == 200, "\(connection): \(answer.summary)\n\(Files.tail(pages.log))")
                 #expect(
-                    seen["x-auth-subject"] == ["alice"] && seen["x-auth-scopes"] == ["reports"],
+                    seen["x-auth-subject"] == ["customer/42"] && seen["x-auth-scopes"] == ["orders:read"],
                     "\(connection): \(answer.body)")
                 #expect(seen["x-auth-token-id"].count == 1, "\(connection): \(answer.body)")
                 // Otherwise the next proxy would strip the identity headers as hop-by-hop headers.
@@ -42,7 +42,7 @@ extension ClusterTests.ProxyTests {
                 #expect(refused.status == 401, "\(options): \(refused.summary)")
                 let answer = try await pages.ask(token, options: options)
                 #expect(
-                    answer.status == 200 && SeenRequest(answer)["x-auth-subject"] == ["alice"],
+                    answer.status == 200 && SeenRequest(answer)["x-auth-subject"] == ["customer/42"],
                     "\(options): \(answer.summary)")
             }
             // HAProxy rejects a request line whose host differs from the Host header.
@@ -105,7 +105,7 @@ extension ClusterTests.ProxyTests {
                 let seen = SeenRequest(answer)
                 #expect(seen.body == "hello" && seen["upgrade"] == ["websocket"], "\(fields): \(answer.encodedString)")
                 #expect(
-                    seen["x-auth-subject"] == ["alice"] && seen["x-auth-scopes"] == ["reports"],
+                    seen["x-auth-subject"] == ["customer/42"] && seen["x-auth-scopes"] == ["orders:read"],
                     "\(fields): \(answer.encodedString)")
                 #expect(seen["authorization"] == [], "\(fields): \(answer.encodedString)")
             }

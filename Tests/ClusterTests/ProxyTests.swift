@@ -135,7 +135,7 @@ extension ClusterTests {
             let loopback = try await FreePorts.take()
             try await withCluster(["m1"], firstArguments: ["--listen-loopback", "\(loopback)"]) { cluster in
                 let member = await cluster[0], admin = await cluster.adminToken
-                let token = try await member.mint("alice", by: admin)
+                let token = try await member.mint("customer/42", by: admin)
                 for (authorization, status) in [("Bearer \(token)", 200), ("bearer \(token)", 200), ("Bearer x", 401), ("Basic eDp5", 401)] {
                     let options = ["--http1.0", "--header", "Connection:", "--header", "Authorization: \(authorization)"]
                     let answer = try await Member.curl(options + ["http://127.0.0.1:\(loopback)/auth/verify?scope=read"])
@@ -150,12 +150,12 @@ extension ClusterTests {
             let loopback = try await FreePorts.take()
             try await withCluster(["m1"], firstArguments: ["--listen-loopback", "\(loopback)"]) { cluster in
                 let member = await cluster[0], admin = await cluster.adminToken
-                let token = try await member.mint("alice", by: admin)
+                let token = try await member.mint("customer/42", by: admin)
                 let address = scheme == "http" ? "127.0.0.1:\(loopback)" : member.address
                 for body in [["--header", "Content-Length: 3000000"], ["--data-binary", "x=1"], ["--data-binary", "@/proc/self/exe"]] {
                     let options = ["--insecure", "--max-time", "5", "--header", "Authorization: Bearer \(token)"] + body
                     let answer = try await Member.curl(options + ["\(scheme)://\(address)/auth/verify?scope=read"])
-                    #expect(answer.status == 200 && answer.fields["x-auth-subject"] == "alice", "\(body): \(answer.summary)")
+                    #expect(answer.status == 200 && answer.fields["x-auth-subject"] == "customer/42", "\(body): \(answer.summary)")
                 }
             }
         }
@@ -195,8 +195,8 @@ extension ClusterTests.ProxyTests {
             #expect(answer.status == 200, "\(method): \(answer.summary)\n\(Files.tail(pages.log))")
             #expect(answer.fields["www-authenticate"] == nil, "a good answer does not ask for another token: \(answer.fields)")
             #expect(seen.method == method && seen.target == "/page?x=1" && seen.body == body ?? "", "\(answer.body)")
-            #expect(seen["x-auth-subject"] == ["alice"], "the client's own word must not arrive: \(answer.body)")
-            #expect(seen["x-auth-scopes"] == ["reports"], "\(answer.body)")
+            #expect(seen["x-auth-subject"] == ["customer/42"], "the client's own word must not arrive: \(answer.body)")
+            #expect(seen["x-auth-scopes"] == ["orders:read"], "\(answer.body)")
             #expect(seen["x-auth-token-id"].count == 1 && seen["x-auth-token-id"] != ["mallory"], "\(answer.body)")
             #expect(seen["x-auth-projects"].joined().isEmpty && seen["x-auth-claims"] == [], "\(answer.body)")
             #expect(seen["x-auth-method"] == ["cluster"] || seen["x-auth-method"] == [], "\(answer.body)")
@@ -211,10 +211,10 @@ extension ClusterTests.ProxyTests {
     private func expectStreamsGetToken(_ token: String, _ kind: Guard, _ pages: GuardedPages) async throws {
         let stream: [String] = ["--request-target", "/stream/events"]
         let seen = SeenRequest(try await pages.ask(token, options: stream))
-        #expect(seen["authorization"] == ["Bearer \(token)"] && seen["x-auth-subject"] == ["alice"])
+        #expect(seen["authorization"] == ["Bearer \(token)"] && seen["x-auth-subject"] == ["customer/42"])
         #expect(try await pages.ask(token + "A", options: stream).status == 401)
         let other = SeenRequest(try await pages.ask(token, options: ["--request-target", "/page?next=/stream/"]))
-        #expect(other["authorization"] == [] && other["x-auth-subject"] == ["alice"])
+        #expect(other["authorization"] == [] && other["x-auth-subject"] == ["customer/42"])
         guard kind.passesWebSockets else { return }
         let fields: [String] = ["Connection: Upgrade", "Upgrade: websocket", "Authorization: Bearer \(token)"]
         let socket = SeenRequest(try await RawClient.webSocket(port: pages.port, path: "/stream/chat", fields: fields, message: "hello"))
@@ -229,7 +229,7 @@ extension ClusterTests.ProxyTests {
             ("no token", nil), ("garbage", "garbage"), ("three parts of garbage", "a.b.c"), ("an empty one", ""),
             ("a forged signature", "\(parts[0]).\(parts[1]).\(String(repeating: "A", count: parts[2].utf8.count))"),
             ("no signature", "\(parts[0]).\(parts[1])."), ("alg none", "eyJhbGciOiJub25lIn0.\(parts[1])."),
-            ("other claims under a good signature", "\(parts[0]).\(try await member.mint("alice", by: admin).split(separator: ".")[1]).\(parts[2])"),
+            ("other claims under a good signature", "\(parts[0]).\(try await member.mint("customer/42", by: admin).split(separator: ".")[1]).\(parts[2])"),
         ]
         for (what, token) in bad {
             let answer = try await pages.ask(token)
@@ -237,10 +237,10 @@ extension ClusterTests.ProxyTests {
             #expect(answer.fields["www-authenticate"]?.hasPrefix("Bearer") == true, "\(what): \(answer.fields)")
         }
         let insufficient: [(what: String, token: String)] = [
-            ("too little scope", try await member.mint("alice", by: admin, ["audience": "reports.example"])),
-            ("a scope that begins alike", try await member.mint("alice", scopes: ["reports2"], by: admin, ["audience": "reports.example"])),
+            ("too little scope", try await member.mint("customer/42", by: admin, ["audience": "api.example"])),
+            ("a scope that begins alike", try await member.mint("customer/42", scopes: ["orders:read2"], by: admin, ["audience": "api.example"])),
             ("another audience", try await pages.goodToken(["audience": "elsewhere.example"])),
-            ("no audience", try await member.mint("alice", scopes: ["reports"], by: admin)),
+            ("no audience", try await member.mint("customer/42", scopes: ["orders:read"], by: admin)),
         ]
         for (what, token) in insufficient {
             let answer = try await pages.ask(token)
@@ -289,6 +289,6 @@ extension GuardedPages {
         let member = await cluster[0], admin = await cluster.adminToken
         var fields: JSONObject = ["audience": .string(Self.audience)]
         for field in more.members { fields[field.name] = field.value }
-        return try await member.mint("alice", scopes: [Self.scope], by: admin, fields)
+        return try await member.mint("customer/42", scopes: [Self.scope], by: admin, fields)
     }
 }

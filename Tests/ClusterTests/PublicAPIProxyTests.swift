@@ -21,9 +21,9 @@ extension ClusterTests {
             let header = "X-API-Key: \(key)"
             let preflight = ["Origin: https://app.example", "Access-Control-Request-Method: PUT"]
             return [
-                "a key as a bearer token": Scenario(headers: [bearer], subject: "alice"),
-                "a key in X-API-Key": Scenario(headers: [header], subject: "alice"),
-                "the same key in both headers": Scenario(headers: [bearer, header], subject: "alice"),
+                "a key as a bearer token": Scenario(headers: [bearer], subject: "customer/42"),
+                "a key in X-API-Key": Scenario(headers: [header], subject: "customer/42"),
+                "the same key in both headers": Scenario(headers: [bearer, header], subject: "customer/42"),
                 "two credentials": Scenario(headers: [bearer, header + "x"], statuses: [401]),
                 "a wrong key": Scenario(headers: [header + "x"], statuses: [401]),
                 "a public path": Scenario(target: "/healthz"),
@@ -35,7 +35,7 @@ extension ClusterTests {
                 "an OPTIONS that is no preflight": Scenario(method: "OPTIONS", statuses: [401]),
                 "an upload": Scenario(
                     method: "POST", headers: [bearer, "Expect:"], body: String(repeating: "x", count: 1_100_000),
-                    subject: "alice"),
+                    subject: "customer/42"),
             ]
         }
 

@@ -33,7 +33,7 @@ extension ClusterTests {
             for service in services { try await service.stop() }
         }
 
-        private func token(from cluster: TestCluster, scope: String = "reports", audience: String = "reports.example")
+        private func token(from cluster: TestCluster, scope: String = "orders:read", audience: String = "api.example")
             async throws -> String
         {
             try await cluster[0].mint(

@@ -52,7 +52,7 @@ private struct ProtectedService: Sendable {
         }
     }
 
-    func token(scope: String = "reports", audience: String = "reports.example") async throws -> String {
+    func token(scope: String = "orders:read", audience: String = "api.example") async throws -> String {
         try await eventually("a token is issued") {
             try? await cluster[0].mint(
                 "zoë 100%", scopes: [scope], by: cluster.adminToken, ["audience": .string(audience)])
@@ -113,7 +113,7 @@ extension ClusterTests {
                     ("not-a-token", 401, #"Bearer error="invalid_token", error_description="malformed""#),
                     (
                         try await service.token(scope: "admin"), 403,
-                        #"Bearer error="insufficient_scope", scope="reports""#
+                        #"Bearer error="insufficient_scope", scope="orders:read""#
                     ),
                     (
                         try await service.token(audience: "billing.example"), 403,
@@ -142,7 +142,7 @@ extension ClusterTests {
         @Test("The middleware reports a malformed scope at startup")
         func malformedScope() async throws {
             let program: String = SwiftExample.program("API")
-            #expect(try await Command.run(program, ["reports"]).line == "The middleware started.")
+            #expect(try await Command.run(program, ["orders:read"]).line == "The middleware started.")
             let run = try await Command.run(program, ["two words"], environment: ["SWIFT_BACKTRACE": "enable=no"])
             #expect(run.exitCode != 0 && run.errorOutput.contains("one name without spaces"), "\(run.transcript)")
         }

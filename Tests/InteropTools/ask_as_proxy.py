@@ -51,7 +51,7 @@ def ingress(text):
     notes = {name.removeprefix("nginx.ingress.kubernetes.io/"): value for name, value in manifest["metadata"]["annotations"].items()}
 
     def question(method, target, fields):
-        told = {"X-Original-URL": "https://reports.example" + target, "X-Original-Method": method, "X-Sent-From": "nginx-ingress-controller"}
+        told = {"X-Original-URL": "https://api.example" + target, "X-Original-Method": method, "X-Sent-From": "nginx-ingress-controller"}
         return notes["auth-method"], notes["auth-url"], fields | told
 
     return question, notes["auth-response-headers"].split(",")

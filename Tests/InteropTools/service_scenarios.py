@@ -22,7 +22,7 @@ TOKEN = "acme_SECRET"
 PATIENCE = 60
 MEMBER = {"Credence-Member": "m"}
 IDENTITY = {
-    "X-Auth-Subject": "alice", "X-Auth-Scopes": "reports", "X-Auth-Method": "cluster", "X-Auth-Token-Id": "t1",
+    "X-Auth-Subject": "customer/42", "X-Auth-Scopes": "orders:read", "X-Auth-Method": "cluster", "X-Auth-Token-Id": "t1",
     "X-Auth-Projects": "", "X-Auth-Claims": "{}",
 }
 

@@ -5,16 +5,16 @@
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
-  name: reports
+  name: orders
   annotations:
-    nginx.ingress.kubernetes.io/auth-url: "https://credence.default.svc/auth/verify?scope=reports&audience=reports.example"
+    nginx.ingress.kubernetes.io/auth-url: "https://credence.default.svc/auth/verify?scope=orders:read&audience=api.example"
     nginx.ingress.kubernetes.io/auth-method: GET
     # These replace any headers of the same name from the client.
     nginx.ingress.kubernetes.io/auth-response-headers: X-Auth-Subject,X-Auth-Scopes,X-Auth-Method,X-Auth-Token-Id,X-Auth-Projects,X-Auth-Claims,X-Auth-Name,X-Auth-Restricted,X-Auth-Authority,X-Auth-Uri,X-Auth-Dns,X-Auth-Email
 spec:
   ingressClassName: nginx
   rules:
-  - host: reports.example
+  - host: api.example
     http:
       paths:
-      - { path: /, pathType: Prefix, backend: { service: { name: reports, port: { number: 80 } } } }
+      - { path: /, pathType: Prefix, backend: { service: { name: orders, port: { number: 80 } } } }

@@ -6,8 +6,8 @@
 #   127.0.0.1, 8080          the listen address
 #   127.0.0.1, 9000          the protected application
 #   127.0.0.1, 8451          the member, started with --listen-loopback 8451
-#   reports                  the required scopes, separated by spaces
-#   reports.example          the required audience
+#   orders:read              the required scopes, separated by spaces
+#   api.example              the required audience
 #   /stream/                 the path prefix of streamed responses
 #   /healthz                 a path that needs no credential
 #   https://app.example      the origin whose pages may call the application (CORS)
@@ -81,8 +81,8 @@ static_resources:
                 authorization_request:
                   # These replace any headers of the same name from the client.
                   headers_to_add:
-                  - { key: Credence-Scope, value: reports }
-                  - { key: Credence-Audience, value: reports.example }
+                  - { key: Credence-Scope, value: orders:read }
+                  - { key: Credence-Audience, value: api.example }
                   - { key: Credence-From, value: x-api-key }
                 authorization_response:
                   # These replace any headers of the same name from the client. X-Auth-Claims needs Credence-Claims above.

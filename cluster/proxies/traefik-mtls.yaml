@@ -9,7 +9,7 @@
 #   127.0.0.1:8451                             the member, started with --listen-loopback 8451
 #   /etc/proxy/server.crt and server.key       the proxy's own server certificate
 #   project=plant                              the required project
-#   scope=reports&audience=reports.example     the required scope and audience of a bound token
+#   scope=orders:read&audience=api.example     the required scope and audience of a bound token
 #
 # Traefik returns 500 instead of 503 if it cannot reach the member.
 
@@ -51,7 +51,7 @@ http:
         authResponseHeadersRegex: "(?i)^x.auth."
     credence-bound:
       forwardAuth:
-        address: "http://127.0.0.1:8451/auth/bound/x-forwarded-tls-client-cert?scope=reports&audience=reports.example"
+        address: "http://127.0.0.1:8451/auth/bound/x-forwarded-tls-client-cert?scope=orders:read&audience=api.example"
         authRequestHeaders: [X-Forwarded-Tls-Client-Cert, Authorization]
         authResponseHeadersRegex: "(?i)^x.auth."
     # Do not pass the token to the application, so that it cannot leak from there.

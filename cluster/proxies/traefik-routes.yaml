@@ -7,7 +7,7 @@
 # Replace these values:
 #   127.0.0.1:9000                             the protected application
 #   127.0.0.1:8451                             the member, started with --listen-loopback 8451
-#   scope=reports&audience=reports.example     the required scope and audience
+#   scope=orders:read&audience=api.example     the required scope and audience
 #   /stream/                                   the path prefix of WebSockets and other streams
 #   /healthz                                   a path that needs no credential
 #   https://app.example                        the origin whose pages may call the application (CORS)
@@ -17,11 +17,11 @@
 http:
   routers:
     # Allow no CONNECT and no upgrade except WebSocket. A client could send any identity over such a connection.
-    reports:
+    orders:
       rule: "!Method(`CONNECT`)"
       service: application
       middlewares: [no-upgrade, cors, credence, without-token]
-    reports-websocket:
+    orders-websocket:
       rule: "Method(`GET`) && HeaderRegexp(`Upgrade`, `(?i)^websocket$`)"
       service: application
       middlewares: [websocket-only, credence, without-token]
@@ -53,7 +53,7 @@ http:
     websocket-only: { headers: { customRequestHeaders: { Connection: Upgrade, Upgrade: websocket } } }
     credence:
       forwardAuth:
-        address: "http://127.0.0.2:8451/auth/verify?scope=reports&audience=reports.example&from=x-api-key"
+        address: "http://127.0.0.2:8451/auth/verify?scope=orders:read&audience=api.example&from=x-api-key"
         # Do not forward client headers that change how the member handles the request.
         authRequestHeaders: [Authorization, X-API-Key]
         # The member's headers replace the client's in every spelling. PHP reads X_Auth.Subject as X-Auth-Subject.

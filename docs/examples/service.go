@@ -51,7 +51,7 @@ func currentTransport() *http.Transport {
 
 // ask returns one member's decision. It ignores the caller's context, so that a frozen member is always demoted.
 func ask(member, authorization, scope string, timeout time.Duration) (decision, error) {
-	query := url.Values{"scope": {scope}, "audience": {"reports.example"}}.Encode()
+	query := url.Values{"scope": {scope}, "audience": {"api.example"}}.Encode()
 	request, err := http.NewRequest("GET", member+"/auth/verify?"+query, nil)
 	if err != nil {
 		return decision{}, err
@@ -160,8 +160,8 @@ func whileValid(parent context.Context, authorization, scope string, validUntil 
 	return ctx, cancel
 }
 
-func reports(w http.ResponseWriter, r *http.Request) {
-	found := verify(r.Header.Get("Authorization"), "reports", time.Time{})
+func orders(w http.ResponseWriter, r *http.Request) {
+	found := verify(r.Header.Get("Authorization"), "orders:read", time.Time{})
 	if found.status != 200 {
 		deny(w, found)
 		return
@@ -172,7 +172,7 @@ func reports(w http.ResponseWriter, r *http.Request) {
 
 func events(w http.ResponseWriter, r *http.Request) {
 	authorization := r.Header.Get("Authorization")
-	found := verify(authorization, "reports", time.Now().Add(500*time.Millisecond))
+	found := verify(authorization, "orders:read", time.Now().Add(500*time.Millisecond))
 	if found.status == 200 && !found.validUntil.After(time.Now()) {
 		found.status = 503
 	}
@@ -180,7 +180,7 @@ func events(w http.ResponseWriter, r *http.Request) {
 		deny(w, found)
 		return
 	}
-	ctx, cancel := whileValid(r.Context(), authorization, "reports", found.validUntil)
+	ctx, cancel := whileValid(r.Context(), authorization, "orders:read", found.validUntil)
 	defer cancel()
 	w.Header().Set("Content-Type", "text/event-stream")
 	for ctx.Err() == nil {
@@ -213,7 +213,7 @@ func main() {
 	if port == "" {
 		port = "9000"
 	}
-	http.HandleFunc("/", reports)
+	http.HandleFunc("/", orders)
 	http.HandleFunc("/events", events)
 	log.Fatal(http.ListenAndServe("127.0.0.1:"+port, nil))
 }

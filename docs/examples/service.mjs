@@ -30,7 +30,7 @@ if (process.env.CREDENCE_CA) loadCA();
 
 // Returns one member's decision, or throws. Unlike fetch, http.get follows no redirects and accepts a CA.
 async function ask(member, authorization, scope, timeout) {
-  const url = new URL(`/auth/verify?${new URLSearchParams({ scope, audience: "reports.example" })}`, member.url);
+  const url = new URL(`/auth/verify?${new URLSearchParams({ scope, audience: "api.example" })}`, member.url);
   const sent = now();
   const { statusCode: status, headers } = await new Promise((resolve, reject) => {
     const options = {
@@ -106,13 +106,13 @@ async function whileValid(authorization, scope, validUntil, body) {
 
 http.createServer(async (request, response) => {
   const [authorization, isStream] = [request.headers.authorization, request.url === "/events"];
-  const { status, headers, validUntil } = await verify(authorization, "reports", isStream ? now() + 500 : 0);
+  const { status, headers, validUntil } = await verify(authorization, "orders:read", isStream ? now() + 500 : 0);
   response.statusCode = isStream && status === 200 && validUntil <= now() ? 503 : status;
   response.setHeader("Content-Type", isStream ? "text/event-stream" : "text/plain; charset=utf-8");
   if (headers["www-authenticate"]) response.setHeader("WWW-Authenticate", headers["www-authenticate"]);
   if (response.statusCode !== 200) return response.end();
   if (!isStream) return response.end(`Hello, ${decodeURIComponent(headers["x-auth-subject"])}\n`);
-  await whileValid(authorization, "reports", validUntil, async (signal) => {
+  await whileValid(authorization, "orders:read", validUntil, async (signal) => {
     while (!signal.aborted && !response.destroyed) {
       response.write("data: tick\n\n");
       await sleep(200, null, { signal }).catch(() => {});

@@ -39,7 +39,7 @@ def ask(member, authorization, scope, timeout):
     """Returns one member's decision, or raises an exception."""
     sent = monotonic()
     with closing(connect(member, timeout)) as connection:
-        query = urlencode({"scope": scope, "audience": "reports.example"})
+        query = urlencode({"scope": scope, "audience": "api.example"})
         connection.request("GET", f"/auth/verify?{query}", headers={"Authorization": authorization or ""})
         response = connection.getresponse()
     status, headers = response.status, response.headers
@@ -106,10 +106,10 @@ def while_valid(authorization, scope, valid_until):
     finally:
         ended.set()
 
-class Reports(BaseHTTPRequestHandler):
+class Orders(BaseHTTPRequestHandler):
     def do_GET(self):
         authorization, is_stream = self.headers["Authorization"], self.path == "/events"
-        status, headers, valid_until, _ = verify(authorization, "reports", monotonic() + 0.5 if is_stream else 0)
+        status, headers, valid_until, _ = verify(authorization, "orders:read", monotonic() + 0.5 if is_stream else 0)
         if is_stream and status == 200 and valid_until <= monotonic():
             status = 503
         self.send_response(status)
@@ -118,11 +118,11 @@ class Reports(BaseHTTPRequestHandler):
             self.send_header("WWW-Authenticate", headers["WWW-Authenticate"])
         self.end_headers()
         if status == 200 and is_stream:
-            with while_valid(authorization, "reports", valid_until) as ended, suppress(ConnectionError):
+            with while_valid(authorization, "orders:read", valid_until) as ended, suppress(ConnectionError):
                 while not ended.is_set():
                     self.wfile.write(b"data: tick\n\n")
                     ended.wait(0.2)
         elif status == 200:
             self.wfile.write(f"Hello, {unquote(headers['X-Auth-Subject'])}\n".encode())
 
-ThreadingHTTPServer(("127.0.0.1", int(os.environ.get("PORT", 9000))), Reports).serve_forever()
+ThreadingHTTPServer(("127.0.0.1", int(os.environ.get("PORT", 9000))), Orders).serve_forever()

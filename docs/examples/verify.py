@@ -19,7 +19,7 @@ def verified(token):
     key = KEYS.get_signing_key_from_jwt(token).key
     return jwt.decode(
         token, key, algorithms=["ES256", "EdDSA"],  # Never take the algorithm from the token.
-        issuer=ISSUER, audience="reports.example", leeway=0,
+        issuer=ISSUER, audience="api.example", leeway=0,
         options={"require": ["exp", "iat", "sub", "jti"]})
 
 def is_valid(claims):

@@ -115,15 +115,15 @@ final class ExampleStreams {
     private func token(for subject: String, by issuer: String? = nil) async throws -> String {
         let admin: String = await cluster.adminToken
         return try await cluster[0].mint(
-            subject, scopes: ["reports"], by: issuer ?? admin, ["audience": "reports.example"])
+            subject, scopes: ["orders:read"], by: issuer ?? admin, ["audience": "api.example"])
     }
 
     private func tokenOfClient(named name: String) async throws -> String {
         let member: Member = await cluster[0]
-        let created: String = try await operate(member, "client", "create", name, "--scope", "reports")
+        let created: String = try await operate(member, "client", "create", name, "--scope", "orders:read")
         let form: [String] =
             created.split(separator: "\n").map(String.init) + [
-                "grant_type=client_credentials", "audience=reports.example",
+                "grant_type=client_credentials", "audience=api.example",
             ]
         let grant: Answer = try await member.call("POST", "/oauth2/token", options: form.flatMap { ["--data", $0] })
         guard let token = grant.json["access_token"]?.stringValue else { throw TestFailure(grant.summary) }

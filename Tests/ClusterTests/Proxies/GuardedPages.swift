@@ -38,7 +38,7 @@ extension GuardedPages {
     static let certificateHeaders: [String] = ["x-auth-name", "x-auth-restricted", "x-auth-authority", "x-auth-uri", "x-auth-dns", "x-auth-email"]
 
     /// What the examples demand of a token.
-    static let scope = "reports", audience = "reports.example"
+    static let scope = "orders:read", audience = "api.example"
 
     fileprivate static func configuration(
         of kind: Guard, _ cluster: TestCluster, listen: Int, loopback: Int, application: Int, folder: String

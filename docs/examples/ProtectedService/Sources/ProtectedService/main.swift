@@ -12,7 +12,7 @@ let credence = try CredenceClient(
 
 let router = Router(context: BasicCredenceRequestContext.self)
 router.group()
-    .add(middleware: CredenceMiddleware(credence, audience: "reports.example", scopes: ["reports"]))
+    .add(middleware: CredenceMiddleware(credence, audience: "api.example", scopes: ["orders:read"]))
     .get("/") { _, context in "Hello, \(try context.requireCaller().subject)\n" }
     .get("/events") { _, _ in
         let events = ResponseBody { writer in
