@@ -56,8 +56,8 @@ extension ClusterTests {
         }
 
         @Test(
-            "it rejects a data directory and any address other than loopback",
-            arguments: ["--data=x", "--listen=0.0.0.0:0", "--join=x"])
+            "it rejects a data directory and the options that join a cluster",
+            arguments: ["--data=x", "--peer=x", "--join=x"])
         func conflicts(option: String) async throws {
             #expect(try await Command.run(Binary.path, ["serve", "--dev", option]).exitCode == 2)
         }
