@@ -13,7 +13,7 @@ struct DocumentationPage {
         var machine: String? { words.starts(with: ["sh", "run"]) && words.count > 2 ? words[2] : nil }
     }
 
-    static let root = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../..").standardized.path
+    static let root = URL(filePath: #filePath).resolvingSymlinksInPath().deletingLastPathComponent().appending(path: "../../..").standardized.path
 
     /// From the root of the tree.
     let path: String
