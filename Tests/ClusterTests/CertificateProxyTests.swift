@@ -192,6 +192,13 @@ extension ClusterTests {
                 ], to: proxy.boundPort)
             #expect(results.map(\.status) == [200, 401, 401, 401, 401, 401])
             #expect(results[0].seen["x-auth-subject"] == ["customer/42"] && results[0].seen["authorization"].isEmpty)
+
+            let fingerprint = try await proxy.shell.fingerprint("own")
+            let writer = try await proxy.shell.run(
+                create.replacing("orders:read", with: "orders:write") + " --certificate-fingerprint \(fingerprint)")
+            let request: JSON = ["certificate": "own", "headers": ["Authorization": .string("Bearer \(writer)")]]
+            let forbidden = try await proxy.send([request], to: proxy.boundPort)[0]
+            #expect(forbidden.status == 403 && forbidden.challenge.contains("insufficient_scope"))
         }
 
         private func expectRevocations(_ proxy: CertificateProxy) async throws {

@@ -245,6 +245,7 @@ extension ClusterTests.ProxyTests {
         for (what, token) in insufficient {
             let answer = try await pages.ask(token)
             #expect(answer.status == 403, "\(what): \(answer.summary)")
+            #expect(answer.fields["www-authenticate"]?.contains("insufficient_scope") == true, "\(what): \(answer.fields)")
         }
         let fingerprint = String(repeating: "ab", count: 32)
         let bound = try await pages.ask(pages.goodToken(["certificate_fingerprint": .string(fingerprint)]))

@@ -40,7 +40,7 @@ extension ClusterTests {
         }
 
         @Test(
-            "each example passes the same scenarios, and a restart of its verifier",
+            "each example passes the same scenarios, outlasts a restart of its verifier, and shows rejections to a browser",
             arguments: Guard.installed.filter(\.asks) + (GuardProgram.path("envoy") == nil ? [] : [.envoy]))
         func scenarios(_ kind: Guard) async throws {
             try await withGuardedPages(kind, byVerifier: true) { pages in
@@ -76,6 +76,9 @@ extension ClusterTests {
                     try await pages.cluster.start(verifier, arguments: ["--listen-loopback", "\(verifier.port)"])
                     return try await answer.status == 200 ? true : nil
                 }
+
+                try await expectBrowserReadsDecisions(of: pages, key: key)
+                try await expectBrowserReadsOutage(of: pages, kind, key: key)
             }
         }
     }

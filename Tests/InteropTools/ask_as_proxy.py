@@ -17,6 +17,7 @@ import yaml
 def envoy(text):
     """Parses with Envoy's schema. ext_authz keeps the method, prepends path_prefix to the path and query, and sends Authorization."""
     from envoy.config.bootstrap.v3 import bootstrap_pb2
+    from envoy.extensions.filters.http.cors.v3 import cors_pb2  # noqa: F401, named by the file
     from envoy.extensions.filters.http.ext_authz.v3 import ext_authz_pb2
     from envoy.extensions.filters.http.header_mutation.v3 import header_mutation_pb2
     from envoy.extensions.filters.http.router.v3 import router_pb2  # noqa: F401, named by the file
@@ -33,7 +34,7 @@ def envoy(text):
     # Envoy matches the whole header name, in lower case.
     assert all(re.fullmatch(removed, name) for name in ["x-auth-subject", "x.auth.subject", "x_auth-scopes", "x-auth-token.id"])
     assert not re.fullmatch(removed, "authorization")
-    assert manager.http_filters[1].typed_config.Unpack(filter) and not filter.failure_mode_allow
+    assert manager.http_filters[-2].typed_config.Unpack(filter) and not filter.failure_mode_allow
     service = filter.http_service
     added = {field.key: field.value for field in service.authorization_request.headers_to_add}
     kept = [pattern.exact for pattern in service.authorization_response.allowed_upstream_headers.patterns]

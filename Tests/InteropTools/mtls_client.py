@@ -47,5 +47,6 @@ for number, step in enumerate(given["steps"]):
     connection.sendall("\r\n".join(lines + ["", ""]).encode())
     response = http.client.HTTPResponse(connection)
     response.begin()
-    results.append({"status": response.status, "body": response.read().decode(), "resumed": connection.session_reused})
+    challenge = response.getheader("WWW-Authenticate", "")
+    results.append({"status": response.status, "challenge": challenge, "body": response.read().decode(), "resumed": connection.session_reused})
 print(json.dumps(results))

@@ -31,24 +31,25 @@ static_resources:
             virtual_hosts:
             - name: application
               domains: ["*"]
+              response_headers_to_remove: [access-control-allow-origin]
+              response_headers_to_add:
+              - header: { key: Access-Control-Expose-Headers, value: "WWW-Authenticate, Retry-After" }
+              - header: { key: Vary, value: Origin }
+              typed_per_filter_config:
+                envoy.filters.http.cors:
+                  "@type": type.googleapis.com/envoy.extensions.filters.http.cors.v3.CorsPolicy
+                  allow_origin_string_match: [{ exact: "https://app.example" }]
+                  allow_methods: "*"
+                  allow_headers: Authorization, X-API-Key, Content-Type
+                  forward_not_matching_preflights: false
               routes:
               - match: { path: /healthz }
                 route: { cluster: application }
                 request_headers_to_remove: [authorization, x-api-key]
-                typed_per_filter_config: &public
+                typed_per_filter_config:
                   envoy.filters.http.ext_authz:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.ext_authz.v3.ExtAuthzPerRoute
                     disabled: true
-              # A browser sends its CORS preflight without a credential.
-              - match:
-                  prefix: /
-                  headers: [{ name: ":method", string_match: { exact: OPTIONS } }, { name: access-control-request-method, present_match: true }]
-                direct_response: { status: 204 }
-                response_headers_to_add:
-                - header: { key: Access-Control-Allow-Origin, value: "https://app.example" }
-                - header: { key: Access-Control-Allow-Methods, value: "*" }
-                - header: { key: Access-Control-Allow-Headers, value: "Authorization, X-API-Key, Content-Type" }
-                typed_per_filter_config: *public
               # Pass the token only to streaming routes, which must verify it again. Elsewhere it could only leak.
               - match: { prefix: /stream/ }
                 route: { cluster: application, timeout: 0s }
@@ -64,6 +65,11 @@ static_resources:
               mutations:
                 request_mutations:
                 - remove_on_match: { key_matcher: { safe_regex: { regex: "x[^a-z0-9]auth[^a-z0-9].*" } } }
+          # This responds to a CORS preflight, which a browser sends without a credential. It comes before ext_authz, so
+          # that a page can also read a rejection.
+          - name: envoy.filters.http.cors
+            typed_config:
+              "@type": type.googleapis.com/envoy.extensions.filters.http.cors.v3.Cors
           - name: envoy.filters.http.ext_authz
             typed_config:
               "@type": type.googleapis.com/envoy.extensions.filters.http.ext_authz.v3.ExtAuthz

@@ -38,17 +38,22 @@ http:
     public:
       rule: "Method(`GET`) && Path(`/healthz`)"
       service: application
-      middlewares: [no-upgrade, no-identity, without-token]
+      middlewares: [no-upgrade, cors, no-identity, without-token]
     # forwardAuth cannot retry, so it reaches the member through this router, which waits while the member restarts.
     member: { entryPoints: [member], rule: "PathPrefix(`/`)", service: member, middlewares: [retry] }
   middlewares:
     retry: { retry: { attempts: 10, initialInterval: 300ms } }
-    # This responds to a CORS preflight, which a browser sends without a credential.
+    # This responds to a CORS preflight, which a browser sends without a credential. It comes before the middleware
+    # credence, so that a page can also read a rejection.
     cors:
       headers:
         accessControlAllowOriginList: ["https://app.example"]
         accessControlAllowMethods: ["*"]
         accessControlAllowHeaders: [Authorization, X-API-Key, Content-Type]
+        # This list replaces the application's, so add any other headers that pages read.
+        accessControlExposeHeaders: [WWW-Authenticate, Retry-After]
+        addVaryHeader: true
+        customResponseHeaders: { Access-Control-Allow-Origin: "" }
     no-upgrade: { headers: { customRequestHeaders: { Connection: "", Upgrade: "" } } }
     websocket-only: { headers: { customRequestHeaders: { Connection: Upgrade, Upgrade: websocket } } }
     credence:

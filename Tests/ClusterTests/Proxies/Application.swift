@@ -18,6 +18,9 @@ struct Application {
                 if "Upgrade" in self.headers: return self.upgrade(self.headers["Upgrade"])
                 seen = self.seen(self.rfile.read(int(self.headers.get("Content-Length") or 0)))
                 self.send_response(200)
+                if self.path == "/own-cors":
+                    self.send_header("Access-Control-Allow-Origin", "*")
+                    self.send_header("Vary", "Accept-Language")
                 self.send_header("Content-Length", str(len(seen)))
                 self.end_headers()
                 if self.command != "HEAD": self.wfile.write(seen)

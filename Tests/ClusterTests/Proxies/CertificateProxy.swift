@@ -23,6 +23,7 @@ struct CertificateProxy: Sendable {
     struct Result {
         let status: Int
         let isResumed: Bool
+        let challenge: String
         let seen: SeenRequest
     }
 
@@ -45,6 +46,7 @@ struct CertificateProxy: Sendable {
         return results.map {
             Result(
                 status: Int($0["status"]?.integerValue ?? 0), isResumed: $0["resumed"] == true,
+                challenge: $0["challenge"]?.stringValue ?? "",
                 seen: SeenRequest((try? JSON(parsing: $0["body"]?.stringValue ?? "")) ?? .null))
         }
     }
