@@ -63,7 +63,8 @@ extension ClusterTests {
         }
 
         @Test(
-            "the manual's short services accept only a valid key, and fail closed", .ci,
+            "the manual's short services accept only a valid key, pass on the challenge, decode the subject, and fail closed",
+            .ci,
             .enabled("no FastAPI, Node.js or Go: see cluster/test") {
                 await PythonTool.has("fastapi, httpx, uvicorn") && GuardProgram.path("node") != nil
                     && GuardProgram.path("go") != nil
@@ -92,8 +93,16 @@ extension ClusterTests {
                     return try await ask(url, running["api_key"]).body.contains("Hello, alice") ? true : nil
                 }
                 #expect(try await Member.curl([url]).status == 401)
-                #expect(try await ask(url, running["api_key"] + "x").status == 401)
-                #expect(try await ask(url, running["admin_token"]).status == 403)
+                for (token, status) in [("", 401), (running["api_key"] + "x", 401), (running["admin_token"], 403)] {
+                    let direct = try await ask(running["verify_url"] + "?scope=orders:read&audience=api.example", token)
+                    let challenge = try #require(direct.fields["www-authenticate"])
+                    let rejection = try await ask(url, token)
+                    #expect(rejection.status == status && rejection.fields["www-authenticate"] == challenge)
+                }
+                let subject = "José+1 100%"
+                let token = try await running.run(
+                    "token", "create", "--subject", subject, "--scope", "orders:read", "--audience", "api.example")
+                #expect(try await ask(url, token).body.contains("Hello, \(subject)"))
                 _ = try await running.server.end(by: .terminate)
                 #expect(try await ask(url, running["api_key"]).status == 503)
             }
