@@ -26,6 +26,11 @@ struct DocumentedMachines {
             if let name = box.value("file") { parts.append(saving(box.text, as: name)) }
             if box.words == ["text", "output"], !isSkipped { parts.append("printed <<'END_OF_BOX'\n\(box.text)\nEND_OF_BOX") }
             guard let machine = box.machine else { continue }
+            if machine == "tarball" {
+                // RunningExampleTests runs these blocks, which continue from one page to the next.
+                isSkipped = true
+                continue
+            }
             let place: String = "\(page.path), line \(box.line), on \(machine)"
             isSkipped = box.value("needs").map { !programs.contains($0) } ?? false
             if isSkipped {
