@@ -172,8 +172,8 @@ extension ClusterTests {
                 let member = await cluster[0]
                 let admin = await cluster.adminToken
                 let role: JSON = [
-                    "name": "team", "allow": ["tokens"], "subjects": ["*"], "scopes": ["reports"],
-                    "audiences": ["reports.example"],
+                    "name": "team", "allow": ["tokens"], "subjects": ["*"], "scopes": [.string(GuardedPages.scope)],
+                    "audiences": [.string(GuardedPages.audience)],
                 ]
                 #expect(try await member.callLocally("POST", "/1.0/roles", role).status == 201)
                 let team = try await member.mint("portal", scopes: ["role:team"], by: admin)
@@ -186,8 +186,8 @@ extension ClusterTests {
                 for (subject, issuer, revocation) in cases {
                     let body: JSON = [
                         "api_key": true, "name": .string("key-\(subject)"), "subject": .string(subject),
-                        "scopes": ["reports"],
-                        "audience": "reports.example",
+                        "scopes": [.string(GuardedPages.scope)],
+                        "audience": .string(GuardedPages.audience),
                     ]
                     let key = try #require(
                         try await member.call("POST", "/1.0/tokens", body, token: issuer).metadata["token"]?.stringValue
