@@ -29,8 +29,10 @@ for signal in KILL TERM; do
         kill -0 "$server"
         sleep 0.1
     done
-    ip netns exec tests sh -c "$(setting 'tests.command[0]')" | jq --raw-output '"created a key for " + .metadata.subject'
-    ss --no-header --listening --tcp --numeric | awk '$4 !~ /^(127\.0\.0\.1|\[::1\]):/ { print "reachable at " $4 }'
+    ip netns exec tests sh -c "$(setting 'tests.command[0]')" >created.json
+    ip netns exec tests curl --silent --fail --cacert admin.token.ca.crt --oauth2-bearer "$(jq --raw-output .metadata.token created.json)" \
+        --write-out 'created a key for %header{x-auth-subject}\n' https://credence:8443/auth/verify
+    ss --no-header --listening --tcp --numeric | awk '$4 !~ /^(127\.0\.0\.1|\[::1\]):/ { print "reachable at " $4 }' | sort --unique
     kill -s "$signal" "$server"
     wait "$server" || true
 done

@@ -25,7 +25,7 @@ def write(client):
 
 
 def access():
-    provider = WebIdentityProvider(token, "http://" + given["minio"])
+    provider = WebIdentityProvider(jwt_provider_func=token, sts_endpoint="http://" + given["minio"])
     try:
         provider.retrieve()
     except ValueError as error:
