@@ -36,7 +36,7 @@ struct ClientClaimsTests {
             #expect(renamed.metadata["claims"]?["policy"] == "readonly" && renamed.fields["credence-notice"] == nil)
 
             let replaced = try await edit(client, ["claims": ["role": "web"]], kit)
-            #expect(replaced.fields["credence-notice"] == Notice.previousClientClaims)
+            #expect(replaced.fields["credence-notice"]?.contains("--unseen \(client.id)`") == true)
             let second = try await kit.claims(kit.token(client))
             #expect(second["role"] == "web" && second["policy"] == nil)
             #expect(try await kit.claims(first)["policy"] == "readonly")

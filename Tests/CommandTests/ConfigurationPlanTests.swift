@@ -180,12 +180,14 @@ struct ConfigurationPlanTests {
         func bodies(_ file: String, on cluster: String) throws -> [JSONObject] {
             try Self.plan(file, on: cluster).changes.flatMap(ChangeRequest.all).compactMap(\.body)
         }
-        func file(_ more: String) -> String { "clients: [{name: c, scopes: [a], \(more)}]" }
+        func file(_ more: String) -> String { "clients: [{name: c, client_id: \(Self.firstID), scopes: [a], \(more)}]" }
         let full = file("token_type: jwt, claims: {z: [7, '7', 007, 1.5, {b: True}, 'true'], a: Web}")
         let claims: JSON = ["a": "Web", "z": [7, "7", "007", .double(1.5), ["b": true], "true"]]
         #expect(try bodies(full, on: file("")) == [["claims": claims, "token_type": "JWT"]])
         #expect(try bodies(file(""), on: full) == [["claims": [:], "token_type": "at+jwt"]])
         #expect(try bodies(ConfigurationText.yaml(ConfigurationReader.read(full)), on: full).isEmpty)
+        #expect(try Self.plan(full, on: file("")).notices.isEmpty)
+        #expect(try Self.plan(file(""), on: full).notices.first?.contains("--unseen \(Self.firstID)`") == true)
         #expect(Self.problem { try Self.plan(file("claims: {sub: x}"), on: full) }.contains("reserves"))
         #expect(Self.problem { try Self.plan(file("claims: {role: }"), on: full) }.contains("must have a value"))
     }

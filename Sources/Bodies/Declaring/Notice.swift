@@ -18,12 +18,15 @@ package enum Notice {
         "Anyone who has this key, or an admin token that it signed, is a cluster administrator."
     package static let administratorMember: String =
         "The machine that redeems this token receives the cluster's keys, and can act as a cluster administrator."
-    package static let previousClientClaims: String =
-        "The client's existing tokens keep their previous claims until they expire. To revoke them, run `credence revoke --kind owner --unseen CLIENT_ID`."
     package static let roleCanReverseEdit: String =
         "The role of the key can reverse this change. To prevent that, take the key from the role with `credence token edit ID --role ''`, or revoke it."
     package static let removedIssuedCertificate: String =
         "The cluster CA issued the removed certificate, so its CRL now lists it."
     package static let removedCertificateMayBeUnlisted: String =
         "Until every member is upgraded, the cluster's CRL may omit the removed certificate. To list it, revoke it as well."
+
+    /// Has no final period, because `apply` adds one to each of its warnings.
+    package static func previousClaims(ofClient id: String) -> String {
+        "The client's existing tokens keep their previous claims until they expire. To revoke them, run `credence revoke --kind owner --unseen \(id)`"
+    }
 }

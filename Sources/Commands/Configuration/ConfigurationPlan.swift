@@ -1,3 +1,4 @@
+import Bodies
 import JOSE
 import TrustStore
 
@@ -236,6 +237,10 @@ struct ConfigurationPlan {
         }
         if cluster.caller.isLost(changing: old, to: new) {
             report(new.line, "this change to \(old.label) would remove \(Self.ownAccess)")
+        }
+        let hasClaims: Bool = old.values["claims"]?.objectValue?.isEmpty == false
+        if hasClaims, new.values["claims"] != old.values["claims"] {
+            notices.append("the claims of \(old.label) change. \(Notice.previousClaims(ofClient: old.id))")
         }
         changes.append(.update(old: old, new: new))
     }

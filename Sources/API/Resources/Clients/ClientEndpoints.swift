@@ -82,7 +82,7 @@ enum ClientEndpoints {
             }
             return Answer.sync(changed ?? .object([:]))
                 .noting(Notice.administratorClient, if: body.scopes?.grantsAdministration == true)
-                .noting(Notice.previousClientClaims, if: replacesClaims)
+                .noting(Notice.previousClaims(ofClient: client.id) + ".", if: replacesClaims)
         },
         .post(path + "/{id}/secret", rotation, reading: ClientSecretRotationFields.self) {
             (exchange, body) async throws in
