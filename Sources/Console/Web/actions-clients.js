@@ -31,7 +31,7 @@ const clientFields = (client = {}) => [
     name: 'claims', label: 'Fixed claims', value: client.claims && JSON.stringify(client.claims),
     hint: 'Optional. A JSON object that is added to the client’s new tokens, such as {"policy": "readonly"}.',
   },
-  { name: 'tokenType', label: 'Token type (typ)', value: client.token_type ?? defaultTokenType, options: [defaultTokenType, 'JWT'] },
+  { name: 'tokenType', label: 'Token type (typ)', value: client.token_type ?? defaultTokenType, options: [defaultTokenType, 'JWT'].map(type => [type, type]) },
 ];
 
 const parseClaims = text => parseJSON(text, 'The claims are not valid JSON. Enter an object, such as {"policy": "readonly"}.');
