@@ -60,9 +60,10 @@ struct ClientClaimsTests {
     func invalid() async throws {
         func sized(_ bytes: Int) -> JSON { ["a": .string(String(repeating: "x", count: bytes - #"{"a":""}"#.count))] }
         func nested(_ depth: Int) -> JSON { depth == 0 ? 1 : ["a": nested(depth - 1)] }
-        let names = MintRequest.reservedClaims + ["Sub", "projects", "sid", "credence_later", ""]
+        let names = MintRequest.reservedClaims + ["Sub", "\u{17F}ub", "projects", "sid", "credence_later", ""]
         var invalid: [JSON] = names.map { [$0: "x"] }
         invalid += [["a": .null], sized(ClientClaims.bytesMax + 1), nested(ClientClaims.depthMax + 1), "text"]
+        invalid.append(try JSON(parsing: #"{"a": [123456789012345678901234567890]}"#))
         try await with { kit in
             let client = try await kit.client("app")
             for claims in invalid {

@@ -5,8 +5,6 @@ internal import TrustStore
 package enum APIKeyMetadata {
     /// Released clients read 32 levels, and a response wraps the metadata in three of them.
     package static let depthMax: Int = 29
-    /// A `Double` keeps 15 to 17 digits.
-    private static let roundedDigitsMin: Int = 15
 
     /// The stored form of a key's metadata. It is nil for an empty object.
     package static func encoded(_ metadata: JSONObject?) throws(JSONFieldError) -> [UInt8]? {
@@ -15,27 +13,19 @@ package enum APIKeyMetadata {
         guard bytes.count <= StoredAPIKey.metadataBytesMax else {
             throw JSONFieldError(field: "metadata", "must be at most \(StoredAPIKey.metadataBytesMax) bytes of JSON")
         }
+        if let flaw: String = RoundedIntegers.flaw(in: .object(metadata)) {
+            throw JSONFieldError(field: "metadata", flaw)
+        }
         try check(.object(metadata), depth: 1)
         // The encoder's buffer is usually much larger than the text, and the state keeps it.
         return bytes.map(\.self)
     }
 
     private static func check(_ value: JSON, depth: Int) throws(JSONFieldError) {
-        if case .double(let number) = value, isRoundedInteger(number) {
-            throw JSONFieldError(
-                field: "metadata",
-                "has an integer that exceeds 64 bits with a sign, and would be rounded; send it as a string")
-        }
         guard let children: [JSON] = value.arrayValue ?? value.objectValue?.members.map(\.value) else { return }
         guard depth <= depthMax else {
             throw JSONFieldError(field: "metadata", "must not be nested more than \(depthMax) levels deep")
         }
         for child in children { try check(child, depth: depth + 1) }
-    }
-
-    /// The parser reads an integer beyond `Int64` as a `Double`. A number with few digits, such as 1e20, lost nothing.
-    private static func isRoundedInteger(_ number: Double) -> Bool {
-        guard number.magnitude >= Double(Int64.max) else { return false }
-        return number.description.prefix { $0 != "e" }.count(where: \.isNumber) >= roundedDigitsMin
     }
 }

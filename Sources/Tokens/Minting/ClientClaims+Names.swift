@@ -13,13 +13,14 @@ extension ClientClaims {
     package var flaw: String? {
         if let exceededLimit { return exceededLimit }
         for claim in object.members {
-            let name: String = claim.name.lowercased()
+            // Uppercasing first also folds letters such as the long s.
+            let name: String = claim.name.uppercased().lowercased()
             if name.isEmpty { return "must not contain an empty name" }
             if Self.reservedNames.contains(name) || name.hasPrefix(Self.reservedPrefix) {
                 return "must not contain \(QuotedText.quoted(claim.name)), which Credence reserves"
             }
             if claim.value == .null { return "must have a value for \(QuotedText.quoted(claim.name)), or omit it" }
         }
-        return nil
+        return RoundedIntegers.flaw(in: .object(object))
     }
 }
