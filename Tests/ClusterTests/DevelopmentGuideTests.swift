@@ -35,6 +35,18 @@ extension ClusterTests {
             #expect(try FileManager.default.contentsOfDirectory(atPath: folder) == ["output"])
         }
 
+        @Test("it does not replace a token file that it has not written")
+        func existingFile() async throws {
+            let folder = try await GuardProgram.makeFolder()
+            defer { try? Files.remove(folder) }
+            try Files.write("real", to: "\(folder)/admin.token")
+            for name in ["admin.token", "missing/dev.token"] {
+                let arguments = ["serve", "--dev", "--listen=127.0.0.1:0", "--save-token=\(folder)/\(name)"]
+                #expect(try await Command.run(Binary.path, arguments, secondsMax: 60).exitCode == 2)
+            }
+            #expect(Files.text("\(folder)/admin.token") == "real")
+        }
+
         @Test(
             "the guide's pytest example passes", .ci,
             .enabled("no pytest: see cluster/test") { await PythonTool.has("pytest, requests") })

@@ -29,10 +29,21 @@ struct DevelopmentServer {
     private let tokenPath: String?
 
     private init(_ options: Serve) async throws(CommandFailure) {
-        guard options.saveToken != "" else { throw .usage("--save-token is empty; name a file, or omit the option") }
         settings = try await DevelopmentSettings.make(from: options)
         format = options.format ?? .table
         tokenPath = options.saveToken
+        if let tokenPath { try checkCanSaveToken(to: tokenPath) }
+    }
+
+    /// An existing file could hold the token of a real cluster. One that a killed server left has the CA beside it.
+    private func checkCanSaveToken(to path: String) throws(CommandFailure) {
+        guard !path.isEmpty else { throw .usage("--save-token is empty; name a file, or omit the option") }
+        if let slash = path.lastIndex(of: "/"), !PrivateFile.exists(String(path[...slash])) {
+            throw .usage("--save-token: the directory \(path[...slash]) does not exist; create it first")
+        }
+        guard !PrivateFile.exists(path) || PrivateFile.exists(authorityPath) else {
+            throw .usage("--save-token: \(path) already exists, and --dev would delete it; name a new file")
+        }
     }
 
     static func run(_ options: Serve, _ hangUps: HangUps) async throws(CommandFailure) {

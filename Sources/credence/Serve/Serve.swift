@@ -53,7 +53,7 @@ struct Serve: Verb {
     @Option(help: "How long to keep serving requests after SIGTERM while /readyz returns 503, so that load balancers can remove this member first (5s, 1m). Default: 0.")
     var shutdownDelay: String?
     @Option(help: "Join token from `credence cluster add`, or - to read it from standard input. It is ignored once the member has joined that cluster.") var join: String?
-    @Option(help: "Write the initial admin token to this file (mode 0600) instead of printing it. With --dev, the cluster CA is written to FILE.ca.crt.", completion: .file()) var saveToken: String?
+    @Option(help: "Write the initial admin token to this file (mode 0600) instead of printing it. With --dev, the cluster CA is written to FILE.ca.crt, and a stop deletes both.", completion: .file()) var saveToken: String?
     @Flag(help: "Exit after bootstrapping or joining the cluster.") var exitAfterInit = false
     @Option(help: "Whether to encrypt the keystore with a passphrase: true (default) or false.")
     var encryptKeystore: String?
