@@ -26,6 +26,7 @@ enum CommandGuess {
         (["key"], ["verify"], ["token verify"]),
         (["key"], ["show", "get"], ["key export", "token show"]),
         (["token"], ["refresh"], ["token renew", "token rotate"]),
+        (["client"], ["rotate-secret"], ["client rotate"]),
         (["cluster", "member"], ["join"], ["cluster add NAME", "init --join TOKEN"]),
         (["cluster", "member"], ["leave"], ["cluster remove NAME"]),
         (["cluster"], ["init", "bootstrap"], ["init"]),
