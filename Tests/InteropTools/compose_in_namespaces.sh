@@ -3,6 +3,8 @@
 # directory stands for their volume. It needs root, and credence and docker-compose on the PATH.
 set -euo pipefail
 [ "$$" = 1 ] || exec unshare --net --uts --mount --pid --fork --kill-child --mount-proc bash "$0"
+# The first process of a namespace ignores a signal that it does not handle, such as that of a time limit.
+trap 'exit 143' TERM
 
 docker-compose --project-name test config --format json >compose.json
 setting() { jq --raw-output --exit-status ".services.$1" compose.json | sed 's/\$\$/$/g'; }
