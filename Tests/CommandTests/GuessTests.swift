@@ -17,6 +17,7 @@ struct GuessTests {
             ("join", "cluster add NAME"), ("backups create", "snapshot save"), ("certs issue", "trust issue"),
             ("role update", "role edit"), ("user disable", "subject suspend"), ("oidc", "issuer"),
             ("keys create", "token create --api-key"), ("tokens get", "token show"),
+            ("client rotate-secret", "client rotate"), ("cluster rotate-ca", "cluster rotate-authority"),
         ])
     func command(guess: String, expected: String) async {
         let mistyped = MistypedCommand(Spelling.canonical(Self.words(guess)))

@@ -30,6 +30,7 @@ enum CommandGuess {
         (["cluster", "member"], ["join"], ["cluster add NAME", "init --join TOKEN"]),
         (["cluster", "member"], ["leave"], ["cluster remove NAME"]),
         (["cluster"], ["init", "bootstrap"], ["init"]),
+        (["cluster"], ["rotate-ca"], ["cluster rotate-authority"]),
         (["cluster"], ["members", "nodes"], ["cluster list"]),
         (["cluster"], ["health"], ["doctor", "cluster status"]),
         (["subject"], ["delete", "remove", "rm", "revoke"], ["revoke SUBJECT"]),
