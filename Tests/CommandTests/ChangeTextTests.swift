@@ -69,6 +69,13 @@ struct ChangeTextTests {
         #expect(changes.text(of: Self.entry(kind, summary)) == "admin " + text)
     }
 
+    @Test("a voter is shown by name if a listed entry has it")
+    func voters() {
+        let changes = ChangeText(entries: [Self.entry("join_member", ["member": "id2", "member_name": "m2"])])
+        let entry = Self.entry("voters_changed", ["voters": ["id1", "id2"]])
+        #expect(changes.text(of: entry) == "The voters are now id1, m2")
+    }
+
     @Test("a rejected change does not read as if it had been applied")
     func rejected() {
         var entry = Self.entry("remove_role", ["name": "shop"])

@@ -62,6 +62,9 @@ struct ChangeText {
             let isField = !position.isMultiple(of: 2)
             guard isField else { return part }
             guard let value = summary[part] else { return "(unknown)" }
+            if part == "voters", let ids = value.arrayValue?.compactMap(\.stringValue) {
+                return ids.map { namesByID[$0] ?? $0 }.joined(separator: ", ")
+            }
             let text = Self.text(of: value, field: part)
             let isID = Self.nameFieldsByIDField.contains { $0.id == part }
             guard isID, let id = value.stringValue, let name = namesByID[id] else { return text }
