@@ -55,6 +55,21 @@ extension ClusterTests {
             }
         }
 
+        @Test("it gives up on a port that stays in use, and leaves no file of any attempt")
+        func portInUse() async throws {
+            try await withServer { (running) async throws in
+                let folder = "\(running.folder)/second"
+                try Files.makeDirectory(folder)
+                let address = running["url"].trimmingPrefix("https://")
+                let second = try await Command.run(
+                    Binary.path, ["serve", "--dev", "--listen=\(address)", "--save-token=\(folder)/token"],
+                    environment: ["TMPDIR": folder])
+                #expect(second.exitCode == 1, "\(second.transcript)")
+                #expect(second.errorOutput.contains("--listen 127.0.0.1:0"))
+                #expect(try FileManager.default.contentsOfDirectory(atPath: folder) == [])
+            }
+        }
+
         @Test(
             "it rejects a data directory and the options that join a cluster",
             arguments: ["--data=x", "--peer=x", "--join=x"])
