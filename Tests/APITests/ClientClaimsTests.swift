@@ -51,7 +51,9 @@ struct ClientClaimsTests {
         try await with { kit in
             let app = try await kit.client("app", ["claims": ["policy": "readwrite"]])
             let gateway = try await kit.client("gateway", ["claims": ["role": "owner"]])
-            let claims = try await kit.claims(kit.token(gateway, exchanging: kit.token(app)))
+            let original = try await kit.token(app)
+            #expect(try await kit.claims(original)["policy"] == "readwrite")
+            let claims = try await kit.claims(kit.token(gateway, exchanging: original))
             #expect(claims["policy"] == nil && claims["role"] == nil)
         }
     }
