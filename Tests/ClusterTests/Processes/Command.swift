@@ -21,7 +21,7 @@ struct Command: Sendable {
         secondsMax: Int = 180
     ) async throws -> Command {
         let configuration = Configuration(
-            executable: .name("timeout"), arguments: Arguments(["\(secondsMax)", program] + arguments),
+            executable: .name("timeout"), arguments: Arguments(["--kill-after=60", "\(secondsMax)", program] + arguments),
             environment: .inheriting(environment))
         let output = StringOutput<UTF8>.string(limit: 8 << 20)
         if let input {
