@@ -157,14 +157,6 @@ extension ClusterTests {
             #expect(text.ranges(of: "10001").count == (isSet ? 0 : 12))
         }
 
-        @Test("the backup job does not use an image that is too old for it", arguments: ["0.5.0", "0.7.1"])
-        func jobImage(tag: String) async throws {
-            let objects = try await Chart.render(Chart.jobs + ["--set", "image.tag=\(tag)"])
-            let job = try #require(objects.first { $0["metadata"]?["name"] == "credence-backup" })
-            #expect(job.encodedString.contains("credence:\(tag)") == (tag != "0.5.0"))
-            #expect(try template(objects).encodedString.contains("credence:\(tag)"))
-        }
-
         @Test("the commands of the CronJobs save a backup, export the audit log and install a certificate")
         func jobs() async throws {
             let objects = try await Chart.render(

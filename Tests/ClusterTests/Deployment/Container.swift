@@ -12,6 +12,8 @@ struct Container: Sendable {
     var environment: [String: String]
     /// The paths at which the orchestrator provides the passphrase and the cluster secret.
     var secretFiles: [String]
+    /// The image's entry point, unless the pod replaces it.
+    var command = ["credence"]
 
     /// The pods of the plain manifest, which `ChartTests` compares with the rendered chart.
     static func pods(count: Int = 3) throws -> [Container] {
@@ -85,6 +87,7 @@ extension Container {
         }
         let arguments = (container["args"]?.arrayValue ?? []).compactMap(\.stringValue).map(expanded)
         self.init(name: name, address: "", arguments: arguments, environment: environment, secretFiles: secretFiles)
+        if let words = container["command"]?.arrayValue { command = words.compactMap(\.stringValue).map(expanded) }
     }
 }
 

@@ -72,9 +72,9 @@ final class Deployment {
         return environment
     }
 
-    func start(_ number: Int, secret: String = Deployment.secret) async throws {
+    func start(_ number: Int, secret: String = Deployment.secret, binary: String = Binary.path) async throws {
         servers[number] = try await Server.start(
-            containers[number].arguments.map { local($0, in: number) }, log: logPath(number),
+            containers[number].arguments.map { local($0, in: number) }, log: logPath(number), binary: binary,
             environment: try mount(number, secret: secret).mapValues { Optional($0) })
     }
 

@@ -24,7 +24,7 @@ inlinePeers: false
 image:
   # Build cluster/Containerfile, and push the image to a registry that Kubernetes can pull from.
   repository: credence
-  # Default: the chart's appVersion.
+  # The members and the backup job use this tag. Default: the chart's appVersion.
   tag: ""
   # Always, IfNotPresent or Never.
   pullPolicy: ""

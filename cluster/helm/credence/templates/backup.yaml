@@ -4,9 +4,7 @@
 {{- $claim := required "backup.existingClaim is required" .Values.backup.existingClaim | quote -}}
 {{- $exports := ne (toString .Values.backup.auditExport) "false" -}}
 {{- $address := .Values.backup.address | default (printf "https://%s.%s.svc:443" $name .Release.Namespace) | quote -}}
-{{- /* Earlier images cannot manage a backup directory. The chart's own version can back up their members. */ -}}
-{{- $job := dict "Chart" .Chart "Values" (deepCopy .Values) -}}
-{{- if regexMatch "^v?0[.][1-5]([.-]|$)" (toString .Values.image.tag) }}{{ $_ := set $job.Values.image "tag" "" }}{{ end -}}
+{{- $isPinned := not (empty .Values.image.tag) -}}
 apiVersion: batch/v1
 kind: CronJob
 metadata: { name: {{ $name }}-backup, labels: { app: {{ $name }} } }
@@ -33,7 +31,15 @@ spec:
           {{- include "credence.podSettings" . | nindent 10 }}
           {{ if $exports }}initContainers{{ else }}containers{{ end }}:
           - name: backup
-            {{- include "credence.containerSettings" $job | nindent 12 }}
+            {{- include "credence.containerSettings" . | nindent 12 }}
+            {{- if $isPinned }}
+            command:
+            - sh
+            - -ec
+            - |
+              {{- include "credence.pinnedBackup" . | nindent 14 }}
+            - backup
+            {{- end }}
             args:
             - snapshot
             - save
@@ -42,6 +48,7 @@ spec:
             - --keep-days={{ int .Values.backup.keepDays }}
             - --ca=/etc/credence/backup/ca.crt
             env:
+            - { name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: CREDENCE_ADDRESS, value: {{ $address }} }
             - { name: CREDENCE_TOKEN, valueFrom: { secretKeyRef: { name: {{ $secret }}, key: token } } }
             resources: { requests: { cpu: 100m, memory: 128Mi } }
@@ -52,12 +59,16 @@ spec:
           {{- if $exports }}
           containers:
           - name: audit-export
-            {{- include "credence.containerSettings" $job | nindent 12 }}
+            {{- include "credence.containerSettings" . | nindent 12 }}
             command: [sh, -ec]
             args:
             - |
               prefix={{ $name }}-backup
-              if ! output=$(credence audit export /backups/ --prefix "$prefix" --ca=/etc/credence/backup/ca.crt 2>&1); then
+              export_log() { credence audit export /backups/ --prefix "$prefix" --ca=/etc/credence/backup/ca.crt; }
+              {{- if $isPinned }}
+              {{- include "credence.pinnedExport" . | nindent 14 }}
+              {{- end }}
+              if ! output=$(export_log 2>&1); then
                 echo "$output" >&2
                 {{- if ne (toString .Values.backup.auditExport) "true" }}
                 case "$output" in *"permission audit is not allowed"*)
@@ -69,6 +80,7 @@ spec:
               fi
               echo "$output"
             env:
+            - { name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: CREDENCE_ADDRESS, value: {{ $address }} }
             - { name: CREDENCE_TOKEN, valueFrom: { secretKeyRef: { name: {{ $secret }}, key: token } } }
             resources: { requests: { cpu: 100m, memory: 64Mi } }
