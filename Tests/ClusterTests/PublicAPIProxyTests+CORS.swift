@@ -29,8 +29,7 @@ extension ClusterTests.PublicAPIProxyTests {
     func expectBrowserReadsDecisions(of pages: GuardedPages, key: String) async throws {
         try await expectReadable(200, from: pages, key: key)
         try await expectReadable(200, from: pages, path: "/healthz", key: key)
-        let withOwnHeaders = try await expectReadable(200, from: pages, path: "/own-cors", key: key)
-        #expect(withOwnHeaders.list("vary").contains("accept-language"))
+        try await expectApplicationKeepsHeaders(behind: pages, key: key)
 
         let misdirected = try await pages.goodToken(["audience": "billing.example"])
         for (token, status, reason) in [(key + "x", 401, "invalid_token"), (misdirected, 403, "insufficient_scope")] {
@@ -42,6 +41,15 @@ extension ClusterTests.PublicAPIProxyTests {
             pages, path: "/page", origin: Self.otherOrigin,
             options: ["--request", "OPTIONS", "--header", "Access-Control-Request-Method: PUT"])
         #expect(preflight.status != nil && preflight.values("access-control-allow-origin") == [])
+    }
+
+    private func expectApplicationKeepsHeaders(behind pages: GuardedPages, key: String) async throws {
+        let response = try await expectReadable(200, from: pages, path: "/own-cors", key: key)
+        let vary = response.list("vary")
+        #expect(vary.contains("accept-language") && vary.contains("x-api-key"), "\(response.lines)")
+        let exposed = response.list("access-control-expose-headers")
+        #expect(exposed.contains("x-total-count") || exposed.contains("*"), "\(response.lines)")
+        #expect(response.values("set-cookie") == ["a=1", "b=2"], "\(response.lines)")
     }
 
     /// Stops the cluster.
@@ -63,11 +71,14 @@ extension ClusterTests.PublicAPIProxyTests {
         let other = try await pending
 
         #expect(allowed.values("access-control-allow-origin") == ["https://app.example"], "\(allowed.lines)")
-        #expect(other.values("access-control-allow-origin") == [], "\(other.lines)")
+        // A browser rejects a response that names another origin. A constant value needs no `Vary: Origin`.
+        let isOriginConstant = other.values("access-control-allow-origin") == ["https://app.example"]
+        #expect(isOriginConstant || other.values("access-control-allow-origin").isEmpty, "\(other.lines)")
         let exposed = allowed.list("access-control-expose-headers")
         #expect(exposed.contains("www-authenticate") && exposed.contains("retry-after"), "\(allowed.lines)")
         for response in [allowed, other] {
-            #expect(response.status == status && response.list("vary").contains("origin"), "\(response.lines)")
+            #expect(response.status == status, "\(response.lines)")
+            #expect(isOriginConstant || response.list("vary").contains("origin"), "\(response.lines)")
         }
         return allowed
     }

@@ -50,10 +50,11 @@ http:
         accessControlAllowOriginList: ["https://app.example"]
         accessControlAllowMethods: ["*"]
         accessControlAllowHeaders: [Authorization, X-API-Key, Content-Type]
-        # This list replaces the application's, so add any other headers that pages read.
-        accessControlExposeHeaders: [WWW-Authenticate, Retry-After]
-        addVaryHeader: true
-        customResponseHeaders: { Access-Control-Allow-Origin: "" }
+        # Traefik replaces the application's list. The wildcard keeps the headers in that list readable.
+        accessControlExposeHeaders: [WWW-Authenticate, Retry-After, "*"]
+        # Every response names the same origin, so caches need no Vary: Origin. If you allow a second origin, the application
+        # must send that header. Do not set addVaryHeader, which drops all but the first of the application's Vary lines.
+        customResponseHeaders: { Access-Control-Allow-Origin: "https://app.example" }
     no-upgrade: { headers: { customRequestHeaders: { Connection: "", Upgrade: "" } } }
     websocket-only: { headers: { customRequestHeaders: { Connection: Upgrade, Upgrade: websocket } } }
     credence:

@@ -21,6 +21,10 @@ struct Application {
                 if self.path == "/own-cors":
                     self.send_header("Access-Control-Allow-Origin", "*")
                     self.send_header("Vary", "Accept-Language")
+                    self.send_header("Vary", "X-API-Key")
+                    self.send_header("Access-Control-Expose-Headers", "X-Total-Count")
+                    self.send_header("Set-Cookie", "a=1")
+                    self.send_header("Set-Cookie", "b=2")
                 self.send_header("Content-Length", str(len(seen)))
                 self.end_headers()
                 if self.command != "HEAD": self.wfile.write(seen)
