@@ -47,6 +47,13 @@ prepare_conda_programs() {
         export CREDENCE_PROGRAMS="$scratch/programs/bin"
 }
 
+# The versions are pinned, because a new one adds rules that unchanged files could fail.
+prepare_linters() {
+    command -v micromamba >/dev/null 2>&1 &&
+        micromamba create --quiet --yes --prefix "$scratch/linters" --channel conda-forge ruff=0.16 biome=2.4 typescript=5.9 &&
+        export CREDENCE_LINTERS="$scratch/linters"
+}
+
 prepare_machine() {
     say "$(swift --version 2>/dev/null | head -n 1)"
     # Each by itself: one that cannot be had takes only its own tests along.
@@ -73,6 +80,7 @@ prepare_ci_programs() {
     install_program caddy caddy || true
     install_missing apache2-bin libapache2-mod-auth-openidc || true
     prepare_conda_programs || true
+    prepare_linters || true
     install_program etcd-server etcd || true
 }
 

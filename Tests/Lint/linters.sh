@@ -1,0 +1,48 @@
+# shellcheck shell=bash
+# The checks of JavaScript and Python. Source this file at the top of the repository. Each function checks the git work tree in the current
+# directory. The files in exempt.txt are from 0.6.0 or earlier, and are not checked.
+
+lint_settings="$PWD/Tests/Lint"
+console_directory=Sources/Console/Web
+
+if [ -n "${CREDENCE_LINTERS-}" ]; then
+    # The tsc of conda-forge finds its files through CONDA_PREFIX.
+    export CONDA_PREFIX="$CREDENCE_LINTERS"
+    PATH="$CREDENCE_LINTERS/bin:$PATH"
+fi
+
+# Finding nothing is not an error.
+search() { "$@" || [ "$?" = 1 ]; } # grep-command...
+files_with() { search git -c core.quotePath=false grep --untracked -I -l -E -e "$1" -- "${@:2}"; } # pattern pathspec...
+files_named() { files_with '' "$@"; } # pathspec...
+without_exempt() { sort -u | search grep -v -x -F -f "$lint_settings/exempt.txt"; }
+on_new_files() { without_exempt | xargs --no-run-if-empty --delimiter '\n' "$@"; } # command...
+
+scripts_of() { # interpreter
+    local shebang="^#!.*[/ ]$1" file
+    files_with "$shebang" | while read -r file; do
+        if [[ $(head -n 1 "$file") =~ $shebang ]]; then echo "$file"; fi
+    done
+}
+
+lint_with_ruff() {
+    { files_named '*.py' && scripts_of python; } |
+        on_new_files ruff check --quiet --no-cache --output-format concise --config "$lint_settings/ruff.toml"
+}
+
+lint_with_biome() {
+    files_named '*.js' '*.mjs' '*.cjs' | on_new_files biome lint --error-on-warnings --config-path "$lint_settings/biome.jsonc"
+}
+
+# tsc also checks imported modules, so it runs on a copy in which the exempt ones opt out. Their inferred types still apply to their callers.
+lint_with_tsc() (
+    modules="$(files_named "$console_directory/*.js" "$console_directory/*.mjs" | without_exempt)" || exit
+    [ -n "$modules" ] || exit 0
+    copy="$(mktemp -d)" || exit
+    trap 'rm -rf "$copy"' EXIT
+    cp --recursive --parents "$console_directory" "$copy" && cp "$lint_settings/tsconfig.json" "$copy" && cd "$copy" || exit
+    while read -r file; do
+        if [ -f "$file" ]; then sed -i '1i // @ts-nocheck' "$file"; fi
+    done <"$lint_settings/exempt.txt"
+    tsc --project .
+)
