@@ -43,7 +43,7 @@ spec:
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: { name: credence, labels: { app: credence }, annotations: { credence/template-hash: "02a083b8db5d6b6f" } }
+metadata: { name: credence, labels: { app: credence }, annotations: { credence/template-hash: "abdbfd8496edfda2" } }
 spec:
   serviceName: credence-members
   replicas: 3
@@ -74,7 +74,7 @@ spec:
       - {"labelSelector":{"matchLabels":{"app":"credence"}},"maxSkew":1,"topologyKey":"topology.kubernetes.io/zone","whenUnsatisfiable":"ScheduleAnyway"}
       containers:
       - name: credence
-        image: "credence:0.6.0"
+        image: "credence:0.7.0"
         securityContext: {"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true}
         # A pod with an empty volume joins the cluster of its peers. It creates one only if all of them respond and are empty.
         args:

@@ -282,6 +282,52 @@ struct ReleasedDataChecks {
         try await cluster.end(copy)
     }
 
+    // MARK: - Data from feature level 6
+
+    /// Every member enforces the stored CRL.
+    func revocationList() async throws {
+        for member in cluster.members {
+            for (name, expected) in [("staff1", "trusted"), ("staff2", "untrusted")] {
+                let path = "\(cluster.directory)/\(name)"
+                let response = try await cluster.run(
+                    [
+                        "--silent", "--insecure", "--cert", "\(path).crt", "--key", "\(path).key",
+                        "https://\(member.address)/1.0",
+                    ],
+                    binary: "curl")
+                let verdict = try JSON(parsing: response.output)["metadata"]?["auth"]?.stringValue
+                #expect(verdict == expected, "\(name) on \(member.name)")
+            }
+        }
+    }
+
+    /// A new cluster imports the released export, and then accepts its keys.
+    func exportedKeys() async throws {
+        let file = "\(cluster.directory)/expected.exported-keys"
+        let lineCount = try Files.bytes(file).count { $0 == UInt8(ascii: "\n") }
+        let other = Member(name: "importing", port: 18_467, directory: cluster.directory)
+        try await cluster.start(other)
+        let done = try await cluster.operate(other, ["token", "import", file, "--format", "json"])
+        try #require(done.exitCode == 0, "\(done.transcript)")
+        #expect(try await other.verdict(on: cluster.token("tokens.keyundone"))["valid"] == true)
+        let exported = try await cluster.operate(other, ["token", "export"])
+        #expect(exported.output.split(separator: "\n").count == lineCount)
+        try await cluster.end(other)
+    }
+
+    func backupDirectory() async throws {
+        let copy = Member(name: "directory", port: 18_466, directory: cluster.directory)
+        try await succeed(
+            [
+                "snapshot", "restore", "\(cluster.directory)/expected.backups", "--snapshot-passphrase-file",
+                "\(cluster.directory)/backup.pass", "--test-copy",
+            ] + copy.restoreArguments + cluster.keystoreArguments)
+        try await cluster.start(copy)
+        #expect(try await copy.verdict(on: cluster.token("tokens.keyundone"))["valid"] == true)
+        #expect(try await copy.verdict(on: cluster.token("tokens.revoked"))["reason"] == "token_revoked")
+        try await cluster.end(copy)
+    }
+
     private var overTLS: [String] {
         ["--address", cluster.members[0].address, "--ca", "\(cluster.directory)/cluster-ca.crt"]
     }

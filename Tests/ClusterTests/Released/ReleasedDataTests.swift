@@ -15,6 +15,11 @@ extension ClusterTests {
                 try await checks.verdicts()
                 try await checks.lists()
                 try await checks.audit()
+                if release.featureLevel >= 6 {
+                    try await checks.revocationList()
+                    try await checks.exportedKeys()
+                    try await checks.backupDirectory()
+                }
                 if release.featureLevel >= 3 {
                     try await checks.configuration()
                     try await checks.role()
