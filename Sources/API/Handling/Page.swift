@@ -15,6 +15,11 @@ struct Page: Sendable {
     let after: String?
     let limit: Int
 
+    private init(after: String?, limit: Int) {
+        self.after = after
+        self.limit = limit
+    }
+
     init(_ query: QueryParameters) throws(Problem) {
         after = try query.value("after")
         guard let text = try query.value("limit") else {
@@ -42,8 +47,10 @@ struct Page: Sendable {
 
     /// For a short list, which is returned whole unless the request has a limit.
     static func ofShort<Element>(_ list: [Element], _ query: QueryParameters, id: (Element) -> String) throws(Problem) -> [Element] {
-        guard query.isGiven("limit") || query.isGiven("after") else { return list }
-        return Array(try Page(query).of(list, id: id))
+        guard let requested = Int(try query.value("limit") ?? "0") else { throw .badRequest("query parameter limit must be an integer") }
+        // Clients ask for a whole list with a large limit, with 0 or with -1.
+        let page = Page(after: try query.value("after"), limit: requested > 0 ? requested : list.count)
+        return Array(try page.of(list, id: id))
     }
 
     /// The last item of the previous page, for a list that continues from there in an index. Nil on the first page.
@@ -59,7 +66,7 @@ struct Page: Sendable {
 extension EndpointDocument.Parameter {
     static let order = Self(name: "order", summary: "Which items come first: oldest (default) or newest.")
     static let pageOfShortList = [
-        Self(name: "limit", schema: .integer, summary: "Maximum number of items to return, 1 to \(Page.limitMax). Default: all."),
+        Self(name: "limit", schema: .integer, summary: "Maximum number of items to return. Default, or if 0: all."),
         Self(name: "after", summary: "ID, name or fingerprint of the last item of the previous page."),
     ]
     static let page = [

@@ -83,6 +83,7 @@ struct UnknownParameters: Sendable {
 
     /// The result is right for a client of another paging scheme as long as it asks for the first page.
     private static func namesFirstPage(_ name: String, in query: QueryParameters) -> Bool {
+        if name == "after", query.isGiven(name, as: "") { return true }
         if name == "page", query.isGiven(name, as: "1") { return true }
         return ["page", "offset"].contains(name) && query.isGiven(name, as: "0")
     }
