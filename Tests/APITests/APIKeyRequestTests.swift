@@ -146,6 +146,19 @@ struct APIKeyRequestTests {
         }
     }
 
+    @Test("a permanently revoked key does not make its name ambiguous")
+    func reusedName() async throws {
+        try await ServedMember.with { served async throws in
+            let kit = KeyKit(served: served)
+            for number in 1...3 {
+                let key = try await kit.create(["subject": .string("customer/\(number)")])
+                #expect(try await kit.listed("name_or_id=production&resolve=true") == [key.id])
+                #expect(try await kit.send("POST", "/1.0/revoke", ["text": "production"]).status == 200)
+                #expect(try await !kit.works(key.secret))
+            }
+        }
+    }
+
     @Test("a shorter wait names the member that has not confirmed")
     func waits() async throws {
         try await ThreeMembers.with { members async throws in

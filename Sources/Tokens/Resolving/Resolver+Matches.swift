@@ -32,8 +32,7 @@ extension Resolver {
 
     /// The stored tokens that a text identifies. This uses indexes, and needs no scan.
     ///
-    /// Among tokens with the same name, the current ones win. They never win over an API key of another subject, because
-    /// customers choose the same names, and the user may mean the key that has expired.
+    /// Among tokens with the same name, the current ones win, except over those that `competes` selects.
     package static func storedTokens(
         _ text: String, in view: TokenView, at now: Int64, where isVisible: (NamedTokenRecord) -> Bool
     ) -> [NamedTokenRecord] {
@@ -46,14 +45,16 @@ extension Resolver {
             guard let subject: String = active.first?.subject else { return Array(named.prefix(namesakesMax)) }
             // Several current tokens are ambiguous already, and searching a million namesakes again would be slow.
             guard active.count == 1 else { return active }
-            let ofOthers = named.filter { isKey($0, ofOtherThan: [subject]) }.prefix(namesakesMax)
+            let ofOthers = named.filter { competes($0, withTokensOf: [subject], in: view.state) }.prefix(namesakesMax)
             return (active + ofOthers).sorted { ($0.createdAt, $0.id) < ($1.createdAt, $1.id) }
         }
     }
 
-    /// Whether the token makes a name ambiguous although it is not current.
-    static func isKey(_ token: NamedTokenRecord, ofOtherThan subjects: Set<String>) -> Bool {
-        token.apiKey != nil && !subjects.contains(token.subject)
+    /// Whether the token makes a name ambiguous although it is not current. Customers choose the same names, so the user
+    /// may mean another subject's API key that can work again, for example to extend it.
+    static func competes(_ token: NamedTokenRecord, withTokensOf subjects: Set<String>, in state: TrustState) -> Bool {
+        guard token.apiKey != nil, !subjects.contains(token.subject) else { return false }
+        return !state.isPermanentlyRevoked(apiKey: token)
     }
 
     /// The stored credentials that the text identifies by an ID or by a name.

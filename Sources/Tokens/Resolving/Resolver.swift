@@ -73,7 +73,7 @@ package struct Resolver: Sendable {
     }
 
     /// An ID wins over a name, and an active credential wins over one that is revoked or expired. It does not win
-    /// over an API key of another subject.
+    /// over an API key of another subject that can work again.
     private func preferred(_ matches: [Match], withDescendants: Bool) -> [Match] {
         let unique: [Match] = matches.filter(\.way.isUnique)
         let candidates: [Match] = unique.isEmpty ? matches : unique
@@ -87,7 +87,7 @@ package struct Resolver: Sendable {
             guard !activeSubjects.isEmpty, match.kind == .token, let token = view.state.namedTokens[match.id] else {
                 return false
             }
-            return Self.isKey(token, ofOtherThan: activeSubjects)
+            return Self.competes(token, withTokensOf: activeSubjects, in: view.state)
         }
         return active + keysOfOthers
     }

@@ -23,7 +23,7 @@ extension TrustState {
     }
 
     /// Whether the API key is revoked by its ID, or its role has been removed.
-    func isPermanentlyRevoked(apiKey key: NamedTokenRecord) -> Bool {
+    package func isPermanentlyRevoked(apiKey key: NamedTokenRecord) -> Bool {
         if let roleID: String = key.roleID, !roles.keys.contains(roleID) { return true }
         return revokedTokens.contains(key.id)
     }

@@ -85,7 +85,7 @@ enum TokenEndpoints {
     }
 
     private static let resolveParameter = EndpointDocument.Parameter(
-        name: "resolve", summary: "Set to true with name_or_id to prefer an ID to a name, tokens of the caller's roles to others, and valid tokens to revoked or expired ones. An API key of another subject is never left out.")
+        name: "resolve", summary: "Set to true with name_or_id to prefer an ID to a name, tokens of the caller's roles to others, and valid tokens to revoked or expired ones. An API key of another subject is left out only if it is permanently revoked.")
 
     private static let issuingParameter = EndpointDocument.Parameter(
         name: "issuing_for",
