@@ -1,7 +1,7 @@
 openapi: "3.1.0"
 info:
   title: Credence
-  version: "0.6.0"
+  version: "0.7.0"
   description: "Responses under /1.0 are wrapped in an envelope, whose metadata field holds the result. Later versions may add fields to any result, and values to any x-extensible-enum. Every response has the headers Credence-Member, Credence-Index, Credence-Age and X-Request-Id. A request may set Credence-Min-Index, Credence-Timeout (5, 5s or 250ms), Idempotency-Key (for writes) and ?consistency=linearizable (for GET). x-credence-scope is the scope that an operation requires, x-credence-role is the permission with which a role can use it, and x-credence-needs lists the other credentials that it accepts (see docs/reference/permissions.md). x-credence-exceptions gives the reason if an operation does not follow a convention of docs/reference/api.md. Under /1.0, a request without credentials gets 403, as in Incus. Any operation may return 405, 408, 414 or 431 for a request that is invalid at the HTTP level."
   license:
     name: Apache-2.0
@@ -278,8 +278,6 @@ paths:
       security:
         -
           bearer: []
-      x-credence-exceptions:
-        "null": "Released clients send null for the fields that they keep. Such a null is ignored with a warning if another field has a value."
       parameters:
         -
           name: wait
@@ -593,7 +591,7 @@ paths:
         -
           name: resolve
           in: query
-          description: "Set to true with name_or_id to prefer an ID to a name, tokens of the caller's roles to others, and valid tokens to revoked or expired ones. An API key of another subject is never left out."
+          description: "Set to true with name_or_id to prefer an ID to a name, tokens of the caller's roles to others, and valid tokens to revoked or expired ones. An API key of another subject is left out only if it is permanently revoked."
           schema:
             type: string
         -
@@ -999,7 +997,7 @@ paths:
                   type:
                     - object
                     - "null"
-                  description: "Replaces the metadata. Null or an empty object removes it."
+                  description: "Replaces the metadata. An empty object removes it. So does null, unless the request has another null that keeps a field."
                 expires_at:
                   type:
                     - string
@@ -3241,7 +3239,7 @@ paths:
         -
           name: limit
           in: query
-          description: "Maximum number of items to return, 1 to 5000. Default: all."
+          description: "Maximum number of items to return. Default, or if 0: all."
           schema:
             type: integer
             format: int64
@@ -3991,7 +3989,7 @@ paths:
         -
           name: limit
           in: query
-          description: "Maximum number of items to return, 1 to 5000. Default: all."
+          description: "Maximum number of items to return. Default, or if 0: all."
           schema:
             type: integer
             format: int64
@@ -5011,8 +5009,6 @@ paths:
       security:
         -
           bearer: []
-      x-credence-exceptions:
-        "null": "Released clients send null for the fields that they keep. Such a null is ignored with a warning if another field has a value."
       parameters:
         -
           name: name
@@ -6082,8 +6078,6 @@ paths:
       security:
         -
           bearer: []
-      x-credence-exceptions:
-        "null": "Released clients send null for the fields that they keep. Such a null is ignored with a warning if another field has a value."
       parameters:
         -
           name: wait
@@ -7074,8 +7068,6 @@ paths:
       security:
         -
           bearer: []
-      x-credence-exceptions:
-        "null": "Released clients send null for the fields that they keep. Such a null is ignored with a warning if another field has a value."
       parameters:
         -
           name: fingerprint
@@ -7414,7 +7406,7 @@ paths:
         -
           name: limit
           in: query
-          description: "Maximum number of items to return, 1 to 5000. Default: all."
+          description: "Maximum number of items to return. Default, or if 0: all."
           schema:
             type: integer
             format: int64
@@ -7568,7 +7560,7 @@ paths:
         -
           name: limit
           in: query
-          description: "Maximum number of items to return, 1 to 5000. Default: all."
+          description: "Maximum number of items to return. Default, or if 0: all."
           schema:
             type: integer
             format: int64
@@ -7840,8 +7832,6 @@ paths:
       security:
         -
           bearer: []
-      x-credence-exceptions:
-        "null": "Released clients send null for the fields that they keep. Such a null is ignored with a warning if another field has a value."
       parameters:
         -
           name: fingerprint
@@ -8347,7 +8337,7 @@ paths:
         -
           name: limit
           in: query
-          description: "Maximum number of items to return, 1 to 5000. Default: all."
+          description: "Maximum number of items to return. Default, or if 0: all."
           schema:
             type: integer
             format: int64
@@ -8635,8 +8625,6 @@ paths:
       security:
         -
           bearer: []
-      x-credence-exceptions:
-        "null": "Released clients send null for the fields that they keep. Such a null is ignored with a warning if another field has a value."
       parameters:
         -
           name: name
@@ -9223,7 +9211,7 @@ paths:
         -
           name: limit
           in: query
-          description: "Maximum number of items to return, 1 to 5000. Default: all."
+          description: "Maximum number of items to return. Default, or if 0: all."
           schema:
             type: integer
             format: int64
@@ -10037,8 +10025,6 @@ paths:
       security:
         -
           bearer: []
-      x-credence-exceptions:
-        "null": "Released clients send null for the fields that they keep. Such a null is ignored with a warning if another field has a value."
       parameters:
         -
           name: id
@@ -10653,8 +10639,6 @@ paths:
       security:
         -
           bearer: []
-      x-credence-exceptions:
-        "null": "Released clients send null for the fields that they keep. Such a null is ignored with a warning if another field has a value."
       parameters:
         -
           name: name

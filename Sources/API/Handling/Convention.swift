@@ -10,8 +10,6 @@ enum Convention: String, CaseIterable, Sendable {
     case paging
     /// A change of the record that its path names honors `If-Match`. Any other change rejects the header.
     case ifMatch = "if_match"
-    /// In a PATCH, null clears a field or is rejected. An exempt route ignores it beside a value.
-    case null
     /// A change reports `effective_everywhere`, and takes `wait`.
     case effect
 }

@@ -56,7 +56,7 @@ extension Endpoint {
         let work: @Sendable (Exchange) async throws(Problem) -> Answer = { (exchange) async throws(Problem) in
             var nulls: NullFields?
             if method == .patch {
-                nulls = try exchange.decodeBody { (json) throws(JSONFieldError) in try NullFields(in: json, of: document) }
+                nulls = try exchange.decodeBody { (json) throws(JSONFieldError) in NullFields(in: json, of: document) }
             }
             do {
                 let result: Answer = try await answer(exchange)

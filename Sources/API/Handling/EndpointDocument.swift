@@ -34,6 +34,8 @@ struct EndpointDocument: Sendable {
     var effect: EffectReport = .added(defaultWait: .committed)
     /// The fields of a PATCH for which null has a meaning: it clears the field, or the field is an option of the request.
     var acceptsNull: Set<String> = []
+    /// The fields that null clears, unless another null in the request shows that the client sends null for unset fields.
+    var clearedByDeliberateNull: Set<String> = []
     /// The conventions that the route does not follow, each with the reason.
     var exceptions: [Convention: String] = [:]
 

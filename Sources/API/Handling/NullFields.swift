@@ -2,24 +2,21 @@ import Bodies
 import HTTPTypes
 import JOSE
 
-/// The fields of a PATCH that are null, although null does not clear them.
+/// The fields of a PATCH that are null and keep their values. Many serializers send null for every unset field.
 struct NullFields {
-    /// The reason for the exception of the routes that were released with null as another way to omit a field.
-    static let releasedMeaning: String =
-        "Released clients send null for the fields that they keep. Such a null is ignored with a warning if another field has a value."
-
     private let names: [String]
 
-    /// Throws unless the route may ignore them. Even then, a request that has only nulls must mean to clear something.
-    init(in json: JSON, of document: EndpointDocument) throws(JSONFieldError) {
-        let fields: [String] = (document.body ?? []).map(\.name)
-        names = fields.filter { json[$0] == .null && !document.acceptsNull.contains($0) }
-        guard let name: String = names.first else { return }
-        let hasValue: Bool = fields.contains { (json[$0] ?? .null) != .null }
-        guard hasValue, document.exceptions[.null] != nil else {
-            throw JSONFieldError(
-                field: name, "cannot be cleared with null; omit it to keep its value, or send the new value")
-        }
+    init(in json: JSON, of document: EndpointDocument) {
+        // The warning names only declared fields, because any other name is the caller's text.
+        names = (document.body ?? []).map(\.name).filter(Self.ignored(in: json, of: document).contains)
+    }
+
+    /// The names of the nulls that have no effect.
+    static func ignored(in json: JSON, of document: EndpointDocument) -> Set<String> {
+        let nulls: [JSONObject.Member] = json.objectValue?.members.filter { $0.value == .null } ?? []
+        let names: Set<String> = Set(nulls.map(\.name)).subtracting(document.acceptsNull)
+        let isDeliberate: Bool = names.isSubset(of: document.clearedByDeliberateNull)
+        return isDeliberate ? [] : names
     }
 
     func warning(in answer: Answer) -> Answer {

@@ -141,7 +141,7 @@ package enum OpenAPIDocument {
     /// Requests are published with their JSON types only. A 400 names the limit that a value exceeds.
     private static func schema(_ field: Schema.Property, _ type: EndpointDocument.BodyType) -> JSONObject {
         func name(of schema: Schema) -> JSON { schema.json["type"] ?? "object" }
-        // In JSON null stands for a field that is left out, unless `NullFields` rejects it.
+        // In JSON null stands for a field that is left out, unless its description says otherwise.
         var schema: JSONObject = ["type": field.isRequired || type != .json ? name(of: field.schema) : [name(of: field.schema), "null"]]
         if case .array(let element) = field.schema { schema["items"] = ["type": name(of: element)] }
         schema["description"] = field.summary.map(JSON.string)

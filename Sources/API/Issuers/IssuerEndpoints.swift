@@ -120,8 +120,7 @@ enum IssuerEndpoints {
 
     private static let change = EndpointDocument(
         id: "updateIssuer", tag: .issuers, access: .admin, canBeRehearsed: true, result: IssuerFields.schema,
-        summary: "Update an issuer. Its name and its iss cannot be changed", statuses: [200, 412],
-        exceptions: [.null: NullFields.releasedMeaning])
+        summary: "Update an issuer. Its name and its iss cannot be changed", statuses: [200, 412])
 
     private static let addition = EndpointDocument(
         id: "createIssuerRule", tag: .issuers, access: .admin, result: CreatedIssuerRuleFields.schema,

@@ -41,7 +41,9 @@ package struct APIKeyChangeFields: Fields {
     package let scopes = OptionalField("scopes", .scopeNames)
     package let audience = OptionalField("audience", .audiences.orOne)
     package let metadata = OptionalField(
-        "metadata", .anyObject, "Replaces the metadata. Null or an empty object removes it.")
+        "metadata", .anyObject,
+        "Replaces the metadata. An empty object removes it. So does null, unless the request has another null that keeps a field."
+    )
     package let expiresAt = OptionalField(
         "expires_at", .time, "The new expiry time. Null means that the key does not expire.")
     package let expiresIn = OptionalField(

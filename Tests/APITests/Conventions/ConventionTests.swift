@@ -104,23 +104,19 @@ struct ConventionTests {
             var sample = try #require(try await samples.sample(of: operation.id), "\(operation.id) has no sample")
             let before = try await samples.served.operate("GET", sample.target)[name]
             var body = sample.body?.objectValue ?? [:]
+            // These operations reject a request that changes nothing.
+            if operation.id == "updateAPIKey" { body["audience"] = "other.example" }
+            if operation.id == "updateSettings" { body["use_report_seconds"] = 600 }
             body[name] = .null
-            if operation.exception("null") != nil {
-                if body.members.count > 1 {
-                    sample.body = .object(body)
-                    let mixed = try await samples.send("PATCH", sample)
-                    #expect(
-                        mixed.status == 200 && mixed.fields["warning"]?.contains(name) == true,
-                        "\(operation.id): \(mixed)")
-                }
-                body = [name: .null]
-            }
             sample.body = .object(body)
             let response = try await samples.send("PATCH", sample)
-            if response.status == 400, response.error.contains(name) { continue }
+            #expect(response.status == 200, "\(operation.id) rejects null in \(name): \(response)")
             let after = try await samples.served.operate("GET", sample.target)[name]
+            let clears = operation.id == "updateAPIKey" && ["metadata", "expires_at"].contains(name)
             let isOption = ["wait", "reason", "end_overlap"].contains(name)
-            #expect(response.status == 200 && (isOption || after != before), "\(operation.id) ignores null in \(name)")
+            let isReported = response.fields["warning"]?.contains(name) == true
+            #expect((after != before) == clears, "\(operation.id): \(name)")
+            #expect(isReported == !(clears || isOption), "\(operation.id): \(name)")
         }
     }
 

@@ -8,10 +8,13 @@ struct PublishedOperation: Sendable {
     let path: String
     private let json: JSON
 
-    static let all: [PublishedOperation] = (OpenAPIDocument.document["paths"]?.objectValue?.members ?? []).flatMap {
-        path in
-        (path.value.objectValue?.members ?? []).map {
-            PublishedOperation(method: $0.name.uppercased(), path: path.name, json: $0.value)
+    static let all: [PublishedOperation] = operations(in: OpenAPIDocument.document)
+
+    static func operations(in document: JSON) -> [PublishedOperation] {
+        (document["paths"]?.objectValue?.members ?? []).flatMap { path in
+            (path.value.objectValue?.members ?? []).map {
+                PublishedOperation(method: $0.name.uppercased(), path: path.name, json: $0.value)
+            }
         }
     }
 
@@ -23,6 +26,10 @@ struct PublishedOperation: Sendable {
     var queryNames: [String] { parameters.filter { $0["in"] == "query" }.compactMap { $0["name"]?.stringValue } }
     var bodyFields: JSONObject {
         json["requestBody"]?["content"]?["application/json"]?["schema"]?["properties"]?.objectValue ?? [:]
+    }
+
+    var nullableFields: [String] {
+        bodyFields.members.filter { $0.value["type"]?.arrayValue?.contains("null") == true }.map(\.name)
     }
 
     /// The names of the fields of the result. For a list, they are those of its rows.

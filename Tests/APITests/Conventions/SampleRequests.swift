@@ -48,7 +48,48 @@ struct SampleRequests {
     func sample(of id: String) async throws -> Sample? {
         if let sample = try await ofCredentials(id) { return sample }
         if let sample = try await ofTrust(id) { return sample }
+        if let sample = try await ofCreation(id) { return sample }
+        if let sample = try await ofQuery(id) { return sample }
         return try await ofCluster(id)
+    }
+
+    private func ofCreation(_ id: String) async throws -> Sample? {
+        let name = Self.unique()
+        switch id {
+        case "createClient": return Sample(target: "/1.0/clients", body: ["name": name, "scopes": ["a"]])
+        case "createRole":
+            return Sample(target: "/1.0/roles", body: MockTokenIssuer.merged(RoleKit.shop, ["name": name]))
+        case "createKey": return Sample(target: "/1.0/keys", body: ["algorithm": "EdDSA"])
+        case "importKey":
+            let pem = Self.pem(of: try PrivateKey.generate(.p256))
+            return Sample(target: "/1.0/keys/import", body: ["kind": "pem", "pem": .string(pem)])
+        case "createJoinToken": return Sample(target: "/1.0/cluster/members", body: ["server_name": name])
+        case "createCertificate":
+            let pem = try TestClient().certificate.pem
+            return Sample(target: "/1.0/certificates", body: ["type": "client", "certificate": .string(pem)])
+        case "issueCertificate":
+            let request = try TestClient().proof(renewing: "x")
+            return Sample(target: "/1.0/certificates/issue", body: ["name": name, "certificate_request": request])
+        case "createAuthority":
+            let pem = try Self.selfSigned(PrivateKey.generate(.p256), isAuthority: true).pem
+            return Sample(target: "/1.0/authorities", body: ["certificate": .string(pem)])
+        case "createIssuer": return Sample(target: "/1.0/issuers", body: try MockTokenIssuer().settings())
+        default: return nil
+        }
+    }
+
+    private func ofQuery(_ id: String) async throws -> Sample? {
+        switch id {
+        case "verifyToken":
+            return Sample(target: "/1.0/tokens/verify", body: ["token": .string(try await served.mint("a", ["read"]))])
+        case "explainToken":
+            return Sample(target: "/1.0/tokens/explain", body: ["token": .string(try await served.mint("a", ["read"]))])
+        case "exportAPIKeys": return Sample(target: "/1.0/tokens/export")
+        case "testIssuerRules":
+            return on(try await issuer(), "/test", body: ["token": .string(try MockTokenIssuer().token())])
+        case "rehearseChanges": return Sample(target: "/1.0/rehearsals", body: ["steps": []])
+        default: return nil
+        }
     }
 
     private func ofCredentials(_ id: String) async throws -> Sample? {
@@ -125,6 +166,7 @@ struct SampleRequests {
                     "cluster_certificate_key": .string(Self.pem(of: key)),
                 ])
         case "resetServerCertificate": return Sample(target: "/1.0/cluster/certificate")
+        case "declareMembersGone": return Sample(target: "/1.0/cluster/declare-gone", body: [:])
         case "rotateDataKey": return Sample(target: "/1.0/cluster/data-key")
         case "rotateSecrets": return Sample(target: "/1.0/cluster/rotate-secrets", body: ["since": 0])
         case "resetClusterTime": return Sample(target: "/1.0/cluster/time", canSucceed: false)

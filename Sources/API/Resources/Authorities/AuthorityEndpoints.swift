@@ -90,8 +90,7 @@ enum AuthorityEndpoints {
 
     private static let change = EndpointDocument(
         id: "updateAuthority", tag: .authorities, access: .admin, canBeRehearsed: true, result: AuthorityFields.schema,
-        summary: "Update the given fields of a trusted CA. Its certificate and type cannot be changed", statuses: [200, 412],
-        exceptions: [.null: NullFields.releasedMeaning])
+        summary: "Update the given fields of a trusted CA. Its certificate and type cannot be changed", statuses: [200, 412])
 
     private static let removal = EndpointDocument(
         id: "deleteAuthority", tag: .authorities, access: .admin, canBeRehearsed: true, result: .empty,

@@ -83,6 +83,5 @@ enum CertificateEndpoints {
 
     private static let change = EndpointDocument(
         id: "updateCertificate", tag: .certificates, access: .scopeOrRestricted(.admin), canBeRehearsed: true, result: .empty,
-        summary: "Update the given fields of a trust store entry", unknownMembers: .ignored, statuses: [200, 412],
-        exceptions: [.null: NullFields.releasedMeaning])
+        summary: "Update the given fields of a trust store entry", unknownMembers: .ignored, statuses: [200, 412])
 }

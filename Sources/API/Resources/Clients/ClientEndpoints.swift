@@ -129,8 +129,7 @@ enum ClientEndpoints {
         id: "updateClient", tag: .clients, access: .admin, canBeRehearsed: true, result: OAuthClientFields.schema,
         summary:
             "Update an OAuth client. Existing tokens with a scope or an audience that the client no longer has are rejected",
-        statuses: [200, 412],
-        exceptions: [.null: NullFields.releasedMeaning])
+        statuses: [200, 412])
 
     private static let rotation = EndpointDocument(
         id: "rotateClientSecret", tag: .clients, access: .admin, result: OAuthClientSecretFields.schema,

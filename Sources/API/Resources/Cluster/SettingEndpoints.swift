@@ -42,8 +42,7 @@ enum SettingEndpoints {
         id: "updateSettings", tag: .cluster, access: .admin, canBeRehearsed: true, result: schema,
         summary:
             "Update the given settings atomically. With If-Match set to the ETag from a GET, the request fails if the settings have changed since",
-        body: properties(Schema.Property.optional), statuses: [200, 412],
-        exceptions: [.null: NullFields.releasedMeaning])
+        body: properties(Schema.Property.optional), statuses: [200, 412])
 
     /// Checks `If-Match`. The settings are compared again when the log entry is applied, so only one of two concurrent
     /// updates with the same ETag succeeds.

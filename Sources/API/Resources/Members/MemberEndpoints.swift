@@ -71,8 +71,7 @@ enum MemberEndpoints {
 
     private static let change = EndpointDocument(
         id: "updateMember", tag: .members, access: .admin, result: .empty,
-        summary: "Update the given fields of a member", unknownMembers: .ignored, statuses: [200, 404, 412],
-        exceptions: [.null: NullFields.releasedMeaning])
+        summary: "Update the given fields of a member", unknownMembers: .ignored, statuses: [200, 404, 412])
 
     private static let renaming = EndpointDocument(
         id: "renameMember", tag: .members, access: .admin, result: .nullable(.empty),

@@ -134,7 +134,8 @@ enum RoleEndpoints {
     private static func preview(_ request: Body<RolePreviewRequestFields>, _ exchange: Exchange) async throws
         -> Answer
     {
-        if request.remove, request.object.members.count != 1 {
+        let givenCount: Int = request.object.members.count { $0.value != .null }
+        if request.remove, givenCount != 1 {
             throw request.problem(\.remove, "cannot be combined with other fields")
         }
         let view: TokenView = try await currentView(exchange)
@@ -211,8 +212,7 @@ enum RoleEndpoints {
     private static let update = EndpointDocument(
         id: "updateRole", tag: .roles, access: .admin, canBeRehearsed: true, result: StoredRoleFields.schema,
         summary: "Replace the given limits of a role. Tokens that it issued are rejected if they exceed the new limits",
-        statuses: [200, 409, 412],
-        exceptions: [.null: NullFields.releasedMeaning])
+        statuses: [200, 409, 412])
 
     private static let previewing = EndpointDocument(
         id: "previewRoleChange", tag: .roles, access: .admin, result: RolePreviewFields.schema,

@@ -31,16 +31,16 @@ enum ServerEndpoints {
         .put("/1.0", configuration(id: "replaceServerConfig"), reading: ServerConfigRequestFields.self) { (exchange, body) async throws in
             try await ServerConfigUpdate(exchange: exchange).changeServerConfig(body.config, isWhole: true)
         },
-        .patch("/1.0", configuration(id: "updateServerConfig", exceptions: [.null: NullFields.releasedMeaning]), reading: ServerConfigRequestFields.self) { (exchange, body) async throws in
+        .patch("/1.0", configuration(id: "updateServerConfig"), reading: ServerConfigRequestFields.self) { (exchange, body) async throws in
             try await ServerConfigUpdate(exchange: exchange).changeServerConfig(body.config, isWhole: false)
         },
     ]
 
-    private static func configuration(id: String, exceptions: [Convention: String] = [:]) -> EndpointDocument {
+    private static func configuration(id: String) -> EndpointDocument {
         EndpointDocument(
             id: id, tag: .server, access: .admin, result: .empty,
             summary: "Update the Incus-compatible settings. PUT resets omitted settings to their defaults",
-            unknownMembers: .ignored, statuses: [200, 412], exceptions: exceptions)
+            unknownMembers: .ignored, statuses: [200, 412])
     }
 
     /// What we serve of the extensions that clients of Incus look for, and no more: an extension

@@ -22,7 +22,7 @@ enum APIKeyEndpoints {
         id: "updateAPIKey", tag: .tokens, access: .admin, role: .tokens, result: EditedAPIKeyFields.schema,
         summary: "Change an API key without changing its secret. Omitted fields keep their values",
         statuses: [200, 400, 404, 409, 412], effect: .inHandler,
-        acceptsNull: ["metadata", "expires_at", "end_overlap", "reason", "wait"])
+        acceptsNull: ["expires_at", "end_overlap", "reason", "wait"], clearedByDeliberateNull: ["metadata"])
 
     /// The part of `POST /1.0/tokens` that creates a key.
     ///
@@ -149,8 +149,9 @@ enum APIKeyEndpoints {
         grant.audiences = edit.audiences ?? record.audiences ?? []
         // Zero means that the setting for the longest lifetime does not apply. `grant` has no lifetime to check.
         try grant.checkForAPIKey(secondsMax: 0)
-        // Null and an empty object both remove the metadata.
-        if body[\.metadata] != nil { edit.metadata = try APIKeyMetadata.encoded(body.metadata) ?? [] }
+        let keepsMetadata: Bool =
+            body[\.metadata] == nil || NullFields.ignored(in: body.json, of: editing).contains("metadata")
+        if !keepsMetadata { edit.metadata = try APIKeyMetadata.encoded(body.metadata) ?? [] }
         guard edit != APIKeyEdit(of: record) else { throw Problem.badRequest("the request has no field to change") }
         return edit
     }
