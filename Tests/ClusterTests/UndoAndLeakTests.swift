@@ -69,6 +69,10 @@ extension ClusterTests {
                     grep -F 'credence revoke - --dry-run < prod.env' said
                     gzip < app.log | credence revoke - 2> said && exit 1
                     grep 'compressed with gzip' said
+                    \(Self.newKey) logged > logged
+                    { cat logged; gzip < first; echo done; } | credence revoke - 2> said
+                    grep 'WARNING: Part of the input is compressed with gzip' said
+                    credence token verify - --audience api < logged && exit 1
                     credence revoke - --format json < app.log | jq -e '.outcome == "revoked" and (.matches | length) == 3'
                     for key in first last; do credence token verify - --audience api < $key && exit 1; done
                     credence trust explain device.crt && exit 1

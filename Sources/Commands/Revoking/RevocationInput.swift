@@ -76,13 +76,37 @@ struct RevocationInput {
     }
 
     private func fromStandardInput() async throws(CommandFailure) -> Requests {
-        let text: String = try Self.readText()
+        let bytes: [UInt8] = try Self.readInput()
+        let text: String = PlainText.trimmed(PlainText.visible(PlainText.of(bytes)))
         // A job that pipes in a leak may have a terminal that no one watches. Only descendants go beyond its input.
         if base.withDescendants { Terminal.switchInputToTerminal() }
+        if let binary: BinaryInput = BinaryInput.detected(in: bytes) {
+            return try await requests(forText: text, beside: binary)
+        }
+        guard !text.isEmpty else { throw .usage("no token on standard input") }
+        return try await requests(forText: text, acceptsName: true)
+    }
+
+    /// Secrets in the readable part are revoked. If it has none, the input must not be reported as free of secrets.
+    private func requests(forText text: String, beside binary: BinaryInput) async throws(CommandFailure) -> Requests {
+        let advice: String = "convert it to text, for example with `\(binary.reader)`"
+        var requests: Requests = try await requests(forText: text, acceptsName: false)
+        guard try await remote.plan(requests.all[0]).outcome != .noMatch else {
+            throw .usage(
+                "all or part of the input is \(binary.description) and could not be searched, and nothing was revoked; \(advice)"
+            )
+        }
+        requests.warnings.append(
+            "Part of the input is \(binary.description) and could not be searched, so any secrets in that part still work. To search that part, \(advice)."
+        )
+        return requests
+    }
+
+    private func requests(forText text: String, acceptsName: Bool) async throws(CommandFailure) -> Requests {
         let leak = LeakedText(text)
         let candidates: [String] = leak.all
         let isOneShortLine: Bool = text.utf8.count <= Self.nameBytesMax && !text.contains(where: \.isNewline)
-        let mayBeName: Bool = isOneShortLine && !leak.hasPEM && !leak.hasUnreadableKey
+        let mayBeName: Bool = acceptsName && isOneShortLine && !leak.hasPEM && !leak.hasUnreadableKey
         let asText = Requests(all: [with(text: text)])
         let isOneValue = candidates == [text] || (mayBeName && candidates.isEmpty)
         if isOneValue { return asText }
@@ -100,24 +124,15 @@ struct RevocationInput {
         return requests
     }
 
-    private static func readText() throws(CommandFailure) -> String {
+    private static func readInput() throws(CommandFailure) -> [UInt8] {
         if Terminal.isInputTerminal { Terminal.error("Paste the text, and press Enter and Ctrl-D.") }
-        let bytes: [UInt8]
         do throws(CommandFailure) {
-            bytes = try Terminal.readInput(bytesMax: LeakedText.bytesMax)
+            return try Terminal.readInput(bytesMax: LeakedText.bytesMax)
         } catch {
             throw .usage(
                 "\(error.message), so nothing was revoked; for a larger log, run `split -C 4M --filter='credence revoke - || true' FILE`"
             )
         }
-        if let binary: BinaryInput = BinaryInput.detected(in: bytes) {
-            throw .usage(
-                "the input is \(binary.description), so it was not searched and nothing was revoked; convert it to text, for example with `\(binary.reader)`"
-            )
-        }
-        let text: String = PlainText.trimmed(PlainText.visible(PlainText.of(bytes)))
-        guard !text.isEmpty else { throw .usage("no token on standard input") }
-        return text
     }
 
     private func with(text: String) -> Request {

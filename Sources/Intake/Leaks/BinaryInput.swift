@@ -1,11 +1,11 @@
-/// Input that is not text. A search would find no secret in it, although it may contain some.
+/// Input that is not text, in whole or in part. A search can miss the secrets in that part.
 package struct BinaryInput: Sendable, Equatable {
     /// Completes the sentence "the input is".
     package let description: String
     /// A program that prints the text in such a file.
     package let reader: String
 
-    private static let gzip = BinaryInput(description: "compressed with gzip", reader: "zcat -f")
+    private static let gzip = BinaryInput(description: "compressed with gzip", reader: "zcat -f FILE...")
     private static let bzip2 = BinaryInput(description: "compressed with bzip2", reader: "bzcat")
     private static let gzipMagic: [UInt8] = [0x1F, 0x8B, 0x08]
     private static let formats: [(magic: [UInt8], input: BinaryInput)] = [
