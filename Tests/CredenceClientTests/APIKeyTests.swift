@@ -8,6 +8,19 @@ struct ClientAPIKeyTests {
     private static let issued = FakeCluster.Reply.result(
         #"{"token":"acme_1","id":"k1","expires_at":"9999-12-31T23:59:59Z"}"#)
 
+    @Test(
+        "A key that the API lists as suspended is suspended for any reason",
+        arguments: ["subject_suspended", "role_changed", "crl_overdue"])
+    func suspended(reason: String) async throws {
+        let page = """
+            [{"id":"k1","name":"n","subject":"s","scopes":[],"created_at":"2027-01-15T08:00:00Z","created_by":"uid:0",\
+            "revoked":false,"api_key":true,"status":"suspended","blocked_by":"\(reason)"}]
+            """
+        let list = try FakeCluster(replies: .result(page)).client().storedTokens()
+        let key = try #require(try await list.first { _ in true })
+        #expect(key.isSuspended && !key.isRevoked && key.blockedBy == reason)
+    }
+
     @Test("It creates a key without an expiry")
     func create() async throws {
         let cluster = FakeCluster(replies: Self.issued)

@@ -45,7 +45,8 @@ extension CredenceClient {
         public let expiresAt: Date
         /// True if the token was revoked and has not expired yet.
         public let isRevoked: Bool
-        /// True if only the suspension of its subject keeps the token from working.
+        /// True if the token is rejected for a reason that can pass, such as a suspended subject or a narrowed role.
+        /// ``blockedBy`` gives the reason.
         public var isSuspended: Bool = false
         /// The reason, such as `role_changed`, if the token is rejected now but can work again. Members before 0.6.0 give
         /// none.
@@ -176,8 +177,7 @@ struct StoredTokenBody: Decodable {
             usage: CredenceClient.Usage(lastUsedOn: lastUsedOn, trackedSince: useTrackedSince),
             apiKey: apiKey == true ? details : nil)
         token.blockedBy = blockedBy
-        // The status is also `suspended` for other reasons that can pass.
-        token.isSuspended = status == "suspended" && [nil, "subject_suspended"].contains(blockedBy)
+        token.isSuspended = status == "suspended"
         return token
     }
 }
