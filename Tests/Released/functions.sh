@@ -26,6 +26,23 @@ revokes_in() { # token line...
     printf '%s\n' "${@:2}" | sed "s/SECRET/$1/" | credence revoke - >/dev/null && is_rejected "$1"
 }
 
+# Like revokes_in, for a log that also has the response body from standard input.
+revokes_beside_body() { # token
+    { printf '> Authorization: Bearer %s\n\n' "$1" && cat && printf '\ndone\n'; } | credence revoke - >/dev/null && is_rejected "$1"
+}
+
+# Calls the API, and prints the result. It fails unless the request succeeds.
+api() { # method target [body]
+    curl --silent --show-error --fail --unix-socket "${CREDENCE_ADDRESS#unix:}" --request "$1" ${3:+--json "$3"} "http://localhost/1.0/$2" | jq .metadata
+}
+
+# Edits a new key that has metadata and an expiry, and prints its record.
+edits() { # name body
+    local id
+    id="$(new_key "$1" --metadata '{"plan":"pro"}' --expires-at 2090-01-01 --format json | jq -r .id)"
+    api PATCH "tokens/$id" "$2" | jq --compact-output '[.name, .scopes, .audience, .metadata, .expires_at, .disabled]'
+}
+
 # Runs the CLI over HTTPS, with a token that has only the role.
 with_role() { # role argument...
     local server token
