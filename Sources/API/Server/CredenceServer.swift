@@ -52,6 +52,7 @@ package final class CredenceServer: Sendable {
     package static func start(
         _ options: ServerOptions, logger: Logger, watchesSignals: Bool = false, onStart: (StartedMember) -> Void
     ) async throws(ServerError) -> CredenceServer {
+        if let warning: String = Build.warning { logger.warning("\(warning)") }
         raiseOpenFileLimit()
         let events = EventHub()
         let logger = events.tap(logger)

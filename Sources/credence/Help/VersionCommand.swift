@@ -1,3 +1,4 @@
+import API
 import ArgumentParser
 import Cluster
 import Commands
@@ -14,6 +15,7 @@ struct VersionCommand: Verb {
 
     func perform() async throws(CommandFailure) {
         Terminal.out(Credence.configuration.version)
+        if let warning: String = Build.warning { Terminal.error("WARNING: \(warning)") }
         guard libraries else { return }
         Terminal.out(
             """
