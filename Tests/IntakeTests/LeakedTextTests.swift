@@ -1,6 +1,7 @@
 import Crypto
 import Intake
 import Notation
+import TestTraits
 import Testing
 
 @Suite("Secrets in leaked text")
@@ -60,7 +61,7 @@ struct LeakedTextTests {
         }
     }
 
-    @Test("every kind of secret is found under a random stack of encodings", arguments: 0..<UInt64(150))
+    @Test("every kind of secret is found under a random stack of encodings", .slow, arguments: 0..<UInt64(150))
     func stacks(seed: UInt64) throws {
         var random = SplitMix64(seed: seed)
         let joinSecret = LeakSamples.hex(64, using: &random)

@@ -1,12 +1,13 @@
 import Instants
 import Raft
+import TestTraits
 import Testing
 
 @testable import MemberCore
 
 @Suite("Pacing of large imports")
 struct ImportPaceTests {
-    @Test("replicas stay busy and within two seconds of a much faster leader", arguments: [2, 20, 200])
+    @Test("replicas stay busy and within two seconds of a much faster leader", .slow, arguments: [2, 20, 200])
     func follows(partsPerSecond: UInt64) {
         var pace = ImportPace()
         var committed: UInt64 = 0

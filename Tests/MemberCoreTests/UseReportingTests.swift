@@ -3,6 +3,7 @@ import Instants
 import JOSE
 import Notation
 import Raft
+import TestTraits
 import Testing
 
 @testable import MemberCore
@@ -115,7 +116,7 @@ struct UseReportingTests {
         #expect(proposals(world.step(&member, after: 600)) == [NoteUse([Self.token(1)], on: oldest)])
     }
 
-    @Test("a long list is spread over several entries and steps, and a stopping member sends a bounded part")
+    @Test("a long list is spread over several entries and steps, and a stopping member sends a bounded part", .slow)
     func longList() {
         let count: Int = UseReporting.credentialsAtStopMax + 1
         var world = World(tokens: count)

@@ -1,4 +1,5 @@
 import Raft
+import TestTraits
 import Testing
 
 @Suite struct DeterminismTests {
@@ -44,7 +45,7 @@ import Testing
         return (try #require(asked.first), try #require(asked.dropFirst().first) - asked[0])
     }
 
-    @Test("the followers of a leader that is gone have a try one after the other, within [E + a heartbeat, 3E/2), and the next within [E, 2E)", arguments: 2...7)
+    @Test("the followers of a leader that is gone have a try one after the other, within [E + a heartbeat, 3E/2), and the next within [E, 2E)", .slow, arguments: 2...7)
     func turns(votersCount: Int) throws {
         let electionTicks = RaftSettings().electionTicks, voters = (1...votersCount).map { MemberID(high: 0, low: UInt64($0)) }
         for leader in [voters[0], voters[votersCount / 2]] {

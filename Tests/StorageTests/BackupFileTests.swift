@@ -3,6 +3,7 @@ import JOSE
 import Notation
 import Raft
 import Storage
+import TestTraits
 import Testing
 import TrustStore
 
@@ -51,7 +52,7 @@ struct BackupFileTests {
         try store.close()
     }
 
-    @Test("a changed byte is found, wherever it is, and nothing is taken out")
+    @Test("a changed byte is found, wherever it is, and nothing is taken out", .slow)
     func flippedByte() throws {
         try save()
         let whole = scratch.read("backup")

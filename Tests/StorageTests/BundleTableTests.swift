@@ -1,6 +1,7 @@
 import JOSE
 import Notation
 import Raft
+import TestTraits
 import Testing
 import TrustStore
 
@@ -90,7 +91,7 @@ struct BundleTableTests {
     }
 
     @Test(
-        "any history loads back to the same state, and yields the same bundles for any batch size",
+        "any history loads back to the same state, and yields the same bundles for any batch size", .slow,
         arguments: 0..<UInt64(3))
     func anyOrder(seed: UInt64) throws {
         let history = Self.eventful(seed: seed)

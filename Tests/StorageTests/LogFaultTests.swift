@@ -2,6 +2,7 @@ import EventLoop
 import Notation
 import Raft
 import Storage
+import TestTraits
 import Testing
 
 @Suite("A log that fails or was damaged")
@@ -94,7 +95,7 @@ struct LogFaultTests {
         try expectCorrupt(at: nil)
     }
 
-    @Test("a flipped bit anywhere gives the same log or an error, never another log and never a trap", arguments: 0..<UInt64(8))
+    @Test("a flipped bit anywhere gives the same log or an error, never another log and never a trap", .slow, arguments: 0..<UInt64(8))
     func anyBit(seed: UInt64) throws {
         try closedLog()
         let original = scratch.read("log.db")
@@ -198,7 +199,7 @@ struct LogFaultTests {
         try expectCorrupt(at: nil)
     }
 
-    @Test("a log in use is not opened a second time")
+    @Test("a log in use is not opened a second time", .slow)
     func inUse() throws {
         let store = try LogStore.create(path: path, identity: Samples.identity)
         #expect(throws: StorageError.inUse(file: path)) { try open() }

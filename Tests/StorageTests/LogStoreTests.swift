@@ -2,6 +2,7 @@ import EventLoop
 import Notation
 import Raft
 @testable import Storage
+import TestTraits
 import Testing
 
 @Suite("The log on disk")
@@ -79,7 +80,7 @@ struct LogStoreTests {
         #expect(seen == [true, false])
     }
 
-    @Test("random operations, closings and kills: the log is what a list would be", arguments: 0..<UInt64(12))
+    @Test("random operations, closings and kills: the log is what a list would be", .slow, arguments: 0..<UInt64(12))
     func model(seed: UInt64) throws {
         var random = SplitMix64(seed: seed)
         var expected: [Entry] = []

@@ -1,4 +1,5 @@
 import Notation
+import TestTraits
 import Testing
 
 @testable import Storage
@@ -79,7 +80,7 @@ struct RowBundleTests {
         #expect(RowBundle(decoding: bytes.span) == nil)
     }
 
-    @Test("a small input cannot expand beyond the size limit", arguments: [0, 1])
+    @Test("a small input cannot expand beyond the size limit", .slow, arguments: [0, 1])
     func unfolding(rowsBeyond: Int) {
         let rowBytes = 1 << 20
         let length: [UInt8] = [0x80, 0x80, 0x40]

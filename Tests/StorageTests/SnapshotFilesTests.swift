@@ -1,6 +1,7 @@
 import Glibc
 import Raft
 import Storage
+import TestTraits
 import Testing
 import TrustStore
 
@@ -44,7 +45,7 @@ struct SnapshotFilesTests {
         #expect(descriptor.configuration == AppliedPoint.at(7, term: 2).configuration)
     }
 
-    @Test("what arrived before a sync that failed is not kept")
+    @Test("what arrived before a sync that failed is not kept", .slow)
     func failedSync() throws {
         _ = try state(at: 7, in: scratch)
         let small = try files(in: scratch).make(), target = try files(in: other)

@@ -2,6 +2,7 @@ import JOSE
 import Notation
 import Raft
 @testable import Storage
+import TestTraits
 import Testing
 import TrustStore
 
@@ -134,14 +135,14 @@ struct StateStoreTests {
         return (store, state)
     }
 
-    @Test("a state of many batches comes back whole")
+    @Test("a state of many batches comes back whole", .slow)
     func manyBatches() throws {
         let (store, state) = try storeManyRevocations()
         let isSame = try store.loadState() == state
         #expect(isSame)
     }
 
-    @Test("a row that is no record is an error in whichever batch it lies", arguments: ["a", "many-0000000000-22000", "z"])
+    @Test("a row that is no record is an error in whichever batch it lies", .slow, arguments: ["a", "many-0000000000-22000", "z"])
     func malformedInBatch(key: String) throws {
         let (store, state) = try storeManyRevocations()
         try store.apply([StateChange(collection: .revokedTokens, key: key, value: Array("{}".utf8))], through: state.lastCommandIndex.next, term: Term(2))
@@ -174,7 +175,7 @@ struct StateStoreTests {
         }
     }
 
-    @Test("killed at any byte of the write, the state is exactly that of its index, and goes on from there")
+    @Test("killed at any byte of the write, the state is exactly that of its index, and goes on from there", .slow)
     func killed() throws {
         let store = try StateStore.create(path: path, clusterID: cluster)
         let empty = scratch.read("state.db")
@@ -269,7 +270,7 @@ struct StateStoreTests {
         try? running.close()
     }
 
-    @Test("a flipped bit anywhere gives the same state or an error, never a trap", arguments: 0..<UInt64(6))
+    @Test("a flipped bit anywhere gives the same state or an error, never a trap", .slow, arguments: 0..<UInt64(6))
     func anyBit(seed: UInt64) throws {
         let store = try StateStore.create(path: path, clusterID: cluster)
         try replay(into: store, batch: 100)

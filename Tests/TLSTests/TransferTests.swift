@@ -1,5 +1,6 @@
 import Crypto
 import TLS
+import TestTraits
 import Testing
 
 @Suite("TLS data")
@@ -24,7 +25,7 @@ struct TransferTests {
         #expect(try link.deliver(from: link.server, to: link.client) == down)
     }
 
-    @Test("many small writes make one stream, and leave together")
+    @Test("many small writes make one stream, and leave together", .slow)
     func manyWrites() throws {
         let link = try establishedLink()
         for number in 0..<500 { try link.client.write([UInt8(number % 251)]) }

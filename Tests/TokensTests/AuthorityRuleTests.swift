@@ -2,6 +2,7 @@ import Crypto
 import FoundationEssentials
 import JOSE
 import Notation
+import TestTraits
 import Testing
 import Tokens
 import TrustStore
@@ -352,7 +353,7 @@ struct AuthorityRuleTests {
         }
     }
 
-    @Test("the cache of paths forgets when the authorities change, and holds no more than its bound")
+    @Test("the cache of paths forgets when the authorities change, and holds no more than its bound", .slow)
     func cache() async throws {
         let shop = try await made()
         let (root, middle, leaf) = try (shop.certificate("root"), shop.certificate("middle"), shop.certificate("leaf"))
@@ -544,7 +545,7 @@ struct RevocationListRefusalTests {
         }
     }
 
-    @Test("a list in PEM may be as long as one in DER, and no longer")
+    @Test("a list in PEM may be as long as one in DER, and no longer", .slow)
     func longText() throws {
         let key = try PrivateKey.generate(.p256)
         let ca = try Certificate.issue(

@@ -1,6 +1,7 @@
 import Crypto
 import FoundationEssentials
 import Notation
+import TestTraits
 import Testing
 import Tokens
 import TrustStore
@@ -23,7 +24,7 @@ struct AuthorityTableTests {
         var isAccepted: Bool
     }
 
-    @Test("over all cases, with and without revocation")
+    @Test("over all cases, with and without revocation", .slow)
     func table() async throws {
         let shop = try Shop()
         try await prepare(shop)

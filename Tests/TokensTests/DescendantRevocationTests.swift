@@ -62,7 +62,7 @@ struct DescendantRevocationTests {
         #expect(tally.revoked > seeds.count * 3 && tally.spared > seeds.count * 3 && tally.depth >= 4, "\(tally)")
     }
 
-    @Test("in random histories, exactly the credential and its descendants stop working")
+    @Test("in random histories, exactly the credential and its descendants stop working", .slow)
     func histories() throws { try search(0..<25) }
 
     @Test("the same holds in many more histories", .long)

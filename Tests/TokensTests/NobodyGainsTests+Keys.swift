@@ -1,13 +1,14 @@
 import HashTreeCollections
 import JOSE
 import Notation
+import TestTraits
 import Testing
 import Tokens
 import TrustStore
 
 /// Random edits, suspensions and revocations of one API key, by an administrator, by the key's role and by another role.
 extension NobodyGainsTests {
-    @Test("no edit or resumption gives a key more than the model allows")
+    @Test("no edit or resumption gives a key more than the model allows", .slow)
     func keyEdits() throws {
         for seed in UInt64(0)..<200 { #expect(try keyViolation(seed: seed, namesRole: true) == nil, "seed \(seed)") }
     }

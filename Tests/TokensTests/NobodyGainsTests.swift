@@ -141,7 +141,7 @@ struct NobodyGainsTests {
         return nil
     }
 
-    @Test("removing trust never grants access, and a renewal never takes access from others")
+    @Test("removing trust never grants access, and a renewal never takes access from others", .slow)
     func histories() async throws {
         let named = ProcessInfo.processInfo.environment["CREDENCE_TRUST_SEED"].flatMap(UInt64.init)
         try await Self.search(named.map { $0...$0 } ?? 1...15)

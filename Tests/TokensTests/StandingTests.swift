@@ -2,6 +2,7 @@ import Crypto
 import FoundationEssentials
 import HashTreeCollections
 import JOSE
+import TestTraits
 import Testing
 import TrustStore
 
@@ -47,7 +48,7 @@ struct StandingTests {
         }
     }
 
-    @Test("lists, status lists, matches and explanations show what verification decides")
+    @Test("lists, status lists, matches and explanations show what verification decides", .slow)
     func views() throws {
         var seen: Set<CredentialStanding> = []
         try forEachState(every: 4) { history, truths, context in
@@ -89,7 +90,7 @@ struct StandingTests {
         #expect(seen == Set([.works, .expired, .revoked] + blocked.map(CredentialStanding.blocked)))
     }
 
-    @Test("a plan lists every token that can work again, and the revocation ends it")
+    @Test("a plan lists every token that can work again, and the revocation ends it", .slow)
     func plans() throws {
         try forEachState(every: 20) { history, truths, context in
             let byID = truths.map { Match.known(.token, id: $0.token.id) }
@@ -110,7 +111,9 @@ struct StandingTests {
         }
     }
 
-    @Test("previews count the tokens that a change of a role blocks or ends, including those that are blocked already")
+    @Test(
+        "previews count the tokens that a change of a role blocks or ends, including those that are blocked already",
+        .slow)
     func previews() throws {
         var blockedCount = 0
         try forEachState(every: 10) { history, truths, context in

@@ -1,5 +1,6 @@
 import HashTreeCollections
 import Raft
+import TestTraits
 import Testing
 
 @testable import TrustStore
@@ -22,7 +23,8 @@ struct AdmissionTests {
         return log
     }
 
-    @Test("an ephemeral token limits the verifiers that run at once, and ten thousand replacements leave nothing")
+    @Test(
+        "an ephemeral token limits the verifiers that run at once, and ten thousand replacements leave nothing", .slow)
     func replacements() throws {
         var log = withEphemeralVerifiers()
         #expect(log.apply(machine(4)).refusal == .limitReached)

@@ -139,7 +139,7 @@ struct KeyReclamationTests {
         #expect(change.subjects(in: TrustState()).isEmpty == (level == 5) && change.isKnown(at: level))
     }
 
-    @Test("a role can offboard more than 50,000 customers", arguments: [5, 6] as [Int64])
+    @Test("a role can offboard more than 50,000 customers", .slow, arguments: [5, 6] as [Int64])
     func manyCustomers(level: Int64) {
         var log = cluster(level: level)
         for number in 0..<50_000 {

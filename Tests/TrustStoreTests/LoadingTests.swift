@@ -1,6 +1,7 @@
 import JOSE
 import Notation
 import Raft
+import TestTraits
 import Testing
 @testable import TrustStore
 
@@ -95,7 +96,7 @@ struct LoadingTests {
         }
     }
 
-    @Test("damaged rows give an error, never a trap", arguments: 0..<UInt64(30))
+    @Test("damaged rows give an error, never a trap", .slow, arguments: 0..<UInt64(30))
     func damaged(seed: UInt64) {
         var random = SplitMix64(seed: seed)
         for position in Self.rows.indices {

@@ -2,6 +2,7 @@ import JOSE
 import HashTreeCollections
 import Notation
 import Raft
+import TestTraits
 import Testing
 @testable import TrustStore
 
@@ -147,7 +148,7 @@ struct ReplayTests {
         }
     }
 
-    @Test("applied once, replayed from bytes, or reloaded from rows: one state", arguments: 0..<UInt64(24))
+    @Test("applied once, replayed from bytes, or reloaded from rows: one state", .slow, arguments: 0..<UInt64(24))
     func replay(seed: UInt64) throws {
         let commands = Self.commands(seed: seed, count: 300)
         var live = Log()
@@ -163,7 +164,7 @@ struct ReplayTests {
         #expect(try live.reloaded() == live.state, "seed \(seed)")
     }
 
-    @Test("a member that restarts at any entry goes on as if it had not", arguments: 0..<UInt64(12))
+    @Test("a member that restarts at any entry goes on as if it had not", .slow, arguments: 0..<UInt64(12))
     func restarts(seed: UInt64) throws {
         var random = SplitMix64(seed: seed &+ 1_000)
         var live = Log()
@@ -198,7 +199,7 @@ struct ReplayTests {
         }
     }
 
-    @Test("the random commands reach grants and refusals of many kinds")
+    @Test("the random commands reach grants and refusals of many kinds", .slow)
     func coverage() {
         var refusals: Set<RefusalCode> = []
         var granted: Set<ChangeKind> = []

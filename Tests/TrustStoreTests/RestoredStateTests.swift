@@ -2,6 +2,7 @@ import HashTreeCollections
 import Notation
 import Raft
 import Storage
+import TestTraits
 import Testing
 import Tokens
 
@@ -86,7 +87,7 @@ struct RestoredStateTests {
                     \.id))
     }
 
-    @Test("a random backup and limit give the original's state at that entry, with every kind of change")
+    @Test("a random backup and limit give the original's state at that entry, with every kind of change", .slow)
     func randomHistories() throws {
         var replayedKinds: Set<ChangeKind> = [FoundCluster.kind]
         var validCount = 0

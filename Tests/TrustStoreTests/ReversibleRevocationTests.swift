@@ -1,6 +1,7 @@
 import HashTreeCollections
 import Notation
 import Raft
+import TestTraits
 import Testing
 
 @testable import TrustStore
@@ -76,7 +77,9 @@ struct ReversibleRevocationTests {
         }
     }
 
-    @Test("after each undo, the remaining revocations of descendants cover their periods", arguments: UInt64(0)..<20)
+    @Test(
+        "after each undo, the remaining revocations of descendants cover their periods", .slow,
+        arguments: UInt64(0)..<20)
     func descendants(seed: UInt64) throws {
         var random = SplitMix64(seed: seed)
         var log = Self.log()

@@ -1,6 +1,7 @@
 import HashTreeCollections
 import Notation
 import Raft
+import TestTraits
 import Testing
 
 @testable import TrustStore
@@ -83,7 +84,9 @@ struct RevocationListDifferenceTests {
             bytes: numbers.flatMap { padding + [UInt8($0 >> 16), UInt8($0 >> 8 & 255), UInt8($0 & 255)] })
     }
 
-    @Test("after random changes and abandoned uploads, the active CRL is exactly the last whole one", arguments: 0..<20)
+    @Test(
+        "after random changes and abandoned uploads, the active CRL is exactly the last whole one", .slow,
+        arguments: 0..<20)
     func randomChanges(seed: UInt64) throws {
         var random = SplitMix64(seed: seed)
         var log = log()

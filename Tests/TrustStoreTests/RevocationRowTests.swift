@@ -142,7 +142,7 @@ struct RevocationRowTests {
         #expect(table.count == 139_000 && (stored + later).count { table.contains($0.tokenID) } == 139_000)
     }
 
-    @Test("rows that are read in either way come into one table, the last of an id counting, and a row under another key is refused")
+    @Test("rows that are read in either way come into one table, the last of an id counting, and a row under another key is refused", .slow)
     func loading() throws {
         var random = SplitMix64(seed: 5)
         var records: [String: RevocationRecord] = [:]

@@ -1,6 +1,7 @@
 import JOSE
 import Notation
 import Raft
+import TestTraits
 import Testing
 
 @testable import TrustStore
@@ -70,7 +71,7 @@ struct RevocationTableTests {
         #expect(first != second)
     }
 
-    @Test("more causes than are numbered are kept whole")
+    @Test("more causes than are numbered are kept whole", .slow)
     func manyCauses() {
         var random = SplitMix64(seed: 4)
         var table = RevocationTable()
@@ -120,7 +121,7 @@ struct RevocationTableTests {
         (0..<count).map { $0 % 10 == 0 ? "form \($0) \(UInt32.random(in: 0...UInt32.max, using: &random))" : id(&random) }
     }
 
-    @Test("every id that was put in is found: after growth, in any order, after removals and putting in again, and in copies", arguments: 0..<UInt64(4))
+    @Test("every id that was put in is found: after growth, in any order, after removals and putting in again, and in copies", .slow, arguments: 0..<UInt64(4))
     func nothingIsMissed(seed: UInt64) {
         var random = SplitMix64(seed: 100 + seed)
         let all = ids(20_000, &random)
@@ -187,7 +188,7 @@ struct RevocationTableTests {
         #expect(!table.contains("k") && table.contains("K"))
     }
 
-    @Test("each record is there once, around the number of recent ones that go to their parts", arguments: -1...3)
+    @Test("each record is there once, around the number of recent ones that go to their parts", .slow, arguments: -1...3)
     func recent(beyond: Int) {
         var random = SplitMix64(seed: 9)
         var records = (0..<RecentRevocations.countMax + beyond).map { record(id(&random), index: UInt64($0)) }

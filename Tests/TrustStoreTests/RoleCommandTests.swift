@@ -1,6 +1,7 @@
 import HashTreeCollections
 import Notation
 import Raft
+import TestTraits
 import Testing
 
 @testable import TrustStore
@@ -188,7 +189,7 @@ struct RoleCommandTests {
         #expect(refusals == [.roleForbids, nil])
     }
 
-    @Test("with half of the revocations used, a role is refused and an administrator is not")
+    @Test("with half of the revocations used, a role is refused and an administrator is not", .slow)
     func revocationQuota() throws {
         var (log, holder) = try withRole()
         for number in 1..<StateLimits.earlierBroadRevocationsMax / 2 {
@@ -209,7 +210,7 @@ struct RoleCommandTests {
         #expect(log.apply(revocation("shop/more")).refusal == nil)
     }
 
-    @Test("tokens of a removed role give up their room")
+    @Test("tokens of a removed role give up their room", .slow)
     func tokenQuota() throws {
         var (log, holder) = try withRole()
         log.apply(PutRole(name: "other", newID: "r2", limits: Self.limits))

@@ -1,6 +1,7 @@
 import JOSE
 import Notation
 import Raft
+import TestTraits
 import Testing
 
 @testable import TrustStore
@@ -86,7 +87,8 @@ struct TokenTableTests {
         #expect(records.first { table[$0.id] != $0 } == nil)
     }
 
-    @Test("it returns the same bytes as a dictionary, keeps copies apart, and has the same indexes after loading")
+    @Test(
+        "it returns the same bytes as a dictionary, keeps copies apart, and has the same indexes after loading", .slow)
     func model() throws {
         var random = SplitMix64(seed: 1)
         var table = TokenTable()
@@ -110,7 +112,7 @@ struct TokenTableTests {
         }
     }
 
-    @Test("the fast reader of rows agrees with the JSON reader, also on damaged rows")
+    @Test("the fast reader of rows agrees with the JSON reader, also on damaged rows", .slow)
     func rows() throws {
         var random = SplitMix64(seed: 2)
         var readCount = 0

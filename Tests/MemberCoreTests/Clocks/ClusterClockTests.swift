@@ -12,7 +12,7 @@ struct ClusterClockTests {
     private static let troublesBesideReleased: [ClockWorld.Trouble] = [.one, .pause, .calm]
 
     @Test(
-        "verification, timestamps and revocations stay correct under every clock fault",
+        "verification, timestamps and revocations stay correct under every clock fault", .slow,
         arguments: ClockWorld.Trouble.allCases)
     func worlds(trouble: ClockWorld.Trouble) { Self.check(trouble, Self.seeds) }
 
