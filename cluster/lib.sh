@@ -43,6 +43,8 @@ package_packages=(dpkg-dev binutils xz-utils lintian man-db curl openssl)
 
 # shellcheck source=cluster/toolchain.sh
 source cluster/toolchain.sh
+# shellcheck source=cluster/quick.sh
+source cluster/quick.sh
 
 has_dpkg() { command -v dpkg-query >/dev/null 2>&1; }
 

@@ -21,25 +21,35 @@ swift_build() { # option...
 }
 
 # The binary and the tests share these flags, so that the product is compiled once and the tests run the code that ships.
-compile_release() { # option...
-    drop_copied_build
+compile_modules() { # option...
     swift_build -c release -debug-info-format none -Xswiftc -enable-testing -Xswiftc -use-ld=lld \
         -Xswiftc -index-ignore-system-modules ${CREDENCE_STRICT:+-Xswiftc -warnings-as-errors} "$@"
+}
+
+compile_release() { # option...
+    drop_copied_build
+    compile_modules "$@"
+}
+
+# The binary gets the time at which its build began, so that a source file that was edited meanwhile is newer.
+build_optimized_server() { # option...
+    local began
+    began="$(date +%s.%N)"
+    compile_release "$@" && link_release .build/release && touch --date "@$began" .build/release/credence
 }
 
 build_release() { # product...
     local product
     for product in "$@"; do
-        compile_release --product "$product"
-        if [ "$product" = credence ]; then link_release; fi
+        if [ "$product" = credence ]; then build_optimized_server --product credence; else compile_release --product "$product"; fi
     done
 }
 
 # libyaml is linked statically where possible, so that a machine that runs 0.1.0 needs no additional library.
-link_release() {
+link_release() { # build-directory
     local archives=()
     mapfile -t archives < <(static_archive yaml)
-    link_binary .build/release/credence "${archives[@]}"
+    link_binary "$1/credence" "$1" "${archives[@]}"
 }
 
 # Prints the path of a static library, or returns 1. Debian 12 names libuv's libuv_a.a.
@@ -55,10 +65,10 @@ static_archive() { # name
 # Links the compiled server with Swift's runtime, which distributions do not provide. SwiftPM's --static-swift-stdlib would
 # change the compiler's flags in a way that the tests cannot be built with.
 # The runtime's only symbol from after glibc 2.34 is a newer version of hypotf. Its alias hypotf32 has no newer version.
-link_binary() { # output static-archive...
+link_binary() { # output build-directory static-archive...
     local work archive name
     work="$(mktemp -d "$1.XXXXXX")"
-    for archive in "${@:2}"; do
+    for archive in "${@:3}"; do
         name="${archive##*/}"
         ln -s "$archive" "$work/${name/_a.a/.a}"
     done
@@ -66,13 +76,13 @@ link_binary() { # output static-archive...
     swiftc -o "$work/credence" -static-stdlib -no-toolchain-stdlib-rpath -use-ld=lld -gnone -L "$work" \
         -l_FoundationCShims -l_FoundationCollections -lswiftSynchronization \
         -Xlinker --defsym=main=credence_main -Xlinker --gc-sections -Xlinker --no-export-dynamic "$work/hypotf.o" \
-        @.build/release/credence.product/Objects.LinkFileList && mv "$work/credence" "$1" && rm -r "$work"
+        "@$2/credence.product/Objects.LinkFileList" && mv "$work/credence" "$1" && rm -r "$work"
 }
 
 # The compiler's caches contain absolute paths, so they are unusable in a copy of the checkout.
 drop_copied_build() {
     local manifest
-    for manifest in .build/release.yaml .build/debug.yaml; do
+    for manifest in .build/release.yaml .build/debug.yaml .build/quick/release.yaml; do
         if [ -e "$manifest" ] && ! grep --quiet --fixed-strings "\"$(pwd -P)/" "$manifest"; then
             say ".build was created in another directory; deleting it and rebuilding"
             rm -rf .build
@@ -89,4 +99,18 @@ derive_package() { # directory
         [[ $entry == Package.* ]] || ln -sfn "$PWD/$entry" "$1/$entry"
     done
     cat Package.swift - >"$1/Package.swift"
+}
+
+# Like derive_package, with only these targets and their dependencies. SwiftPM would otherwise build every test target.
+derive_partial_package() { # directory target...
+    derive_package "$1" <<END
+var pending: [String] = "${*:2} EmbedConsole".split(separator: " ").map(String.init)
+var needed: Set<String> = []
+while let name = pending.popLast() {
+    guard needed.insert(name).inserted, let target = package.targets.first(where: { \$0.name == name }) else { continue }
+    for case .byNameItem(let dependency, _) in target.dependencies { pending.append(dependency) }
+}
+package.targets.removeAll { !needed.contains(\$0.name) }
+package.products = []
+END
 }
