@@ -59,3 +59,33 @@ jobs:
           name: test-log
           path: .build/test.log
           include-hidden-files: true
+
+  instrumented:
+    name: ${{ matrix.script }}
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        script: [fuzz --minutes 1, sanitize address, sanitize thread]
+    container:
+      image: swift:6.3-bookworm
+      # LeakSanitizer needs ptrace, and ThreadSanitizer may need to turn off address space randomization for its process.
+      options: --privileged --init
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: apt-get update
+      - run: Tests/Scripts/${{ matrix.script }}
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: findings-${{ strategy.job-index }}
+          path: |
+            .build-fuzz/findings
+            .build-fuzz/logs
+            .build-thread/report.*
+          include-hidden-files: true
+          if-no-files-found: ignore
