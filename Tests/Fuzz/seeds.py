@@ -80,7 +80,8 @@ def tokens():
 
 
 def token_lines():
-    return [b"\n".join(base64.urlsafe_b64decode(part + b"==") for part in token.split(b".")[:2]) for token in tokens()]
+    jwts = [token for token in tokens() if token.count(b".") == 2]
+    return [b"\n".join(base64.urlsafe_b64decode(part + b"==") for part in token.split(b".")[:2]) for token in jwts]
 
 
 def forwarded():
