@@ -34,7 +34,15 @@ lint_with_biome() {
     files_named '*.js' '*.mjs' '*.cjs' | on_new_files biome lint --error-on-warnings --config-path "$lint_settings/biome.jsonc"
 }
 
-# tsc also checks imported modules, so it runs on a copy in which the exempt ones opt out. Their inferred types still apply to their callers.
+# Replaces a module with the names that it exports, each of any type.
+reduce_to_exports() { # file
+    local anything='/** @type {any} */ (null);'
+    sed -i -n -E \
+        -e "s#^export (async )?(function[*]?|const|let|class) ([A-Za-z0-9_\$]+).*#export const \\3 = $anything#p" \
+        -e "s#^export default .*#export default $anything#p" "$1"
+}
+
+# The types of exempt modules were never checked, and would reject correct callers. tsc therefore runs on a copy without them.
 lint_with_tsc() (
     modules="$(files_named "$console_directory/*.js" "$console_directory/*.mjs" | without_exempt)" || exit
     [ -n "$modules" ] || exit 0
@@ -42,7 +50,7 @@ lint_with_tsc() (
     trap 'rm -rf "$copy"' EXIT
     cp --recursive --parents "$console_directory" "$copy" && cp "$lint_settings/tsconfig.json" "$copy" && cd "$copy" || exit
     while read -r file; do
-        if [ -f "$file" ]; then sed -i '1i // @ts-nocheck' "$file"; fi
+        if [ -f "$file" ]; then reduce_to_exports "$file"; fi
     done <"$lint_settings/exempt.txt"
     tsc --project .
 )
