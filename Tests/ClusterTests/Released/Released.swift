@@ -27,7 +27,7 @@ struct Release: Sendable, CustomTestStringConvertible {
     private static let binaries =
         ProcessInfo.processInfo.environment["CREDENCE_RELEASED"] ?? "\(repository)/../shared/released"
 
-    /// The releases whose binaries the tests run. The standard suite takes only the newest. `cluster/test` reports missing ones.
+    /// The releases whose binaries the tests run. The standard suite takes only the newest. `cluster/test --ci` reports missing ones.
     static var runnable: [Release] {
         all.suffix(SuiteSize.current >= .ci ? all.count : 1).filter {
             FileManager.default.fileExists(atPath: $0.compressedBinary)
