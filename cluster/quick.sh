@@ -35,9 +35,24 @@ require_optimized() { # program
     if is_unoptimized "$1"; then fail "$1 is not optimized; run cluster/build for an optimized build"; fi
 }
 
-# A change of a directory reveals a deleted file, and the time of the last status change reveals a file with an old date.
+# Hidden files and backups come from editors, and are not compiled.
+find_sources() { find Package.swift Sources cluster/EmbedConsole ! -name '.*' ! -name '*~' "$@"; } # find-expression...
+
+hash_of_sources() { find_sources -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum; }
+
+record_optimized_build() { # hash-of-sources
+    say "$1" >"$credence.sources"
+    sha256sum "$credence" >"$credence.sha256"
+}
+
+has_optimized_build() { "$credence" --version >/dev/null 2>&1 && ! is_unoptimized "$credence"; }
+
 has_current_optimized_build() {
-    "$credence" --version >/dev/null 2>&1 || return 1
-    if is_unoptimized "$credence"; then return 1; fi
-    [ -z "$(find Package.swift Sources cluster/EmbedConsole -cnewer "$credence" -print -quit)" ]
+    has_optimized_build || return 1
+    if sha256sum --check --status "$credence.sha256" 2>/dev/null; then
+        [ "$(cat "$credence.sources")" = "$(hash_of_sources)" ]
+    else
+        # A plain `swift build -c release` leaves no record, so only the times of the files can tell.
+        [ -z "$(find_sources -cnewer "$credence" -print -quit)" ]
+    fi
 }

@@ -31,11 +31,11 @@ compile_release() { # option...
     compile_modules "$@"
 }
 
-# The binary gets the time at which its build began, so that a source file that was edited meanwhile is newer.
+# The sources are hashed first, so that an edit during the build makes the binary outdated.
 build_optimized_server() { # option...
-    local began
-    began="$(date +%s.%N)"
-    compile_release "$@" && link_release .build/release && touch --date "@$began" .build/release/credence
+    local sources
+    sources="$(hash_of_sources)"
+    compile_release "$@" && link_release .build/release && record_optimized_build "$sources"
 }
 
 build_release() { # product...
@@ -102,9 +102,10 @@ derive_package() { # directory
 }
 
 # Like derive_package, with only these targets and their dependencies. SwiftPM would otherwise build every test target.
+# CredenceHummingbird stays, because SwiftPM fetches SwiftNIO unless a target ties that dependency to a trait.
 derive_partial_package() { # directory target...
     derive_package "$1" <<END
-var pending: [String] = "${*:2} EmbedConsole".split(separator: " ").map(String.init)
+var pending: [String] = "${*:2} EmbedConsole CredenceHummingbird".split(separator: " ").map(String.init)
 var needed: Set<String> = []
 while let name = pending.popLast() {
     guard needed.insert(name).inserted, let target = package.targets.first(where: { \$0.name == name }) else { continue }
