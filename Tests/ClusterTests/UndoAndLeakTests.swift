@@ -70,9 +70,13 @@ extension ClusterTests {
                     gzip < app.log | credence revoke - 2> said && exit 1
                     grep 'compressed with gzip' said
                     \(Self.newKey) logged > logged
-                    { cat logged; gzip < first; echo done; } | credence revoke - 2> said
-                    grep 'WARNING: Part of the input is compressed with gzip' said
+                    { cat logged; gzip < first; echo done; } | credence revoke - --format json > said
+                    jq -e '.warnings[0] | contains("compressed with gzip")' said
                     credence token verify - --audience api < logged && exit 1
+                    \(Self.newKey) current > current
+                    { cat current; gzip < first; } | credence revoke - 2> said && exit 1
+                    grep 'only part of the input was searched' said
+                    credence token verify - --audience api < current && exit 1
                     credence revoke - --format json < app.log | jq -e '.outcome == "revoked" and (.matches | length) == 3'
                     for key in first last; do credence token verify - --audience api < $key && exit 1; done
                     credence trust explain device.crt && exit 1

@@ -14,6 +14,8 @@ struct RevocationInput {
         let all: [Request]
         /// What the search of a leak could not do.
         var warnings: [String] = []
+        /// The error to report after the revocation, if a whole file in the input could not be searched.
+        var unsearchedFile: CommandFailure?
 
         var isLeak: Bool { all[0].secrets != nil }
     }
@@ -87,18 +89,18 @@ struct RevocationInput {
         return try await requests(forText: text, acceptsName: true)
     }
 
-    /// Secrets in the readable part are revoked. If it has none, the input must not be reported as free of secrets.
+    /// Secrets in the readable part are always revoked. A binary file also fails the command, because it may hold more.
     private func requests(forText text: String, beside binary: BinaryInput) async throws(CommandFailure) -> Requests {
-        let advice: String = "convert it to text, for example with `\(binary.reader)`"
         var requests: Requests = try await requests(forText: text, acceptsName: false)
-        guard try await remote.plan(requests.all[0]).outcome != .noMatch else {
-            throw .usage(
-                "all or part of the input is \(binary.description) and could not be searched, and nothing was revoked; \(advice)"
-            )
-        }
         requests.warnings.append(
-            "Part of the input is \(binary.description) and could not be searched, so any secrets in that part still work. To search that part, \(advice)."
-        )
+            "The command cannot search input that is \(binary.description), so any secrets in that part still work.")
+        guard !binary.isEmbedded else { return requests }
+
+        let advice: String = "convert it to text, for example with `\(binary.reader)`"
+        guard try await remote.plan(requests.all[0]).outcome != .noMatch else {
+            throw .usage("the input is \(binary.description), so nothing was revoked; \(advice)")
+        }
+        requests.unsearchedFile = .usage("only part of the input was searched; \(advice), and run this command again")
         return requests
     }
 

@@ -68,6 +68,11 @@ struct RevokeCredentialCommand: Verb {
             .requests(for: text)
         for warning in requests.warnings { Terminal.error("WARNING: \(Table.printable(warning))") }
         defer { if requests.isLeak { Terminal.error(Self.limitOfSearch) } }
+        try await carryOut(requests, remote)
+        if let failure: CommandFailure = requests.unsearchedFile { throw failure }
+    }
+
+    private func carryOut(_ requests: RevocationInput.Requests, _ remote: Remote) async throws(CommandFailure) {
         guard !dryRun else {
             let plan: Plan = try await plan(requests, remote)
             showStops(of: plan)
@@ -83,7 +88,7 @@ struct RevokeCredentialCommand: Verb {
             if !hasShownPlan { showStops(of: first) }
             results.append(try await complete(request, after: first, remote))
         }
-        try conclude(Self.merged(results))
+        try conclude(merged(results, of: requests))
     }
 
     private static let limitOfSearch: String =
@@ -95,11 +100,18 @@ struct RevokeCredentialCommand: Verb {
             request.dryRun = true
             plans.append(try await send(request, remote))
         }
-        return Self.merged(plans)
+        return merged(plans, of: requests)
     }
 
     /// - Parameter results: At least one.
-    private static func merged(_ results: [Plan]) -> Plan { results.dropFirst().reduce(results[0]) { $0.merging($1) } }
+    private func merged(_ results: [Plan], of requests: RevocationInput.Requests) -> Plan {
+        var plan: Plan = results.dropFirst().reduce(results[0]) { $0.merging($1) }
+        // A program that reads the result does not see the warnings on standard error.
+        if connection.format != .table, !requests.warnings.isEmpty {
+            plan.warnings = requests.warnings + (plan.warnings ?? [])
+        }
+        return plan
+    }
 
     /// On a terminal, prompts if the plan ends many keys. Returns whether it has shown the plan.
     private func confirm(_ requests: RevocationInput.Requests, _ remote: Remote) async throws(CommandFailure) -> Bool {

@@ -4,6 +4,8 @@ package struct BinaryInput: Sendable, Equatable {
     package let description: String
     /// A program that prints the text in such a file.
     package let reader: String
+    /// True for data within a text, such as a response body in a log. False for a whole file, which `reader` can convert.
+    package private(set) var isEmbedded: Bool = false
 
     private static let gzip = BinaryInput(description: "compressed with gzip", reader: "zcat -f FILE...")
     private static let bzip2 = BinaryInput(description: "compressed with bzip2", reader: "bzcat")
@@ -20,6 +22,8 @@ package struct BinaryInput: Sendable, Equatable {
 
     /// The control characters that text does not have. Zeros are allowed, because a truncated log has them.
     private static let controls = ByteClass { $0 < 0x20 && !"\0\u{07}\u{08}\t\n\u{0B}\u{0C}\r\u{1B}".utf8.contains($0) }
+    private static let fileHeaderBytes: Int = 32
+    private static let responseHeadBytes: Int = 4_096
     private static let windowBytes: Int = 512
     /// Random data has about 20 different control characters in one window. Logs with binary framing have a few.
     private static let distinctControlsMin: Int = 14
@@ -30,11 +34,24 @@ package struct BinaryInput: Sendable, Equatable {
         // The fourth byte is the compression level.
         if bytes.starts(with: "BZh".utf8), bytes.dropFirst(4).starts(with: "1AY&SY".utf8) { return bzip2 }
         guard PlainText.Encoding.marked(in: bytes) == nil else { return nil }
-        // `cat app.log*` puts the rotated logs after the current one.
-        let hasGzip: Bool = bytes.indices.contains { bytes[$0] == gzipMagic[0] && bytes[$0...].starts(with: gzipMagic) }
-        if hasGzip { return gzip }
+        let gzipStart: Int? = bytes.indices.first { bytes[$0] == gzipMagic[0] && bytes[$0...].starts(with: gzipMagic) }
+        if let gzipStart { return isGzipFile(at: gzipStart, in: bytes) ? gzip : gzip.embedded }
         let windows = stride(from: 0, to: bytes.count, by: windowBytes).lazy.map { bytes[$0...].prefix(windowBytes) }
-        return windows.contains(where: isBinary) ? unknown : nil
+        guard windows.contains(where: isBinary) else { return nil }
+        let beginsAsText: Bool = !bytes.prefix(fileHeaderBytes).contains(where: controls.contains)
+        return beginsAsText ? unknown.embedded : unknown
+    }
+
+    private var embedded: BinaryInput { BinaryInput(description: description, reader: reader, isEmbedded: true) }
+
+    /// `cat app.log*` puts the rotated logs after the current one, whereas a log usually continues after a response body.
+    private static func isGzipFile(at start: Int, in bytes: [UInt8]) -> Bool {
+        guard start > 0 else { return true }
+        // A gzip file ends with the highest byte of its original size (RFC 1952, section 2.3). Text has no such small byte.
+        let endsWithGzip: Bool = bytes[bytes.count - 1] < UInt8(ascii: "\t")
+        let precedingText = String(decoding: bytes[..<start].suffix(responseHeadBytes), as: UTF8.self)
+        let followsResponseHead: Bool = precedingText.lowercased().contains("content-encoding")
+        return endsWithGzip && !followsResponseHead
     }
 
     /// A short window needs fewer control characters, but also bytes that are not UTF-8.
