@@ -52,7 +52,7 @@ has_current_optimized_build() {
     if sha256sum --check --status "$credence.sha256" 2>/dev/null; then
         [ "$(cat "$credence.sources")" = "$(hash_of_sources)" ]
     else
-        # A plain `swift build -c release` leaves no record, so only the times of the files can tell.
+        # A plain `swift build -c release` leaves no record, so only times can tell. Those of directories reveal deleted files.
         [ -z "$(find_sources -cnewer "$credence" -print -quit)" ]
     fi
 }
