@@ -70,7 +70,7 @@ extension ClusterTests {
                     gzip < app.log | credence revoke - 2> said && exit 1
                     grep 'compressed with gzip' said
                     \(Self.newKey) logged > logged
-                    { cat logged; gzip < first; echo done; } | credence revoke - --format json > said
+                    { cat logged; echo; gzip < first; echo done; } | credence revoke - --format json > said
                     jq -e '.warnings[0] | contains("compressed with gzip")' said
                     credence token verify - --audience api < logged && exit 1
                     \(Self.newKey) current > current

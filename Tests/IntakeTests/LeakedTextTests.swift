@@ -152,10 +152,17 @@ struct LeakedTextTests {
         let noise = (0..<2_000).map { _ in UInt8.random(in: 0...255, using: &random) }
         #expect(BinaryInput.detected(in: log + [0x1F, 0x8B, 0x08, 0])?.description == "compressed with gzip")
         let gzip: [UInt8] = [0x1F, 0x8B, 0x08] + noise + [0]
-        let head = Array("Content-Encoding: gzip\r\n\r\n".utf8)
-        let bodies: [[[UInt8]]] = [[log, noise], [log, gzip, log], [log, head, gzip]]
+        let head = Array("Content-Encoding: gzip\r\n".utf8)
+        let xz: [UInt8] = [0xFD, 0x37, 0x7A, 0x58, 0x5A] + noise
+        let emptyLine = Array("\r\n".utf8)
+        let label = Array("body=".utf8)
+        let bodies: [[[UInt8]]] = [
+            [log, noise], [log, emptyLine, gzip, log], [log, label, gzip, log], [log, head, gzip],
+        ]
         for parts in bodies { #expect(BinaryInput.detected(in: Array(parts.joined()))?.isEmbedded == true) }
-        let files: [[[UInt8]]] = [[gzip], [log, gzip], [gzip, log], [[1], noise]]
+        let files: [[[UInt8]]] = [
+            [gzip], [log, gzip], [log, gzip, log], [log, xz], [head, gzip, log, gzip], [[1], noise],
+        ]
         for parts in files { #expect(BinaryInput.detected(in: Array(parts.joined()))?.isEmbedded == false) }
         let framed: [UInt8] = (20..<120).flatMap { (length: Int) -> [UInt8] in
             [1, 0, 0, 0, 0, 0, 0, UInt8(length)] + log.prefix(length)

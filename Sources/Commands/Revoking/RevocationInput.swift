@@ -93,10 +93,11 @@ struct RevocationInput {
     private func requests(forText text: String, beside binary: BinaryInput) async throws(CommandFailure) -> Requests {
         var requests: Requests = try await requests(forText: text, acceptsName: false)
         requests.warnings.append(
-            "The command cannot search input that is \(binary.description), so any secrets in that part still work.")
+            "The command cannot search input that is \(binary.description), so any secrets in that part still work. Extract that part, and convert it with `\(binary.reader)`."
+        )
         guard !binary.isEmbedded else { return requests }
 
-        let advice: String = "convert it to text, for example with `\(binary.reader)`"
+        let advice: String = "convert each original file or part to text, for example with `\(binary.reader)`"
         guard try await remote.plan(requests.all[0]).outcome != .noMatch else {
             throw .usage("the input is \(binary.description), so nothing was revoked; \(advice)")
         }

@@ -10,20 +10,26 @@ package struct BinaryInput: Sendable, Equatable {
     private static let gzip = BinaryInput(description: "compressed with gzip", reader: "zcat -f FILE...")
     private static let bzip2 = BinaryInput(description: "compressed with bzip2", reader: "bzcat")
     private static let gzipMagic: [UInt8] = [0x1F, 0x8B, 0x08]
-    private static let formats: [(magic: [UInt8], input: BinaryInput)] = [
+    private static let compressions: [(magic: [UInt8], input: BinaryInput)] = [
+        (gzipMagic, gzip),
         ([0x28, 0xB5, 0x2F, 0xFD], BinaryInput(description: "compressed with zstd", reader: "zstdcat")),
         ([0xFD, 0x37, 0x7A, 0x58, 0x5A], BinaryInput(description: "compressed with xz", reader: "xzcat")),
         ([0x04, 0x22, 0x4D, 0x18], BinaryInput(description: "compressed with lz4", reader: "lz4cat")),
+    ]
+    private static let formats: [(magic: [UInt8], input: BinaryInput)] = [
         ([0x50, 0x4B, 0x03, 0x04], BinaryInput(description: "a zip archive", reader: "unzip -p")),
         (Array("LPKSHHRH".utf8), BinaryInput(description: "a systemd journal", reader: "journalctl --file")),
         (Array("%PDF-".utf8), BinaryInput(description: "a PDF document", reader: "pdftotext")),
     ]
+    private static let magicStarts = ByteClass { byte in
+        byte == UInt8(ascii: "B") || compressions.contains { $0.magic[0] == byte }
+    }
     private static let unknown = BinaryInput(description: "binary data", reader: "strings")
 
     /// The control characters that text does not have. Zeros are allowed, because a truncated log has them.
     private static let controls = ByteClass { $0 < 0x20 && !"\0\u{07}\u{08}\t\n\u{0B}\u{0C}\r\u{1B}".utf8.contains($0) }
     private static let fileHeaderBytes: Int = 32
-    private static let responseHeadBytes: Int = 4_096
+    private static let responseHeadBytes: Int = 2_048
     private static let windowBytes: Int = 512
     /// Random data has about 20 different control characters in one window. Logs with binary framing have a few.
     private static let distinctControlsMin: Int = 14
@@ -31,11 +37,8 @@ package struct BinaryInput: Sendable, Equatable {
     /// Returns nil for text in any encoding.
     package static func detected(in bytes: [UInt8]) -> BinaryInput? {
         if let format = formats.first(where: { bytes.starts(with: $0.magic) }) { return format.input }
-        // The fourth byte is the compression level.
-        if bytes.starts(with: "BZh".utf8), bytes.dropFirst(4).starts(with: "1AY&SY".utf8) { return bzip2 }
         guard PlainText.Encoding.marked(in: bytes) == nil else { return nil }
-        let gzipStart: Int? = bytes.indices.first { bytes[$0] == gzipMagic[0] && bytes[$0...].starts(with: gzipMagic) }
-        if let gzipStart { return isGzipFile(at: gzipStart, in: bytes) ? gzip : gzip.embedded }
+        if let compressed: BinaryInput = compressedPart(of: bytes) { return compressed }
         let windows = stride(from: 0, to: bytes.count, by: windowBytes).lazy.map { bytes[$0...].prefix(windowBytes) }
         guard windows.contains(where: isBinary) else { return nil }
         let beginsAsText: Bool = !bytes.prefix(fileHeaderBytes).contains(where: controls.contains)
@@ -44,14 +47,32 @@ package struct BinaryInput: Sendable, Equatable {
 
     private var embedded: BinaryInput { BinaryInput(description: description, reader: reader, isEmbedded: true) }
 
-    /// `cat app.log*` puts the rotated logs after the current one, whereas a log usually continues after a response body.
-    private static func isGzipFile(at start: Int, in bytes: [UInt8]) -> Bool {
-        guard start > 0 else { return true }
-        // A gzip file ends with the highest byte of its original size (RFC 1952, section 2.3). Text has no such small byte.
-        let endsWithGzip: Bool = bytes[bytes.count - 1] < UInt8(ascii: "\t")
-        let precedingText = String(decoding: bytes[..<start].suffix(responseHeadBytes), as: UTF8.self)
-        let followsResponseHead: Bool = precedingText.lowercased().contains("content-encoding")
-        return endsWithGzip && !followsResponseHead
+    /// The first compressed file, or else a compressed body.
+    private static func compressedPart(of bytes: [UInt8]) -> BinaryInput? {
+        var body: BinaryInput?
+        var previousStart: Int = 0
+        for start in bytes.indices where magicStarts.contains(bytes[start]) {
+            guard let format: BinaryInput = compression(of: bytes[start...]) else { continue }
+            guard introducesBody(bytes[previousStart..<start]) else { return format }
+            body = format.embedded
+            previousStart = start
+        }
+        return body
+    }
+
+    private static func compression(of bytes: ArraySlice<UInt8>) -> BinaryInput? {
+        // The fourth byte is the compression level.
+        if bytes.starts(with: "BZh".utf8), bytes.dropFirst(4).starts(with: "1AY&SY".utf8) { return bzip2 }
+        return compressions.first { bytes.starts(with: $0.magic) }?.input
+    }
+
+    /// `cat app.log*` puts a rotated log directly after an ordinary line. A logged body starts within a line, after an
+    /// empty line, or after its header. In doubt the data counts as a file, so that its secrets are not overlooked.
+    private static func introducesBody(_ preceding: ArraySlice<UInt8>) -> Bool {
+        guard !preceding.isEmpty else { return false }
+        let headBytes: [UInt8] = preceding.suffix(responseHeadBytes).filter { $0 != UInt8(ascii: "\r") }
+        let head: String = String(decoding: headBytes, as: UTF8.self).lowercased()
+        return !head.hasSuffix("\n") || head.hasSuffix("\n\n") || head.contains("content-encoding: ")
     }
 
     /// A short window needs fewer control characters, but also bytes that are not UTF-8.
