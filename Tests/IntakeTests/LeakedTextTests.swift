@@ -161,7 +161,8 @@ struct LeakedTextTests {
         ]
         for parts in bodies { #expect(BinaryInput.detected(in: Array(parts.joined()))?.isEmbedded == true) }
         let files: [[[UInt8]]] = [
-            [gzip], [log, gzip], [log, gzip, log], [log, xz], [head, gzip, log, gzip], [[1], noise],
+            [gzip], [log, gzip], [log, gzip, log], [log, xz], [log, emptyLine, gzip], [label, gzip],
+            [label, gzip, gzip, log], [log, [0], xz], [head, gzip, log, gzip], [[1], noise],
         ]
         for parts in files { #expect(BinaryInput.detected(in: Array(parts.joined()))?.isEmbedded == false) }
         let framed: [UInt8] = (20..<120).flatMap { (length: Int) -> [UInt8] in

@@ -93,9 +93,11 @@ struct RevocationInput {
     private func requests(forText text: String, beside binary: BinaryInput) async throws(CommandFailure) -> Requests {
         var requests: Requests = try await requests(forText: text, acceptsName: false)
         requests.warnings.append(
-            "The command cannot search input that is \(binary.description), so any secrets in that part still work. Extract that part, and convert it with `\(binary.reader)`."
-        )
-        guard !binary.isEmbedded else { return requests }
+            "The command cannot search input that is \(binary.description), so any secrets in that part still work.")
+        if binary.isEmbedded {
+            requests.warnings.append("To search that part, extract it and convert it with `\(binary.reader)`.")
+            return requests
+        }
 
         let advice: String = "convert each original file or part to text, for example with `\(binary.reader)`"
         guard try await remote.plan(requests.all[0]).outcome != .noMatch else {

@@ -29,7 +29,7 @@ package struct BinaryInput: Sendable, Equatable {
     /// The control characters that text does not have. Zeros are allowed, because a truncated log has them.
     private static let controls = ByteClass { $0 < 0x20 && !"\0\u{07}\u{08}\t\n\u{0B}\u{0C}\r\u{1B}".utf8.contains($0) }
     private static let fileHeaderBytes: Int = 32
-    private static let responseHeadBytes: Int = 2_048
+    private static let responseHeadBytes: Int = 4_096
     private static let windowBytes: Int = 512
     /// Random data has about 20 different control characters in one window. Logs with binary framing have a few.
     private static let distinctControlsMin: Int = 14
@@ -49,11 +49,13 @@ package struct BinaryInput: Sendable, Equatable {
 
     /// The first compressed file, or else a compressed body.
     private static func compressedPart(of bytes: [UInt8]) -> BinaryInput? {
+        // A gzip file ends with the highest byte of its original size (RFC 1952, section 2.3), which is below any text.
+        let endsWithText: Bool = (bytes.last ?? 0) >= UInt8(ascii: "\t")
         var body: BinaryInput?
         var previousStart: Int = 0
         for start in bytes.indices where magicStarts.contains(bytes[start]) {
             guard let format: BinaryInput = compression(of: bytes[start...]) else { continue }
-            guard introducesBody(bytes[previousStart..<start]) else { return format }
+            guard isBody(after: bytes[previousStart..<start], inputEndsWithText: endsWithText) else { return format }
             body = format.embedded
             previousStart = start
         }
@@ -66,13 +68,19 @@ package struct BinaryInput: Sendable, Equatable {
         return compressions.first { bytes.starts(with: $0.magic) }?.input
     }
 
-    /// `cat app.log*` puts a rotated log directly after an ordinary line. A logged body starts within a line, after an
-    /// empty line, or after its header. In doubt the data counts as a file, so that its secrets are not overlooked.
-    private static func introducesBody(_ preceding: ArraySlice<UInt8>) -> Bool {
-        guard !preceding.isEmpty else { return false }
+    /// `cat app.log*` puts a rotated log directly after an ordinary line, or at the end. In doubt the data counts as such a
+    /// file, so that its secrets are not overlooked.
+    private static func isBody(after preceding: ArraySlice<UInt8>, inputEndsWithText: Bool) -> Bool {
+        // A zero is the end of another gzip file, or the padding of a tar archive.
+        guard let lastByte: UInt8 = preceding.last, lastByte != 0 else { return false }
         let headBytes: [UInt8] = preceding.suffix(responseHeadBytes).filter { $0 != UInt8(ascii: "\r") }
         let head: String = String(decoding: headBytes, as: UTF8.self).lowercased()
-        return !head.hasSuffix("\n") || head.hasSuffix("\n\n") || head.contains("content-encoding: ")
+        let hasEncodingHeader: Bool = head.split(separator: "\n").contains { line in
+            line.contains("content-encoding") && (line.contains("gzip") || line.contains("zstd"))
+        }
+        if hasEncodingHeader { return true }
+        let followsOrdinaryLine: Bool = head.hasSuffix("\n") && !head.hasSuffix("\n\n")
+        return inputEndsWithText && !followsOrdinaryLine
     }
 
     /// A short window needs fewer control characters, but also bytes that are not UTF-8.
