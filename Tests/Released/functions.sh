@@ -39,8 +39,8 @@ api() { # method target [body]
 # Edits a new key that has metadata and an expiry, and prints its record.
 edits() { # name body
     local id
-    id="$(new_key "$1" --metadata '{"plan":"pro"}' --expires-at 2090-01-01 --format json | jq -r .id)"
-    api PATCH "tokens/$id" "$2" | jq --compact-output '[.name, .scopes, .audience, .metadata, .expires_at, .disabled]'
+    id="$(new_key "$1" --metadata '{"plan":"pro"}' --expires-in 30d --format json | jq -r .id)"
+    api PATCH "tokens/$id" "$2" | jq --compact-output '[.name, .scopes, .audience, .metadata, (.expires_at | startswith("9999")), .disabled]'
 }
 
 # Runs the CLI over HTTPS, with a token that has only the role.
