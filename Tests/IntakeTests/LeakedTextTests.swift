@@ -162,7 +162,8 @@ struct LeakedTextTests {
         for parts in bodies { #expect(BinaryInput.detected(in: Array(parts.joined()))?.isEmbedded == true) }
         let files: [[[UInt8]]] = [
             [gzip], [log, gzip], [log, gzip, log], [log, xz], [log, emptyLine, gzip], [label, gzip],
-            [label, gzip, gzip, log], [log, [0], xz], [head, gzip, log, gzip], [[1], noise],
+            [label, gzip, gzip, log], [log, [0], gzip, log], [label, xz, log], [head, log, gzip],
+            [log, [0x50, 0x4B, 3, 4], noise], [[0xEF, 0xBB, 0xBF], log, gzip], [head, gzip, log, gzip], [[1], noise],
         ]
         for parts in files { #expect(BinaryInput.detected(in: Array(parts.joined()))?.isEmbedded == false) }
         let framed: [UInt8] = (20..<120).flatMap { (length: Int) -> [UInt8] in

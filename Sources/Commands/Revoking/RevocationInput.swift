@@ -99,7 +99,7 @@ struct RevocationInput {
             return requests
         }
 
-        let advice: String = "convert each original file or part to text, for example with `\(binary.reader)`"
+        let advice: String = "unpack any archive and convert each file to text, for example with `\(binary.reader)`"
         guard try await remote.plan(requests.all[0]).outcome != .noMatch else {
             throw .usage("the input is \(binary.description), so nothing was revoked; \(advice)")
         }

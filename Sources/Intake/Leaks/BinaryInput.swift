@@ -8,16 +8,17 @@ package struct BinaryInput: Sendable, Equatable {
     package private(set) var isEmbedded: Bool = false
 
     private static let gzip = BinaryInput(description: "compressed with gzip", reader: "zcat -f FILE...")
+    private static let zstd = BinaryInput(description: "compressed with zstd", reader: "zstdcat")
     private static let bzip2 = BinaryInput(description: "compressed with bzip2", reader: "bzcat")
     private static let gzipMagic: [UInt8] = [0x1F, 0x8B, 0x08]
     private static let compressions: [(magic: [UInt8], input: BinaryInput)] = [
         (gzipMagic, gzip),
-        ([0x28, 0xB5, 0x2F, 0xFD], BinaryInput(description: "compressed with zstd", reader: "zstdcat")),
+        ([0x28, 0xB5, 0x2F, 0xFD], zstd),
         ([0xFD, 0x37, 0x7A, 0x58, 0x5A], BinaryInput(description: "compressed with xz", reader: "xzcat")),
         ([0x04, 0x22, 0x4D, 0x18], BinaryInput(description: "compressed with lz4", reader: "lz4cat")),
+        ([0x50, 0x4B, 0x03, 0x04], BinaryInput(description: "a zip archive", reader: "unzip -p")),
     ]
     private static let formats: [(magic: [UInt8], input: BinaryInput)] = [
-        ([0x50, 0x4B, 0x03, 0x04], BinaryInput(description: "a zip archive", reader: "unzip -p")),
         (Array("LPKSHHRH".utf8), BinaryInput(description: "a systemd journal", reader: "journalctl --file")),
         (Array("%PDF-".utf8), BinaryInput(description: "a PDF document", reader: "pdftotext")),
     ]
@@ -30,6 +31,7 @@ package struct BinaryInput: Sendable, Equatable {
     private static let controls = ByteClass { $0 < 0x20 && !"\0\u{07}\u{08}\t\n\u{0B}\u{0C}\r\u{1B}".utf8.contains($0) }
     private static let fileHeaderBytes: Int = 32
     private static let responseHeadBytes: Int = 4_096
+    private static let responseHeadLines: Int = 64
     private static let windowBytes: Int = 512
     /// Random data has about 20 different control characters in one window. Logs with binary framing have a few.
     private static let distinctControlsMin: Int = 14
@@ -37,7 +39,8 @@ package struct BinaryInput: Sendable, Equatable {
     /// Returns nil for text in any encoding.
     package static func detected(in bytes: [UInt8]) -> BinaryInput? {
         if let format = formats.first(where: { bytes.starts(with: $0.magic) }) { return format.input }
-        guard PlainText.Encoding.marked(in: bytes) == nil else { return nil }
+        let encoding: PlainText.Encoding = .marked(in: bytes) ?? .utf8
+        guard encoding == .utf8 else { return nil }
         if let compressed: BinaryInput = compressedPart(of: bytes) { return compressed }
         let windows = stride(from: 0, to: bytes.count, by: windowBytes).lazy.map { bytes[$0...].prefix(windowBytes) }
         guard windows.contains(where: isBinary) else { return nil }
@@ -55,6 +58,8 @@ package struct BinaryInput: Sendable, Equatable {
         var previousStart: Int = 0
         for start in bytes.indices where magicStarts.contains(bytes[start]) {
             guard let format: BinaryInput = compression(of: bytes[start...]) else { continue }
+            let isContentEncoding: Bool = format == gzip || format == zstd
+            guard isContentEncoding else { return format }
             guard isBody(after: bytes[previousStart..<start], inputEndsWithText: endsWithText) else { return format }
             body = format.embedded
             previousStart = start
@@ -75,7 +80,7 @@ package struct BinaryInput: Sendable, Equatable {
         guard let lastByte: UInt8 = preceding.last, lastByte != 0 else { return false }
         let headBytes: [UInt8] = preceding.suffix(responseHeadBytes).filter { $0 != UInt8(ascii: "\r") }
         let head: String = String(decoding: headBytes, as: UTF8.self).lowercased()
-        let hasEncodingHeader: Bool = head.split(separator: "\n").contains { line in
+        let hasEncodingHeader: Bool = head.split(separator: "\n").suffix(responseHeadLines).contains { line in
             line.contains("content-encoding") && (line.contains("gzip") || line.contains("zstd"))
         }
         if hasEncodingHeader { return true }
