@@ -171,6 +171,7 @@ struct LeakedTextTests {
         }
         let latin1 = log.map { $0 < 0x80 ? $0 : 0xE9 }
         let utf16: [UInt8] = log.flatMap { [$0, 0] }
+        #expect(BinaryInput.detected(in: [0xFF, 0xFE] + utf16 + gzip)?.isEmbedded == false)
         for text in [log, latin1, framed, [UInt8](repeating: 0, count: 999) + log, utf16] {
             #expect(BinaryInput.detected(in: text) == nil)
         }

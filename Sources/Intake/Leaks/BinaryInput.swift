@@ -39,9 +39,10 @@ package struct BinaryInput: Sendable, Equatable {
     /// Returns nil for text in any encoding.
     package static func detected(in bytes: [UInt8]) -> BinaryInput? {
         if let format = formats.first(where: { bytes.starts(with: $0.magic) }) { return format.input }
+        if let compressed: BinaryInput = compressedPart(of: bytes) { return compressed }
+        // In UTF-16, the bytes of ordinary characters can look like control characters.
         let encoding: PlainText.Encoding = .marked(in: bytes) ?? .utf8
         guard encoding == .utf8 else { return nil }
-        if let compressed: BinaryInput = compressedPart(of: bytes) { return compressed }
         let windows = stride(from: 0, to: bytes.count, by: windowBytes).lazy.map { bytes[$0...].prefix(windowBytes) }
         guard windows.contains(where: isBinary) else { return nil }
         let beginsAsText: Bool = !bytes.prefix(fileHeaderBytes).contains(where: controls.contains)
