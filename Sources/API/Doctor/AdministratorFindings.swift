@@ -10,10 +10,10 @@ enum AdministratorFindings {
         let authorities: [AuthorityRecord] = state.authorities.values.filter { record in
             let isRevoked: Bool =
                 state.broadRevocations[RevocationTarget.name(ofCertificate: record.fingerprint)] != nil
-            return record.grantsAdministration && !isRevoked
+            return record.access == .administrator && !isRevoked
         }
         let certificates: [TrustedCertificateRecord] = state.certificates.values.filter {
-            $0.grantsAdministration && !$0.projects.isEmpty && !view.isRevoked($0)
+            $0.access == .administrator && !$0.projects.isEmpty && !view.isRevoked($0)
         }
         let tokens: [AddTokenRecord] = state.addTokens.values.filter {
             !$0.isRestricted && !$0.projects.isEmpty && !$0.isExpired(at: now)

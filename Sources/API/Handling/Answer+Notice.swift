@@ -17,7 +17,7 @@ extension Answer {
     /// Adds a notice if the trust store entry with this fingerprint is an administrator.
     func notingAccess(ofCertificate fingerprint: String, _ exchange: Exchange) -> Answer {
         let entry: TrustedCertificateRecord? = exchange.newestView.state.certificates[fingerprint]
-        return noting(Notice.administratorCertificate, if: entry?.grantsAdministration == true)
+        return noting(Notice.administratorCertificate, if: entry?.access == .administrator)
     }
 
     /// Adds a notice that explains what the removal of an unexpired certificate of the cluster CA means for other software.
@@ -36,16 +36,8 @@ extension Answer {
     /// Adds a notice if the clients of the CA with this fingerprint are administrators.
     func notingAccess(ofAuthority fingerprint: String, _ exchange: Exchange) -> Answer {
         let authority: AuthorityRecord? = exchange.newestView.state.authorities[fingerprint]
-        return noting(Notice.administratorAuthority, if: authority?.grantsAdministration == true)
+        return noting(Notice.administratorAuthority, if: authority?.access == .administrator)
     }
-}
-
-extension TrustedCertificateRecord {
-    var grantsAdministration: Bool { type == .client && !isRestricted }
-}
-
-extension AuthorityRecord {
-    var grantsAdministration: Bool { type == .client && !isRestricted }
 }
 
 extension [String] {

@@ -73,7 +73,7 @@ enum Caller: Sendable {
         // The cluster is no project: scopes that were given for some are none here.
         case .token(let token), .certificate(_, let token?): token.projects.isEmpty && token.scopes.permits(scope.rawValue)
         case .client(let record): ScopeSet(record.scopes).permits(scope.rawValue)
-        case .certificate(let record, nil): !record.isRestricted
+        case .certificate(let record, nil): record.access == .administrator
         }
     }
 }

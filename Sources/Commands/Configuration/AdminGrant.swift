@@ -1,4 +1,5 @@
 import JOSE
+import TrustStore
 
 /// Decides whether a change can make a principal an administrator that was not one before.
 enum AdminGrant {
@@ -40,9 +41,14 @@ enum AdminGrant {
         switch entry.kind {
         case .roles: false
         case .clients: entry.texts("scopes").contains("admin")
-        case .certificates, .authorities: entry.values["type"] == "client" && entry.values["restricted"] == false
+        case .certificates, .authorities: certificateAccess(of: entry) == .administrator
         case .issuers: entry.rules.contains(where: isAdministrative(rule:))
         }
+    }
+
+    private static func certificateAccess(of entry: ConfigurationEntry) -> CertificateAccess? {
+        guard let type = entry.values["type"]?.stringValue.flatMap(TrustedCertificateType.init) else { return nil }
+        return CertificateAccess(type: type, isRestricted: entry.values["restricted"] != false)
     }
 
     private static func isAdministrative(rule: JSON) -> Bool {

@@ -21,7 +21,7 @@ package struct CredentialGain: Sendable {
         let items = CertificateItems(in: after, at: now)
         for record in certificates {
             guard let item: AccessItem = items.items([record.fingerprint]).first else { continue }
-            let isAdministrator: Bool = record.type == .client && !record.isRestricted
+            let isAdministrator: Bool = record.access == .administrator
             if add(after.judged(item, at: now), isAdministrator: isAdministrator) { certificateCount += 1 }
         }
         for record in Self.tokens(coveredBy: id, certificates: certificates, in: before.state) {

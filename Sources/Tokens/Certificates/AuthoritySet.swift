@@ -41,16 +41,16 @@ package final class AuthoritySet: Sendable {
     /// What those it vouches for may do.
     private struct Conditions: Sendable {
         /// The less the lower.
-        let rank: Int
+        let rank: CertificateAccess
         let projects: Set<String>
 
         init(_ record: AuthorityRecord) {
-            rank = record.type == .metrics ? 0 : record.isRestricted ? 1 : 2
+            rank = record.access
             projects = Set(record.projects)
         }
 
         func permitMore(than other: Conditions) -> Bool {
-            rank != other.rank ? rank > other.rank : rank == 1 && !projects.isSubset(of: other.projects)
+            rank != other.rank ? rank > other.rank : rank == .restricted && !projects.isSubset(of: other.projects)
         }
     }
 

@@ -44,7 +44,7 @@ enum CertificateToken {
 
     /// All that the certificate may do, or less where the token says so. Of custom scopes a certificate has none.
     static func scopes(_ claims: JWTClaims, _ record: TrustedCertificateRecord, _ faults: inout [TokenFault]) -> ScopeSet {
-        guard !record.isRestricted else { return ScopeSet([]) }
+        guard record.access == .administrator else { return ScopeSet([]) }
         guard claims.scope != nil || claims.allow != nil else { return ScopeSet([ScopeSet.administration]) }
         return ScopeSet(VerifiedToken.scopes(of: claims, &faults).names.filter(ScopeSet.ladder.contains))
     }

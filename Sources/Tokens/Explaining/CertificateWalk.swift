@@ -194,13 +194,14 @@ struct CertificateWalk {
     }
 
     mutating func checkRights(_ record: TrustedCertificateRecord) {
-        if record.type == .metrics {
+        switch record.access {
+        case .metrics:
             add(.rights, .pass, "can only read metrics")
-        } else if record.isRestricted {
+        case .restricted:
             let projects: String =
                 record.projects.isEmpty ? "no projects" : "the projects " + record.projects.joined(separator: ", ")
             add(.rights, .pass, "restricted: has no administrative access and can use \(projects)")
-        } else {
+        case .administrator:
             add(.rights, .pass, "cluster administrator")
         }
     }

@@ -59,9 +59,9 @@ struct Exposure {
 
     private static func mayHaveAdminCertificate(_ graph: AccessGraph, in state: TrustState) -> Bool {
         let entries: [TrustedCertificateRecord] = graph.items.compactMap { state.certificates[$0.id] }
-        guard entries.isEmpty else { return entries.contains { !$0.isRestricted && $0.type == .client } }
+        guard entries.isEmpty else { return entries.contains { $0.access == .administrator } }
         // An unrestricted CA may admit a certificate that has no entry.
-        return graph.fingerprint != nil && state.authorities.values.contains { !$0.isRestricted }
+        return graph.fingerprint != nil && state.authorities.values.contains { $0.access == .administrator }
     }
 
     /// What an operator must review, because the revocation does not undo it.

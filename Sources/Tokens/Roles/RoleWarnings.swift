@@ -15,7 +15,7 @@ package enum RoleWarnings {
 
         var found: Set<String> = []
         for entry in state.certificates.values
-        where entry.type == .client && !entry.isRestricted && (matches(entry.name) || matches(entry.fingerprint)) {
+        where entry.access == .administrator && (matches(entry.name) || matches(entry.fingerprint)) {
             found.insert("the administrator's certificate \(QuotedText.quoted(entry.name))")
         }
         for token in state.administratorTokens

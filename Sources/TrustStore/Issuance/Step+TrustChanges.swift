@@ -61,7 +61,7 @@ extension TrustedCertificateRecord {
     /// The record that keeps an administrator's certificate identifiable after it is deleted or replaced. Nil for any
     /// other certificate.
     var remnant: TrustChangeRecord? {
-        guard !isRestricted, type == .client else { return nil }
+        guard access == .administrator else { return nil }
         return TrustChangeRecord(
             kind: .deletedCertificate, id: fingerprint, name: previousNames.first ?? name,
             firstFingerprint: renewal?.former.first ?? firstFingerprint, trace: trace)

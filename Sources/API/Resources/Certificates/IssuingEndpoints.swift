@@ -24,7 +24,7 @@ enum IssuingEndpoints {
                 isRenewable: body.renewable, isRestricted: body.restricted ?? false, projects: body.projects ?? [],
                 summary: body.description ?? "", by: exchange.actor, requestID: requestID)
             return Answer.created(IssuingResponses(exchange: exchange).describe(issued: record), location: "/1.0/certificates/\(record.fingerprint)")
-                .noting(Notice.administratorCertificate, if: record.grantsAdministration)
+                .noting(Notice.administratorCertificate, if: record.access == .administrator)
         },
     ]
 

@@ -51,7 +51,7 @@ struct ExpiryList: Sendable {
             let lifetime = CertificateRenewalRules.lifetime(of: record, in: view.state)
             return ExpiringItem(
                 kind: .certificate, id: record.fingerprint, name: record.name,
-                may: Self.may(record.type, isRestricted: record.isRestricted),
+                may: Self.may(record.access),
                 endsAt: place.end == .max ? nil : place.end, isRenewed: record.renewal != nil || lifetime != nil,
                 renewal: ExpiringItem.Renewal(lifetime: lifetime, hasConflict: record.history?.conflictAt != nil),
                 hasEnded: view.isRevoked(record))
@@ -80,7 +80,7 @@ struct ExpiryList: Sendable {
         let authorities = state.authorities.values.map { record in
             ExpiringItem(
                 kind: .authority, id: record.fingerprint, name: record.name,
-                may: "admit " + may(record.type, isRestricted: record.isRestricted),
+                may: "admit " + may(record.access),
                 endsAt: CertificateEnd.seconds(ofDER: record.certificate))
         }
         let clients = state.oauthClients.values.map { record in
@@ -100,9 +100,12 @@ struct ExpiryList: Sendable {
         return authorities + clients + enrollmentTokens + joinTokens + keys(state) + clusterCertificates(state)
     }
 
-    private static func may(_ type: TrustedCertificateType, isRestricted: Bool) -> String {
-        if type == .metrics { return "metrics" }
-        return isRestricted ? "restricted" : "admin"
+    private static func may(_ access: CertificateAccess) -> String {
+        switch access {
+        case .metrics: "metrics"
+        case .restricted: "restricted"
+        case .administrator: "admin"
+        }
     }
 
     private static func keys(_ state: TrustState) -> [ExpiringItem] {
