@@ -97,6 +97,17 @@ package enum Feature: Sendable {
     /// An OAuth client has fixed claims and a default `typ` header for its tokens.
     case clientTokenFormats
 
+    // Level 7, version 0.7.0.
+
+    /// The certificates of a CA share one CRL, which outlives the removal of any of them.
+    case sharedRevocationLists
+    /// A CA whose CRL URL is set from now on needs a CRL.
+    case requiredRevocationLists
+    /// A failed CRL fetch is replicated.
+    case revocationListFetchFailures
+    /// If a CA has several trusted certificates, one acceptable chain is enough for a client.
+    case alternativeChains
+
     package var level: Int64 {
         switch self {
         case .authorityClients, .expectedSettings, .enrollmentAuthors, .nodeTokenRecords, .correctedTokenExpiry,
@@ -114,6 +125,8 @@ package enum Feature: Sendable {
             .routedFrames, .diskProbes, .stalledDiskReports, .manyBroadRevocations, .keyReclamation, .packedUseReports,
             .clientTokenFormats:
             6
+        case .sharedRevocationLists, .requiredRevocationLists, .revocationListFetchFailures, .alternativeChains:
+            7
         }
     }
 }

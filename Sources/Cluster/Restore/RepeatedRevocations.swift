@@ -30,6 +30,10 @@ package struct RepeatedRevocations: Sendable {
         }
         lostCounts = revocations.lostCounts
         for change in revocations.changes {
+            // Below this level, the removal of a renewed CA's old certificate would delete the CA's CRL.
+            if change is RemoveAuthority, !change.isKnown(at: rebuilding.state.featureLevel) {
+                _ = rebuilding.attempt(RaiseFeatureLevel(change.featureLevel))
+            }
             let trace: IssuanceTrace? = (change as? RotateAPIKey).flatMap { revocations.rotationTraces[$0.hash] }
             guard let refusal = rebuilding.attempt(change, trace: trace) else {
                 counts[change.kind.name, default: 0] += 1

@@ -74,6 +74,7 @@ const sentences = {
   remove_authority: 'removed trusted CA {fingerprint}',
   begin_revocation_list: 'started to import a CRL',
   add_revoked_serials: 'imported part of a CRL',
+  note_revocation_list_fetch: 'tried to fetch a CRL',
   revise_revoked_serials: 'imported the changes to a CRL',
   commit_revocation_list: 'imported a CRL',
   remove_revocation_list: 'removed a CRL',
@@ -111,7 +112,7 @@ const revocationSentences = {
 const routineKinds = new Set([
   'leader_began', 'disk_probe', 'voters_changed', 'note_issued_token', 'note_use', 'forget_revocations', 'forget_broad_revocations', 'forget_issued_certificates',
   'publish_cluster_list', 'revise_cluster_list', 'begin_revocation_list', 'add_revoked_serials', 'revise_revoked_serials',
-  'note_issuer_fetch', 'ask_for_issuer_keys', 'forget_verifiers', 'forget_api_keys',
+  'note_issuer_fetch', 'note_revocation_list_fetch', 'ask_for_issuer_keys', 'forget_verifiers', 'forget_api_keys',
 ]);
 
 const isSignIn = entry => entry.kind === 'record_token' && isConsoleSession(entry.summary ?? {});

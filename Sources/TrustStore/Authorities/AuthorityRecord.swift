@@ -18,6 +18,11 @@ package struct AuthorityRecord: Sendable, Equatable {
     package var trace = IssuanceTrace()
     /// The index of the log entry that last stored the record.
     package var version = LogIndex.zero
+    /// True if `overdue` also applies until the first CRL is stored. It is false for a CRL URL from before
+    /// `Feature.requiredRevocationLists`, so that an upgrade rejects no client.
+    package var requiresList: Bool = false
+    /// Set while the last fetch from `listURL` has failed.
+    package var fetchFailure: RevocationListFetchFailure?
 
     package var fingerprint: String { authority.fingerprint }
     package var certificate: [UInt8] { authority.certificate }
@@ -48,10 +53,17 @@ extension AuthorityRecord: TableRow {
         visit("created_by", &createdBy)
         visit("trace", &trace, absent: IssuanceTrace())
         visit("version", &version)
+        visit("requires_crl", &requiresList, absent: false)
+        visit("crl_fetch_failure", &fetchFailure)
     }
 }
 
 extension Step {
+    /// The value of `requiresList` for a CA whose CRL settings are chosen now.
+    func requiresList(_ settings: NewAuthority) -> Bool {
+        settings.listURL != nil && state.supports(.requiredRevocationLists)
+    }
+
     /// Returns the trusted CA with this fingerprint, or rejects the command.
     func authority(_ fingerprint: String) throws(CommandRefusal) -> AuthorityRecord {
         guard let record = state.authorities[fingerprint] else {

@@ -28,8 +28,7 @@ package struct BeginRevocationList: AppliedChange {
         _ = try step.authority(authority)
         try step.checkIsNotOlder(contents, thanListOf: authority)
         step.forgetLists { $0.authority == authority && !$0.isInForce }
-        let storedSerialsCount: Int64 = step.state.revocationLists.values.reduce(0) { $0 + $1.contents.count }
-        guard storedSerialsCount + contents.count <= Int64(StateLimits.revokedSerialsTotalMax) else {
+        guard step.makeRoom(forSerials: contents.count) else {
             throw CommandRefusal(
                 .limitReached,
                 "the lists held, and those on their way, may have \(StateLimits.revokedSerialsTotalMax) serial numbers together"

@@ -70,6 +70,9 @@ package struct ChangeAuthority: AppliedChange, ConditionalChange {
         if let listRefreshSeconds {
             record.authority.listRefreshSeconds = listRefreshSeconds == 0 ? nil : listRefreshSeconds
         }
+        let hasNewURL: Bool = record.listURL != former.listURL
+        if hasNewURL { record.fetchFailure = nil }
+        if hasNewURL || record.overdue != former.overdue { record.requiresList = step.requiresList(record.authority) }
         guard record != former else { return step.done(fingerprint) }
         record.version = step.index
         step.put(record)

@@ -7,12 +7,23 @@ package struct CommitRevocationList: AppliedChange {
 
     /// The ID of the upload, which `BeginRevocationList` returned.
     package var id = ""
+    /// The IDs of further CRLs that this one replaces: those of the CA's other certificates, and retained ones.
+    package var superseded: [String] = []
+
+    private static let supersededMax: Int = StateLimits.authoritiesMax + StateLimits.retainedRevocationListsMax
 
     init() {}
 
-    package init(id: String) { self.id = id }
+    package init(id: String, superseded: [String] = []) {
+        self.id = id
+        self.superseded = superseded
+    }
 
-    mutating func fields(_ visit: inout some FieldVisitor) { visit("id", &id, .key, shown: "list") }
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("id", &id, .key, shown: "list")
+        visit(
+            "superseded", &superseded, absent: [], max: Self.supersededMax, since: Feature.sharedRevocationLists.level)
+    }
 
     /// Whether the active CRL of any CA has changed.
     private func narrows(from before: TrustState, to after: TrustState) -> Bool {
@@ -32,7 +43,7 @@ package struct CommitRevocationList: AppliedChange {
             throw .invalid("list", "has not come whole")
         }
         try step.checkIsNotOlder(list.contents, thanListOf: list.authority)
-        step.forgetLists { $0.authority == list.authority && $0.isInForce }
+        step.forgetLists { $0.isInForce && ($0.authority == list.authority || superseded.contains($0.id)) }
         list.isInForce = true
         list.changedAt = step.now
         step.put(list)

@@ -74,7 +74,8 @@ package struct NewAuthority: AppliedChange {
         try step.checkRoom(step.state.authorities.count, below: StateLimits.authoritiesMax, "authorities")
         step.put(
             AuthorityRecord(
-                authority: self, createdAt: step.now, createdBy: step.author, trace: step.trace, version: step.index))
+                authority: self, createdAt: step.now, createdBy: step.author, trace: step.trace, version: step.index,
+                requiresList: step.requiresList(self)))
         return step.done(fingerprint)
     }
 }

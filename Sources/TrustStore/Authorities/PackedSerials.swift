@@ -71,6 +71,15 @@ package struct PackedSerials: Sendable, Equatable {
 }
 
 extension RevokedSerials {
+    /// How many of these serial numbers are in none of the groups.
+    package func count(missingFrom groups: [PackedSerials]) -> Int {
+        let sharedCount: Int = groups.reduce(0) { sum, group in
+            let own: PackedSerials = serials(ofLength: group.length)
+            return sum + (own.count + group.count - own.symmetricDifference(group).count) / 2
+        }
+        return count - sharedCount
+    }
+
     /// The serial numbers of one length that have these positions. The result is shorter if the CRL has too few.
     func serials(ofLength length: Int, at positions: Range<Int> = 0..<Int.max) -> PackedSerials {
         var found = PackedSerials(length: length)

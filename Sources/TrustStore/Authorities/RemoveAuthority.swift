@@ -1,7 +1,7 @@
 import HashTreeCollections
 package import Raft
 
-/// Removes a trusted client CA and its CRLs.
+/// Removes one certificate of a trusted client CA. Without `identity`, its CRL is deleted.
 package struct RemoveAuthority: AppliedChange, ConditionalChange {
     static let kind = ChangeKind("remove_authority", event: "authority-deleted")
     var facts: ChangeFacts { .removal }
@@ -11,6 +11,10 @@ package struct RemoveAuthority: AppliedChange, ConditionalChange {
     /// then stored, so that no CA above it accepts its clients after the removal.
     package var name: String?
     package var expectedVersion: LogIndex?
+    /// The CA's name and key, under which the CRL is retained unless `heir` takes it.
+    package var identity: String?
+    /// The fingerprint of another certificate with the same name and key. It takes over the CRL and its URL.
+    package var heir: String?
 
     init() {}
 
@@ -23,10 +27,14 @@ package struct RemoveAuthority: AppliedChange, ConditionalChange {
         visit("fingerprint", &fingerprint, .fingerprint, shown: true)
         visit("name", &name, .key, since: 2)
         visit("expected_version", &expectedVersion, since: Self.conditionLevel)
+        visit("identity", &identity, .text, since: Feature.sharedRevocationLists.level)
+        visit("heir", &heir, .fingerprint, since: Feature.sharedRevocationLists.level)
     }
 
     func repetition(in state: TrustState) -> Repetition {
-        Repetition(changes: [RemoveAuthority(fingerprint: fingerprint, name: name)])
+        var removal: RemoveAuthority = self
+        removal.expectedVersion = nil
+        return Repetition(changes: [removal])
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("authorities", fingerprint) }
@@ -34,9 +42,42 @@ package struct RemoveAuthority: AppliedChange, ConditionalChange {
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         let record = try step.authority(fingerprint)
         try checkVersion(record.version)
+        if let successor: AuthorityRecord = heir.flatMap({ step.state.authorities[$0] }) {
+            moveURL(from: record, to: successor, in: &step)
+            moveList(to: successor.fingerprint, in: &step)
+        }
+        if let identity, let list = step.state.revocationList(ofAuthority: fingerprint) {
+            step.retain(list, for: identity)
+        }
         step.forgetLists { $0.authority == fingerprint }
         step.remove(AuthorityRecord.self, fingerprint)
         if let name { try step.putRevocation(of: .formerAuthority(name: name)) }
         return step.done(fingerprint)
+    }
+
+    private func moveURL(from record: AuthorityRecord, to successor: AuthorityRecord, in step: inout Step) {
+        guard record.listURL != nil else { return }
+        var updated: AuthorityRecord = successor
+        updated.requiresList = successor.requiresList || record.requiresList
+        if successor.listURL == nil {
+            updated.authority.listURL = record.listURL
+            updated.authority.listRefreshSeconds = successor.listRefreshSeconds ?? record.listRefreshSeconds
+            updated.fetchFailure = record.fetchFailure
+            updated.version = step.index
+        }
+        step.put(updated)
+    }
+
+    /// If the successor has a CRL too, the newer one remains. Nothing moves if they cover different certificates.
+    private func moveList(to successor: String, in step: inout Step) {
+        guard var list: RevocationListRecord = step.state.revocationList(ofAuthority: fingerprint) else { return }
+        if let other: RevocationListRecord = step.state.revocationList(ofAuthority: successor) {
+            if other.contents.supersedes(list.contents) { return step.forgetLists { $0.id == list.id } }
+            guard list.contents.supersedes(other.contents) else { return }
+        }
+        // This also cancels an upload, whose scope has not been compared with this CRL's.
+        step.forgetLists { $0.authority == successor }
+        list.authority = successor
+        step.put(list)
     }
 }

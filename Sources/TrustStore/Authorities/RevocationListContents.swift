@@ -62,6 +62,18 @@ package struct RevocationListContents: Sendable, Equatable, Record {
         return isHexadecimal && !hasLeadingZero && (1...numberDigitsMax).contains(number.utf8.count)
     }
 
+    /// Whether this CRL applies to every certificate to which `other` applies (RFC 5280 §5.2.5).
+    package func covers(_ other: RevocationListContents) -> Bool {
+        if isForUsersOnly, !other.isForUsersOnly { return false }
+        // The URLs of one CRL are alternative names of the same distribution point.
+        return points.isEmpty || points.contains(where: other.points.contains)
+    }
+
+    /// Whether `other`, a CRL of the same CA, is no longer needed. A renewed CA may have restarted its numbering.
+    package func supersedes(_ other: RevocationListContents) -> Bool {
+        covers(other) && (mayFollow(other) || thisUpdateAt > other.thisUpdateAt)
+    }
+
     /// Whether this CRL may replace `previous`. An older CRL would make revoked certificates valid again.
     package func mayFollow(_ previous: RevocationListContents) -> Bool {
         guard thisUpdateAt >= previous.thisUpdateAt else { return false }

@@ -7,7 +7,7 @@ package import Raft
 package struct RevocationListRecord: Sendable, Equatable {
     /// The index of the log entry that began the upload. It identifies the CRL.
     package var index = LogIndex.zero
-    /// The fingerprint of the CA that signed the CRL.
+    /// The fingerprint of one certificate of the CA that signed the CRL. Empty for a retained CRL.
     package var authority = ""
     package var contents = RevocationListContents()
     /// True for the CA's active CRL, and false while the upload is in progress.
@@ -15,6 +15,9 @@ package struct RevocationListRecord: Sendable, Equatable {
     /// The time of the last log entry that changed this CRL.
     package var changedAt: Int64 = 0
     package var createdBy = ""
+    /// The CA's name and key, if the CRL was retained when its CA was removed. A retained CRL keeps its certificates
+    /// revoked. It is never overdue, and does not count as the CA's CRL.
+    package var retainedFor: String?
 
     package var id: String { Self.id(index) }
 
@@ -33,5 +36,6 @@ extension RevocationListRecord: TableRow {
         visit("is_in_force", &isInForce)
         visit("changed_at", &changedAt)
         visit("created_by", &createdBy)
+        visit("retained_for", &retainedFor)
     }
 }

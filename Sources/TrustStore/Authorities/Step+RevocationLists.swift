@@ -10,6 +10,33 @@ extension Step {
         }
     }
 
+    /// Keeps a CRL's revocations under the name and key of its CA. If too many CRLs are retained, the oldest is deleted.
+    mutating func retain(_ list: RevocationListRecord, for identity: String) {
+        guard list.contents.count > 0 else { return }
+        let earlier: [RevocationListRecord] = retainedLists
+        if earlier.count >= StateLimits.retainedRevocationListsMax { forgetLists { $0.id == earlier[0].id } }
+        var retained: RevocationListRecord = list
+        retained.authority = ""
+        retained.retainedFor = identity
+        put(retained)
+    }
+
+    /// Deletes retained CRLs until this many serial numbers fit. Returns false if that is not enough.
+    mutating func makeRoom(forSerials count: Int64) -> Bool {
+        let storedCount: Int64 = state.revocationLists.values.reduce(0) { $0 + $1.contents.count }
+        var excess: Int64 = storedCount + count - Int64(StateLimits.revokedSerialsTotalMax)
+        for list in retainedLists where excess > 0 {
+            forgetLists { $0.id == list.id }
+            excess -= list.contents.count
+        }
+        return excess <= 0
+    }
+
+    /// Oldest first.
+    private var retainedLists: [RevocationListRecord] {
+        state.revocationLists.values.filter { $0.retainedFor != nil }.sorted { $0.id < $1.id }
+    }
+
     /// Rejects a CRL that is older than the CA's active CRL.
     func checkIsNotOlder(_ contents: RevocationListContents, thanListOf authority: String) throws(CommandRefusal) {
         guard let active = state.revocationList(ofAuthority: authority) else { return }

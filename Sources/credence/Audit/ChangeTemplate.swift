@@ -94,6 +94,7 @@ enum ChangeTemplate {
         "remove_authority": "removed trusted CA {fingerprint}",
         "begin_revocation_list": "started to import a CRL",
         "add_revoked_serials": "imported part of a CRL",
+        "note_revocation_list_fetch": "tried to fetch a CRL",
         "revise_revoked_serials": "imported the changes to a CRL",
         "commit_revocation_list": "imported a CRL",
         "remove_revocation_list": "removed a CRL",
