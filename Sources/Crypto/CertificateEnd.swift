@@ -3,16 +3,18 @@ import Notation
 /// Reads a certificate's expiry without decoding the rest, because lists of 100,000 certificates are sorted by it.
 package enum CertificateEnd {
     /// Returns Unix seconds, or nil if the data does not have the structure of a certificate (RFC 5280 §4.1).
-    package static func seconds(ofDER der: [UInt8]) -> Int64? {
+    package static func seconds(ofDER der: [UInt8]) -> Int64? { validity(ofDER: der)?.notAfterAt }
+
+    /// Both ends of the validity period.
+    package static func validity(ofDER der: [UInt8]) -> (notBeforeAt: Int64, notAfterAt: Int64)? {
         guard var fields = DERReader(fieldsOfCertificate: der) else { return nil }
         // The serial number, the signature algorithm and the issuer precede the validity period.
         guard fields.next(.integer) != nil, fields.next(.sequence) != nil, fields.next(.sequence) != nil,
             let validity = fields.next(.sequence)
         else { return nil }
         var times = DERReader(validity.content)
-        let notBefore: Int64? = nextTime(&times)
-        guard notBefore != nil else { return nil }
-        return nextTime(&times)
+        guard let notBeforeAt: Int64 = nextTime(&times), let notAfterAt: Int64 = nextTime(&times) else { return nil }
+        return (notBeforeAt, notAfterAt)
     }
 
     private static func nextTime(_ reader: inout DERReader) -> Int64? {

@@ -64,6 +64,8 @@ package struct RevocationList: Sendable {
     package let isForUsersOnly: Bool
     /// URLs where it is published, if it names any: its issuer may keep others elsewhere.
     package let points: [String]
+    /// The other valid CRLs of the same CA in the same file.
+    package private(set) var others: [RevocationList] = []
 
     /// - Parameter bytes: DER, or PEM with the lists of one or several issuers, as nginx wants them. Of several of this one the
     ///   newest that is good counts.
@@ -73,19 +75,22 @@ package struct RevocationList: Sendable {
             try self.init(der: lists[0], issuer: issuer)
             return
         }
-        var newest: RevocationList?
+        var valid: [RevocationList] = []
         var failure = RevocationListError.wrongIssuer
         for der in lists {
             do throws(RevocationListError) {
-                let list = try RevocationList(der: der, issuer: issuer)
-                if newest.map({ $0.thisUpdateAt < list.thisUpdateAt }) ?? true { newest = list }
+                valid.append(try RevocationList(der: der, issuer: issuer))
             } catch {
                 if error != .wrongIssuer { failure = error }
             }
         }
-        guard let newest else { throw failure }
+        guard let newest = valid.max(by: { $0.order < $1.order }) else { throw failure }
         self = newest
+        others = valid.filter { $0.hash != newest.hash }
     }
+
+    /// Orders CRLs by their time, and then by their number.
+    private var order: (Int64, Int, String) { (thisUpdateAt, number?.utf8.count ?? 0, number ?? "") }
 
     private init(der: [UInt8], issuer: Certificate) throws(RevocationListError) {
         defer { OpenSSLErrorQueue.clear() }

@@ -52,14 +52,23 @@ package enum PathError: Error, Equatable, Sendable {
     ///   - sent: what came with the leaf; believed in nothing.
     ///   - now: Unix seconds; the clock is not looked at.
     package func path(from leaf: Certificate, sent: [Certificate], at now: Int64) throws(PathError) -> [Certificate] {
-        defer { OpenSSLErrorQueue.clear() }
         guard !leaf.isAuthority else { throw .isAuthority }
+        return try path(from: leaf, sent: sent, purpose: X509_PURPOSE_SSL_CLIENT, at: now)
+    }
+
+    /// The certificates from a CA to an anchor. This does not check the purpose.
+    package func path(fromAuthority authority: Certificate, at now: Int64) throws(PathError) -> [Certificate] {
+        try path(from: authority, sent: [], purpose: X509_PURPOSE_ANY, at: now)
+    }
+
+    private func path(from leaf: Certificate, sent: [Certificate], purpose: CInt, at now: Int64) throws(PathError) -> [Certificate] {
+        defer { OpenSSLErrorQueue.clear() }
         guard let untrusted = unsafe stack(of: helpers + sent) else { throw .refused(reason: "out of memory", depth: 0) }
         defer { unsafe cossl_certificates_free(untrusted) }
         guard let context = unsafe X509_STORE_CTX_new() else { throw .refused(reason: "out of memory", depth: 0) }
         defer { unsafe X509_STORE_CTX_free(context) }
         guard unsafe leaf.withHandle({ unsafe X509_STORE_CTX_init(context, store, $0, untrusted) == 1 }),
-            unsafe configure(context, at: now)
+            unsafe configure(context, purpose: purpose, at: now)
         else { throw .refused(reason: "cannot initialize certificate verification", depth: 0) }
         guard unsafe X509_verify_cert(context) == 1 else { throw unsafe Self.error(of: context) }
         if let depth = unsafe AnybodysKey.depth(inChainOf: context) { throw .anybodysKey(depth: depth) }
@@ -74,13 +83,13 @@ package enum PathError: Error, Equatable, Sendable {
         return path
     }
 
-    private func configure(_ context: OpaquePointer, at now: Int64) -> Bool {
+    private func configure(_ context: OpaquePointer, purpose: CInt, at now: Int64) -> Bool {
         guard let parameters = unsafe X509_STORE_CTX_get0_param(context) else { return false }
         unsafe X509_VERIFY_PARAM_set_time(parameters, time_t(now))
         unsafe X509_VERIFY_PARAM_set_depth(parameters, Self.depthMax)
         unsafe X509_VERIFY_PARAM_set_auth_level(parameters, Self.securityLevel)
         return unsafe X509_VERIFY_PARAM_set_flags(parameters, CUnsignedLong(X509_V_FLAG_X509_STRICT) | CUnsignedLong(X509_V_FLAG_PARTIAL_CHAIN)) == 1
-            && X509_VERIFY_PARAM_set_purpose(parameters, X509_PURPOSE_SSL_CLIENT) == 1
+            && X509_VERIFY_PARAM_set_purpose(parameters, purpose) == 1
     }
 
     private static func error(of context: OpaquePointer) -> PathError {
