@@ -98,6 +98,8 @@ extension Diagnosis {
     // MARK: - CRLs
 
     /// Checks the response to `GET /1.0/crls`. A CRL without a next update has no finding.
+    ///
+    /// The findings about trusted CAs are for members without `GET /1.0/doctor`. Others report their `AuthorityStatus`.
     package func revocationLists(_ lists: JSON) -> [Finding] {
         (lists.arrayValue ?? []).compactMap(revocationList)
     }
@@ -113,7 +115,7 @@ extension Diagnosis {
             advice = "the leader should sign a new CRL automatically; check the leader's log for the reason"
             alarm = "the-clusters-own-crl"
         } else {
-            check = "CRL of \(Self.text(list["issuer"]))"
+            check = StateCheck.listPrefix + Self.text(list["issuer"])
             advice = "import a current CRL with credence authority import-crl, or set --crl-url on the authority"
             alarm = "an-authoritys-crl"
         }

@@ -81,4 +81,12 @@ package enum StateCheck {
         issuerURL, capacity, issuerName, renewal, expiry, previousMember, peerList, serviceNames, libraries, backup,
         memory, clusterList, administrators, testCopy, keptChanges, diskSpace,
     ]
+
+    /// The name of a trusted CA follows these prefixes.
+    package static let authorityPrefix: String = "trusted CA "
+    package static let listPrefix: String = "CRL of "
+
+    package static func isAboutAuthority(_ check: String) -> Bool {
+        check.hasPrefix(authorityPrefix) || check.hasPrefix(listPrefix)
+    }
 }

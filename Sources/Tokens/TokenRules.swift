@@ -73,7 +73,7 @@ enum TokenRules {
         if token.lineage.tokenIDs.contains(where: { revoked.contains($0) }) { return .tokenRevoked }
         if !view.state.broadRevocations.isEmpty, let fault = broadRevocation(of: token, in: view, at: now) { return fault }
         if !view.state.descendantRevocations.isEmpty, view.state.revocation(covering: token.trace) != nil { return .ancestorRevoked }
-        guard !view.state.revocationLists.isEmpty else { return nil }
+        guard view.checksRevocationLists else { return nil }
         // Of the certificates it speaks for, comes from or is bound to, as far as they have entries.
         for fingerprint in token.allCertificates {
             if let reason = view.listRefusal(ofCertificate: fingerprint, at: now) { return .refusedByList(certificate: fingerprint, reason) }

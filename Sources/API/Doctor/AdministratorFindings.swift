@@ -8,12 +8,10 @@ enum AdministratorFindings {
     static func all(in view: TokenView, at now: Int64) -> [Finding] {
         let state: TrustState = view.state
         let authorities: [AuthorityRecord] = state.authorities.values.filter { record in
-            let isRevoked: Bool =
-                state.broadRevocations[RevocationTarget.name(ofCertificate: record.fingerprint)] != nil
-            return record.access == .administrator && !isRevoked
+            record.access == .administrator && view.standing(of: record, at: now) != .revoked
         }
         let certificates: [TrustedCertificateRecord] = state.certificates.values.filter {
-            $0.access == .administrator && !$0.projects.isEmpty && !view.isRevoked($0)
+            $0.access == .administrator && !$0.projects.isEmpty && !view.isRevoked($0, at: now)
         }
         let tokens: [AddTokenRecord] = state.addTokens.values.filter {
             !$0.isRestricted && !$0.projects.isEmpty && !$0.isExpired(at: now)

@@ -39,7 +39,7 @@ enum RenewalFindings {
     static func all(in view: TokenView, at now: Int64) -> [Finding] {
         var names: [RenewalStatus: [String]] = [:]
         var expiring: [String] = []
-        for record in view.state.certificates.values where !view.isRevoked(record) {
+        for record in view.state.certificates.values where !view.isRevoked(record, at: now) {
             guard let expiresAt = CertificateEnd.seconds(ofDER: record.certificate) else { continue }
             let status = RenewalStatus(record, in: view.state, expiresAt: expiresAt, at: now)
             // An expired certificate that cannot be renewed is not reported.

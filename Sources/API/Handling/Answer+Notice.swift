@@ -14,10 +14,12 @@ extension Answer {
         return with(.notice, earlier.map { "\($0) \(notice)" } ?? notice)
     }
 
-    /// Adds a notice if the trust store entry with this fingerprint is an administrator.
+    /// Adds a notice if the trust store entry with this fingerprint is an administrator, or is blocked.
     func notingAccess(ofCertificate fingerprint: String, _ exchange: Exchange) -> Answer {
         let entry: TrustedCertificateRecord? = exchange.newestView.state.certificates[fingerprint]
+        let standing = entry.map { exchange.newestView.tokens.standing(of: $0, at: exchange.member.time.roughSeconds) }
         return noting(Notice.administratorCertificate, if: entry?.access == .administrator)
+            .noting(Notice.rejectedCertificate, if: standing?.obstacle != nil)
     }
 
     /// Adds a notice that explains what the removal of an unexpired certificate of the cluster CA means for other software.
@@ -28,7 +30,8 @@ extension Answer {
         if let delay: String = ClusterListDelay.warning(in: state, at: now) { return noting(delay) }
         // A leader of an earlier version does not list a certificate that was only removed.
         guard state.supports(.clusterListRevisions) else {
-            return noting(Notice.removedCertificateMayBeUnlisted, if: !exchange.newestView.tokens.isRevoked(record))
+            return noting(
+                Notice.removedCertificateMayBeUnlisted, if: !exchange.newestView.tokens.isRevoked(record, at: now))
         }
         return noting(Notice.removedIssuedCertificate)
     }

@@ -46,6 +46,9 @@ struct RevocationRun {
         guard revocation.holder.kind != .owner || !exchange.view.tokens.isAPIKey(revocation.holder.id) else {
             throw .badRequest("this is an API key and not an owner, so nothing was revoked; use `credence revoke KEY`")
         }
+        if revocation.holder.kind == .certificate {
+            try Self.requireRevocable(revocation.holder.id, in: exchange.state)
+        }
         var round: Round = try await Self.round(of: revocation, isApplied: false, exchange)
         self.revocation = revocation
         self.exchange = exchange
@@ -83,6 +86,14 @@ struct RevocationRun {
             "there is no room to revoke the subject, so \(count) of its API keys and stored tokens were revoked permanently by their IDs. "
             + "\(rest)JWTs that are not stored still work. \(advice) Do not undo other revocations to make room"
         throw problem
+    }
+
+    /// Throws if revoking the certificate with this fingerprint would have no effect.
+    static func requireRevocable(_ fingerprint: String, in state: TrustState) throws(Problem) {
+        guard state.isClusterAuthority(fingerprint) else { return }
+        throw .badRequest(
+            "this is the cluster's own CA, which cannot be revoked; to replace it, run `credence cluster rotate-authority`. "
+                + "Its client certificates have their own trust store entries, so revoke them by name")
     }
 
     private static func revokesSubject(_ action: AccessRevocation.Action) -> Bool {

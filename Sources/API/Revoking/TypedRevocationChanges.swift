@@ -46,8 +46,8 @@ extension TypedRevocationChanges {
             case .token(let bytes): try forToken(bytes)
             case .tokenID(let text): forTokenID(text)
             case .many(let texts): forTokenList(texts)
-            case .keyID(let id): forKey(id)
-            case .broad(.certificate(let fingerprint)): forCertificate(fingerprint)
+            case .keyID(let id): try forKey(id)
+            case .broad(.certificate(let fingerprint)): try forCertificate(fingerprint)
             case .broad(.subject(let name, let before)): forCredential(.subject(name, before: before), .holder(name))
             case .broad(.issuer(let name, let before)):
                 forCredential(.issuer(name, before: before), .known(.issuer, id: name))
@@ -130,16 +130,17 @@ extension TypedRevocationChanges {
 
         // MARK: Other targets
 
-        private func forKey(_ id: String) -> TypedRevocationChanges {
+        private func forKey(_ id: String) throws(Problem) -> TypedRevocationChanges {
             // The ID of an imported key can look like a fingerprint.
             if exchange.state.signingKeys[id] == nil, let fingerprint = FingerprintText.whole(id) {
-                return forCertificate(fingerprint)
+                return try forCertificate(fingerprint)
             }
             return forCredential(.key(kid: id), .known(.key, id: id))
         }
 
-        private func forCertificate(_ fingerprint: String) -> TypedRevocationChanges {
+        private func forCertificate(_ fingerprint: String) throws(Problem) -> TypedRevocationChanges {
             let state = exchange.state
+            try RevocationRun.requireRevocable(fingerprint, in: state)
             // A restore can lose a renewal. The certificate then still belongs to an entry that lacks its fingerprint.
             if let certificate = request.certificate,
                 let entry = RenewalPermit.entry(ofLostRenewal: certificate, in: state)
@@ -157,7 +158,11 @@ extension TypedRevocationChanges {
                 return forFingerprints([entry.fingerprint])
             }
             var result = forFingerprints([fingerprint])
-            if state.issuedCertificates[fingerprint] == nil {
+            if state.authorities[fingerprint] != nil {
+                result.warnings.append(
+                    "This is the certificate of a trusted CA. All clients below it are rejected, unless they have a trust store entry."
+                )
+            } else if state.issuedCertificates[fingerprint] == nil {
                 result.warnings.append(
                     "No trust store entry has this fingerprint. That is normal if a trusted CA issued the certificate. Otherwise, revoke it by its name."
                 )

@@ -20,10 +20,16 @@ package enum Notice {
         "The machine that redeems this token receives the cluster's keys, and can act as a cluster administrator."
     package static let roleCanReverseEdit: String =
         "The role of the key can reverse this change. To prevent that, take the key from the role with `credence token edit ID --role ''`, or revoke it."
+    package static let rejectedCertificate: String =
+        "Members reject this certificate. To see why, run `credence trust explain FILE`."
     package static let removedIssuedCertificate: String =
         "The cluster CA issued the removed certificate, so its CRL now lists it."
     package static let removedCertificateMayBeUnlisted: String =
         "Until every member is upgraded, the cluster's CRL may omit the removed certificate. To list it, revoke it as well."
+
+    package static func fetchedList(entries: Int64) -> String {
+        "The CRL was fetched from its URL. It lists \(entries) \(entries == 1 ? "certificate" : "certificates")."
+    }
 
     /// Has no final period, because `apply` adds one to each of its warnings.
     package static func previousClaims(ofClient id: String) -> String {

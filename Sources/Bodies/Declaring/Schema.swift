@@ -49,7 +49,8 @@ package indirect enum Schema: Equatable, Sendable {
 
     /// The result of a change that returns no record.
     package static let empty: Schema = .component(
-        "Empty", "The result of a change that returns no record.", ChangeEffectFields.responseProperties)
+        "Empty", "The result of a change that returns no record.",
+        ChangeEffectFields.responseProperties + AuthorityImpactFields.responseProperties)
 
     /// A named object.
     package static func component(_ name: String, _ summary: String, _ properties: [Property]) -> Schema {

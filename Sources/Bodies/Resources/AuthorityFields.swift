@@ -1,3 +1,4 @@
+import Tokens
 import TrustStore
 
 package struct AuthorityFields: Fields {
@@ -18,6 +19,41 @@ package struct AuthorityFields: Fields {
     package let revoked = Field(
         "revoked", .boolean, "Whether the CA's own certificate has been revoked.", absent: false)
     package let propagation = Included<ChangeEffectFields>()
+    package let status = OptionalField(
+        "status", .values(CertificateStatus.self),
+        "The status of this certificate. Another one of the same CA may still admit clients.")
+    package let expiresAt = OptionalField("expires_at", .time, "The expiry time of this certificate.")
+    package let acceptsClients = OptionalField(
+        "accepts_clients", .boolean, "Whether members accept the CA's valid clients that have no trust store entry.")
+    package let acceptedUntil = OptionalField(
+        "accepted_until", .time, "When that ends, unless a CRL or a CA certificate is renewed.")
+    package let crlStatus = OptionalField(
+        "crl_status", .values(AuthorityStatus.ListState.self),
+        "The CA's revocations are fully enforced only while this is current.")
+    package let siblings = OptionalField(
+        "siblings", .strings,
+        "Fingerprints of the other trusted certificates with the same name and key. They share the CRL.")
+    package let problems = OptionalField(
+        "problems", .objects(AuthorityProblemFields.self), "The most important one comes first.")
+    package let impact = Included<AuthorityImpactFields>()
+
+    package init() {}
+}
+
+package struct AuthorityProblemFields: Fields {
+    package static let summary: String = "Something about a trusted CA that needs attention."
+
+    package let kind = Field("kind", .values(AuthorityProblem.Kind.self))
+    package let outcome = Field("outcome", .values(["warning", "failure"]), "The outcome in the doctor's report.")
+    package let detail = Field("detail", .string)
+    package let advice = Field("advice", .string)
+
+    package init() {}
+}
+
+package struct AuthorityImpactFields: Fields {
+    package let warnings = OptionalField(
+        "warnings", .strings, "After a change to a trusted CA or a CRL: whom it affects.")
 
     package init() {}
 }
@@ -34,7 +70,7 @@ package struct NewAuthorityFields: Fields {
     package let description = OptionalField("description", .string, "Free-form description.")
     package let crlOverdue = Field(
         "crl_overdue", .values(OverduePolicy.self),
-        "How to treat the CA's certificates when its CRL is past nextUpdate, or is missing while another CA in the chain has one: refuse (default) or warn.",
+        "How to treat the CA's certificates when its CRL is past nextUpdate, or is missing although the CA has a crl_url or another CA in the chain has a CRL: refuse (default) or warn.",
         absent: "refuse")
     package let crlURL = AuthorityChangeFields.crlURL
     package let crlRefreshSeconds = AuthorityChangeFields.crlRefresh(from: AuthorityRecord.listRefreshRange.lowerBound)
@@ -65,7 +101,7 @@ package struct AuthorityChangeFields: Fields {
             guard !url.isEmpty, let rule = RevocationListURL.flaw(in: url) else { return nil }
             return RefusalWording.text(forRule: rule)
         },
-        "URL (http://HOST[:PORT]/PATH) from which the leader fetches the CRL, in DER or PEM. If empty (default), you import the CRL manually."
+        "URL (http://HOST[:PORT]/PATH) from which the leader fetches the CRL, in DER or PEM. The request tries it immediately. If empty (default), you import the CRL manually."
     )
 
     /// - Parameter secondsMin: zero in an update, where that value restores the default interval.
@@ -81,7 +117,8 @@ package struct AuthorityChangeFields: Fields {
 package struct AuthorityWarningFields: Fields {
     package static let summary: String = "A problem with a CA that was added anyway."
 
-    package let warning = Field("warning", .string)
+    package let warning = Field("warning", .string, "All warnings in one string.")
+    package let impact = Included<AuthorityImpactFields>()
 
     package init() {}
 }
@@ -102,6 +139,7 @@ package struct CRLFields: Fields {
     package let issuer = OptionalField("issuer", .string, "In the list of all CRLs: the name of the CA.")
     package let new = OptionalField("new", .boolean, "After a fetch: whether the CRL changed.")
     package let propagation = Included<ChangeEffectFields>()
+    package let impact = Included<AuthorityImpactFields>()
 
     package init() {}
 }

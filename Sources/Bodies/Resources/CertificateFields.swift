@@ -1,3 +1,4 @@
+import Tokens
 import TrustStore
 
 package struct CertificateFields: Fields {
@@ -32,6 +33,11 @@ package struct CertificateFields: Fields {
         "The certificate that the last renewal replaced.", mayBeOmitted: true)
     package let revoked = OptionalField("revoked", .boolean, "Absent for the certificate of a member.")
     package let use = Included<LastUseFields>()
+    package let status = OptionalField(
+        "status", .values(CertificateStatus.self),
+        "Members accept the certificate only while it is active. Absent for the certificate of a member.")
+    package let statusDetail = OptionalField(
+        "status_detail", .string, "The cause, if a CRL or the lack of one rejects the certificate.")
 
     package init() {}
 }

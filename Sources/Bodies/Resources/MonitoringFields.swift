@@ -1,4 +1,5 @@
 package import JOSE
+import Tokens
 
 package struct HealthFields: Fields {
     package static let summary: String = "The result of a successful health check."
@@ -70,6 +71,8 @@ package struct ExpiringItemFields: Fields {
         "renewal_status", .values(RenewalStatus.self), "Only for client certificates.")
     package let use = Included<ClientUseFields>()
     package let subject = OptionalField("subject", .string, "Only for tokens.")
+    package let status = OptionalField(
+        "status", .values(CertificateStatus.self), "Only for client certificates and trusted CAs.")
 
     package init() {}
 }

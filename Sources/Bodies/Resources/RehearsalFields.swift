@@ -39,6 +39,7 @@ package struct RehearsalFields: Fields {
     package let authSources = OptionalField("auth_sources", .object(CallerSourcesFields.self))
     package let ends = OptionalField("ends", .object(CredentialLossFields.self))
     package let restores = OptionalField("restores", .object(CredentialGainFields.self))
+    package let impact = Included<AuthorityImpactFields>()
 
     package init() {}
 }

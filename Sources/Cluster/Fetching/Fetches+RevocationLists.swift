@@ -4,6 +4,7 @@ import HashTreeCollections
 import Logging
 import Raft
 import Synchronization
+import Tokens
 package import TrustStore
 
 /// What a fetch came to.
@@ -18,63 +19,72 @@ extension Fetches {
     /// Puts a CRL, whose signature was checked, through the log piece by piece, and in force with the last entry. Until then
     /// the one before it stays in force; what is left of one that was given up is swept by the leader.
     ///
-    /// - Returns: the id of the list in force.
+    /// In a rehearsal, it changes only the rehearsed state.
     func importRevocationList(
         _ list: RevocationList, of authority: String, by actor: TrustStore.Actor
-    ) async throws(ProposeError) -> Committed {
-        // What this member holds may be gone by now: it asks before it says that there is nothing to do.
-        if heldList(of: authority)?.contents.hash == list.hash {
-            _ = try await driver.readBarrier(timeout: Member.defaultTimeout)
-        }
-        if let held = heldList(of: authority), held.contents.hash == list.hash {
-            return Committed(index: held.index, result: CommandResult(id: held.id, index: held.index))
-        }
-        let contents = RevocationListContents(
-            number: list.number, thisUpdateAt: list.thisUpdateAt, nextUpdateAt: list.nextUpdateAt, hash: list.hash,
-            count: Int64(list.serials.count), isForUsersOnly: list.isForUsersOnly, points: list.points)
-        let begun = try await change(BeginRevocationList(authority: authority, contents: contents), by: actor)
+    ) async throws(ProposeError) -> FetchedRevocationList {
+        // The plan depends on the CRLs that the cluster has now.
+        if Rehearsal.current == nil { _ = try await driver.readBarrier(timeout: Member.defaultTimeout) }
+        let plan = RevocationListImport(list, of: authority, in: newestView)
+        if let existing = plan.existing { return FetchedRevocationList(list: existing, isNew: false) }
+        try await requireNoConflict(plan)
+        let begun = try await change(BeginRevocationList(authority: plan.holder, contents: list.contents), by: actor)
         let id = begun.result.id
         do throws(ProposeError) {
-            for part in await parts(of: list, asList: id) {
-                _ = try await driver.propose(part: part, by: actor, timeout: Member.defaultTimeout)
-            }
-            return try await change(CommitRevocationList(id: id), by: actor)
+            // Another import may have finished meanwhile. Any later one cancels this upload.
+            try await requireNoConflict(plan)
+            let parts: [any Change] = await offLoop { RevocationListParts.plan(list.packedSerials, asList: id, in: $0) }
+            for part in parts { try await upload(part, by: actor) }
+            _ = try await change(CommitRevocationList(id: id, superseded: plan.superseded), by: actor)
         } catch {
             // The same list may come by a fetch and by an operator at once: the later one goes on, and both are done with it.
-            if case .refused(let refusal) = error, refusal.code == .revocationListUnknown, let done = await otherImport(of: list, authority) {
-                return done
+            guard case .refused(let refusal) = error, refusal.code == .revocationListUnknown, await otherImport(of: list, plan.holder) else {
+                _ = try? await change(RemoveRevocationList(id: id), by: actor)
+                throw error
             }
-            _ = try? await change(RemoveRevocationList(id: id), by: actor)
-            throw error
         }
+        return FetchedRevocationList(list: heldList(of: plan.holder), isNew: true)
+    }
+
+    private var newestView: TokenView { (Rehearsal.current?.view ?? shared.view).tokens }
+
+    private func requireNoConflict(_ plan: RevocationListImport) async throws(ProposeError) {
+        if let conflict: String = await offLoop(plan.conflict) { throw .refused(CommandRefusal(.invalid, conflict)) }
     }
 
     /// Comparing two large CRLs takes too long for a request loop, so it runs there only if no other thread is free.
-    private func parts(of list: RevocationList, asList id: String) async -> [any Change] {
-        let plan: @Sendable () -> [any Change] = { [state = shared.view.state] in
-            RevocationListParts.plan(list.serials.groups.map { PackedSerials(length: $0.length, bytes: $0.bytes) }, asList: id, in: state)
-        }
-        return (try? await shared.loop.runLong(plan)) ?? plan()
+    private func offLoop<Value: Sendable>(_ work: @escaping @Sendable (TrustState) -> Value) async -> Value {
+        let state: TrustState = newestView.state
+        do { return try await shared.loop.runLong { work(state) } } catch { return work(state) }
     }
 
-    /// Waits until somebody else has put the same list in force; nil when nobody does in time.
-    private func otherImport(of list: RevocationList, _ authority: String) async -> Committed? {
+    /// Waits until another import has activated the same CRL. Returns false if none does in time.
+    private func otherImport(of list: RevocationList, _ authority: String) async -> Bool {
         let deadline = MonotonicInstant.now() + Member.defaultTimeout
         while deadline > .now() {
-            if let held = heldList(of: authority), held.contents.hash == list.hash {
-                return Committed(index: held.index, result: CommandResult(id: held.id, index: held.index))
-            }
-            guard (try? await driver.waitUntilApplied(shared.view.index.next, timeout: deadline - .now())) != nil else { return nil }
+            if heldList(of: authority)?.contents.hash == list.hash { return true }
+            guard (try? await driver.waitUntilApplied(shared.view.index.next, timeout: deadline - .now())) != nil else { return false }
         }
-        return nil
+        return false
     }
 
     private func heldList(of authority: String) -> RevocationListRecord? {
-        shared.view.state.revocationList(ofAuthority: authority)
+        newestView.state.revocationList(ofAuthority: authority)
     }
 
     private func change(_ body: any Change, by actor: TrustStore.Actor) async throws(ProposeError) -> Committed {
-        try await driver.propose(body, by: actor, requestID: .random(), timeout: Member.defaultTimeout)
+        if let rehearsal = Rehearsal.current { return try rehearsal.apply(body, by: actor, at: shared.time.roughSeconds) }
+        return try await driver.propose(body, by: actor, requestID: .random(), timeout: Member.defaultTimeout)
+    }
+
+    private func upload(_ part: any Change, by actor: TrustStore.Actor) async throws(ProposeError) {
+        if Rehearsal.current == nil {
+            _ = try await driver.propose(part: part, by: actor, timeout: Member.defaultTimeout)
+        } else {
+            _ = try await change(part, by: actor)
+            // A rehearsal runs on a request loop.
+            await Task.yield()
+        }
     }
 
     // MARK: - Fetching
@@ -86,10 +96,16 @@ extension Fetches {
     ) async throws(RevocationListFetchError) -> FetchedRevocationList {
         guard let authority = shared.view.state.authorities[fingerprint] else { throw .noAuthority }
         guard authority.listURL != nil else { throw .noURL }
+        if Rehearsal.current != nil {
+            let fetched: FetchedRevocationList = try await fetchAndImport(authority, by: actor)
+            await noteFetch(of: authority, error: nil)
+            return fetched
+        }
         guard shared.fetchRecords.lists.withLock({ $0.begin(fingerprint) }) else { throw .underWay }
+        defer { shared.fetchRecords.lists.withLock { $0.end(fingerprint) } }
         do throws(RevocationListFetchError) {
             let fetched = try await fetchAndImport(authority, by: actor)
-            noteEnd(of: fingerprint, error: nil)
+            await noteFetch(of: authority, error: nil)
             if fetched.isNew {
                 shared.logger.notice(
                     "activated a fetched CRL",
@@ -97,16 +113,31 @@ extension Fetches {
             }
             return fetched
         } catch {
-            noteEnd(of: fingerprint, error: "\(error)")
+            await noteFetch(of: authority, error: error)
             shared.logger.warning("failed to fetch a CRL", metadata: ["authority": "\(authority.name)", "fingerprint": "\(fingerprint)", "reason": "\(error)"])
             throw error
         }
     }
 
+    /// Records the result of a fetch on this member, and replicates it if it differs from the previous one.
+    ///
+    /// - Parameter authority: The record whose URL was fetched.
+    func noteFetch(of authority: AuthorityRecord, error: RevocationListFetchError?) async {
+        if Rehearsal.current == nil { noteEnd(of: authority.fingerprint, error: error?.description) }
+        let state: TrustState = newestView.state
+        guard state.supports(.revocationListFetchFailures), error?.concernsSource ?? true,
+            let url: String = authority.listURL, let current: AuthorityRecord = state.authorities[authority.fingerprint]
+        else { return }
+        let member: String = state.members[shared.identity.id]?.name ?? shared.identity.name
+        guard let note = NoteRevocationListFetch(error: error?.description, fetching: url, of: current, by: member) else { return }
+        // If this fails, the next fetch tries again.
+        _ = try? await change(note, by: .system)
+    }
+
     private func noteEnd(of fingerprint: String, error: String?) {
         let fetched = Set(shared.view.state.authorities.values.filter { $0.listURL != nil }.map(\.fingerprint))
         shared.fetchRecords.lists.withLock { book in
-            book.end(fingerprint, error: error, at: shared.time.roughSeconds)
+            book.record(fingerprint, error: error, at: shared.time.roughSeconds)
             // Of those that are gone nobody asks any more.
             book.keep(only: fetched)
         }
@@ -116,10 +147,8 @@ extension Fetches {
         _ authority: AuthorityRecord, by actor: TrustStore.Actor
     ) async throws(RevocationListFetchError) -> FetchedRevocationList {
         let list = try await RevocationListFetch(authority: authority).run(at: { [time = shared.time] in time.roughSeconds })
-        let former = heldList(of: authority.fingerprint)?.id
         do throws(ProposeError) {
-            let committed = try await importRevocationList(list, of: authority.fingerprint, by: actor)
-            return FetchedRevocationList(list: heldList(of: authority.fingerprint), isNew: committed.result.id != former)
+            return try await importRevocationList(list, of: authority.fingerprint, by: actor)
         } catch {
             throw .notCommitted(error)
         }

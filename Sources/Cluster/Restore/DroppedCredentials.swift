@@ -22,7 +22,7 @@ package struct DroppedCredentials: Sendable, Equatable {
         }
         // A certificate that was only renewed gets back in automatically.
         certificateCount = later.certificates.values.count { record in
-            earlier.certificateEntry(everNamed: record.firstFingerprint) == nil && !view.isRevoked(record)
+            earlier.certificateEntry(everNamed: record.firstFingerprint) == nil && !view.isRevoked(record, at: now)
         }
         clientCount = later.oauthClients.values.count { client in
             earlier.oauthClients[client.id].map { $0.secretHash != client.secretHash } ?? true

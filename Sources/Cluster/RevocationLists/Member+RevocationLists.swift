@@ -5,11 +5,9 @@ package import TrustStore
 
 extension Member {
     /// Puts a checked CRL in force on every member.
-    ///
-    /// - Returns: the id of the list in force.
     package func importRevocationList(
         _ list: RevocationList, of authority: String, by actor: TrustStore.Actor
-    ) async throws(ProposeError) -> Committed {
+    ) async throws(ProposeError) -> FetchedRevocationList {
         try await driver.fetches.importRevocationList(list, of: authority, by: actor)
     }
 
@@ -23,6 +21,13 @@ extension Member {
     /// What this member itself tried; nil when it has not.
     package func revocationListAttempt(of authority: String) -> RevocationListAttempt? {
         shared.fetchRecords.lists.withLock { $0.attempts[authority] }
+    }
+
+    /// This member's own failed fetches, by the fingerprint of the CA.
+    package var revocationListFailures: [String: RevocationListFetchFailure] {
+        shared.fetchRecords.lists.withLock { $0.attempts }.compactMapValues { attempt in
+            attempt.error.map { RevocationListFetchFailure(member: name, error: $0, since: attempt.attemptedAt) }
+        }
     }
 
     package var revocationListCounts: RevocationListCounts {

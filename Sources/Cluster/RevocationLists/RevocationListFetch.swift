@@ -9,7 +9,11 @@ struct RevocationListFetch {
     /// For everything: name, connection, and all of the list.
     static let timeout: Duration = .seconds(30)
 
+    /// For the fetch that a change of the URL waits for. Clients wait 30 seconds for that change.
+    static let firstTimeout: Duration = .seconds(10)
+
     let authority: AuthorityRecord
+    var timeout: Duration = Self.timeout
 
     /// Nothing of this cluster goes to the server but the question, and nothing of the answer is believed but what the
     /// authority signed.
@@ -24,7 +28,9 @@ struct RevocationListFetch {
             response = try await HTTPClient(loop: loop, bodyBytesMax: RevocationList.derBytesMax).send(
                 ClientRequest(method: .get, target: url.target, fields: [.userAgent: "credence", .accept: "application/pkix-crl, */*", .acceptEncoding: "identity"]),
                 to: .clear(host: url.host, port: url.port), through: ProxySettings.ofProcess.proxy(host: url.host, port: url.port, isSecure: false),
-                timeout: Self.timeout)
+                timeout: timeout)
+        } catch .timedOut {
+            throw .timedOut(seconds: timeout.components.seconds)
         } catch {
             throw .server(error)
         }
@@ -63,8 +69,9 @@ struct RevocationListBook {
     /// False when one is under way.
     mutating func begin(_ authority: String) -> Bool { underWay.insert(authority).inserted }
 
-    mutating func end(_ authority: String, error: String?, at time: Int64) {
-        underWay.remove(authority)
+    mutating func end(_ authority: String) { underWay.remove(authority) }
+
+    mutating func record(_ authority: String, error: String?, at time: Int64) {
         var attempt = attempts[authority] ?? RevocationListAttempt(attemptedAt: time)
         attempt.attemptedAt = time
         attempt.error = error

@@ -9,6 +9,7 @@ package enum RevocationListFetchError: Error, Equatable, Sendable {
     /// Somebody else is at it.
     case underWay
     case server(HTTPClientError)
+    case timedOut(seconds: Int64)
     case status(Int)
     /// What came is no list to put in force.
     case refused(RevocationListRefusal)
@@ -25,7 +26,8 @@ extension RevocationListFetchError: CustomStringConvertible {
         case .noURL: "the authority has no crl_url"
         case .underWay: "the CRL is already being fetched"
         case .server(.unreachable(let reason)): "cannot reach the server: \(reason)"
-        case .server(.timedOut): "the server did not send the complete CRL within \(RevocationListFetch.timeout.components.seconds) s"
+        case .server(.timedOut): "the server did not respond in time"
+        case .timedOut(let seconds): "the server did not send the complete CRL within \(seconds) s"
         case .server(.connectionLost): "the server closed the connection early"
         case .server(.malformedResponse(.bodyTooLarge)): "the response is larger than \(RevocationList.derBytesMax) bytes"
         case .server(.malformedResponse(let error)): "the server's response is not valid HTTP: \(error)"
@@ -37,6 +39,17 @@ extension RevocationListFetchError: CustomStringConvertible {
         case .notCommitted(.refused(let refusal)): "the CRL was rejected: \(RefusalWording.text(for: refusal))"
         case .notCommitted(let error): "cannot commit the CRL: \(error)"
         case .noThread: "this member has no capacity for another fetch; try again"
+        }
+    }
+}
+
+extension RevocationListFetchError {
+    /// False if the cause is this member's own condition, or another import that took this one's place.
+    package var concernsSource: Bool {
+        switch self {
+        case .server, .timedOut, .status, .refused: true
+        case .notCommitted(.refused(let refusal)): refusal.code != .revocationListUnknown
+        case .noAuthority, .noURL, .underWay, .notCommitted, .noThread: false
         }
     }
 }

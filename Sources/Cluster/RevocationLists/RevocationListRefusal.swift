@@ -2,6 +2,7 @@ package import Crypto
 import Intake
 import JOSE
 import Notation
+import Tokens
 package import TrustStore
 
 /// Why a CRL is not put into the log, whoever brought it.
@@ -11,6 +12,7 @@ package enum RevocationListRefusal: Error, Equatable, Sendable {
     case thisUpdateAhead(Int64)
     case nextUpdatePassed(Int64)
     case tooManyEntries
+    case severalPartitions
     case authorityUnreadable
 }
 
@@ -21,6 +23,7 @@ extension RevocationListRefusal: CustomStringConvertible {
         case .thisUpdateAhead(let time): "its thisUpdate, \(RFC3339.text(time)), is in the future"
         case .nextUpdatePassed(let time): "its nextUpdate, \(RFC3339.text(time)), has passed"
         case .tooManyEntries: "it has more than \(StateLimits.revokedSerialsMax) entries"
+        case .severalPartitions: "the file has several partitions of the CA's CRL, which are not supported; configure the CA to publish one complete CRL"
         case .authorityUnreadable: "the stored CA certificate cannot be read"
         }
     }
@@ -47,6 +50,8 @@ extension RevocationList {
         guard list.thisUpdateAt <= now + aheadSecondsMax else { throw .thisUpdateAhead(list.thisUpdateAt) }
         guard list.nextUpdateAt > now else { throw .nextUpdatePassed(list.nextUpdateAt) }
         guard list.serials.count <= StateLimits.revokedSerialsMax else { throw .tooManyEntries }
+        let omitsRevocations: Bool = list.others.contains { $0.serials.count > 0 && !list.contents.covers($0.contents) }
+        guard !omitsRevocations else { throw .severalPartitions }
         return list
     }
 }

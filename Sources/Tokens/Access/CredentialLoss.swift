@@ -78,10 +78,13 @@ package struct CredentialLoss: Sendable, Equatable {
     private static func isLost(
         _ record: TrustedCertificateRecord, from before: TokenView, to after: TokenView, at now: Int64
     ) -> Bool {
-        if let entry = after.state.certificateEntry(everNamed: record.fingerprint), !after.isRevoked(entry) {
-            return false
+        guard let entry = after.state.certificateEntry(everNamed: record.fingerprint) else {
+            return !before.standing(of: record, at: now).hasEnded
         }
-        return !before.standing(of: record, at: now).hasEnded
+        let standing: CredentialStanding = after.standing(of: entry, at: now)
+        guard standing != .works else { return false }
+        let earlier: CredentialStanding = before.standing(of: record, at: now)
+        return !earlier.hasEnded && earlier != standing
     }
 
     private static func isWorse(_ record: NamedTokenRecord, from before: TokenView, to after: TokenView, at now: Int64)

@@ -20,7 +20,7 @@ package enum CredentialStanding: Sendable, Hashable {
 
     package var hasEnded: Bool { self == .expired || self == .revoked }
 
-    /// False if the credential has ended, or is an expired API key. Where several credentials have the same name, the
-    /// name identifies the current ones.
-    package var isCurrent: Bool { !hasEnded && self != .blocked(.expired) }
+    /// False if the credential has ended, is an expired API key, or is in a CRL. Where several credentials have the
+    /// same name, the name identifies the current ones.
+    package var isCurrent: Bool { !hasEnded && self != .blocked(.expired) && self != .blocked(.certificateRevoked) }
 }

@@ -11,7 +11,7 @@ package enum TokenStatus: String, Sendable, CaseIterable {
     package init(_ standing: CredentialStanding) {
         switch standing {
         case .works: self = .active
-        case .revoked: self = .revoked
+        case .revoked, .blocked(.certificateRevoked): self = .revoked
         case .expired, .blocked(.expired), .blocked(.certificateExpired): self = .expired
         case .blocked(.keyDisabled): self = .disabled
         case .blocked: self = .suspended

@@ -10,7 +10,8 @@ extension TokenView {
     /// Pass an item through `judged` before you read its standing.
     func accessItems(at now: Int64) -> [AccessItem] {
         let groups: [[AccessItem]] = [
-            clientItems, addTokenItems(at: now), joinTokenItems(at: now), authorityItems, issuerItems, importedKeyItems,
+            clientItems, addTokenItems(at: now), joinTokenItems(at: now), authorityItems(at: now), issuerItems,
+            importedKeyItems,
             memberItems, roleItems, deletedItems,
         ]
         return Array(groups.joined())
@@ -66,10 +67,10 @@ extension TokenView {
         }
     }
 
-    private var authorityItems: [AccessItem] {
+    private func authorityItems(at now: Int64) -> [AccessItem] {
         state.authorities.values.map { record in
             AccessItem(
-                kind: .authority, id: record.fingerprint, name: record.name, standing: .works,
+                kind: .authority, id: record.fingerprint, name: record.name, standing: standing(of: record, at: now),
                 createdAt: record.createdAt, createdBy: record.createdBy, trace: record.trace)
         }
     }

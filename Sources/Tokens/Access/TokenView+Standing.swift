@@ -1,3 +1,4 @@
+internal import Crypto
 internal import HashTreeCollections
 package import TrustStore
 
@@ -62,14 +63,30 @@ extension TokenView {
     }
 
     /// An expired certificate that is renewable has not ended, because a setting or a lost renewal can bring it back.
-    func standing(of record: TrustedCertificateRecord, at now: Int64) -> CredentialStanding {
-        if isRevoked(record) { return .revoked }
-        if let validity: ClosedRange<Int64> = keys.trustedKey(for: record)?.open()?.validity {
-            if now < validity.lowerBound { return .blocked(.notYetValid) }
-            if now > validity.upperBound { return record.isRenewable ? .blocked(.certificateExpired) : .expired }
+    /// A certificate in a CRL has not ended either, because its CA may only have put it on hold.
+    package func standing(of record: TrustedCertificateRecord, at now: Int64) -> CredentialStanding {
+        if revocation(ofCertificate: record.fingerprint) != nil { return .revoked }
+        let refusal: RejectionReason? = listRefusal(ofEntry: record, at: now)
+        if let validity = CertificateEnd.validity(ofDER: record.certificate) {
+            if now > min(validity.notAfterAt, record.trustedUntil ?? .max) {
+                if refusal == .certificateRevoked { return .revoked }
+                return record.isRenewable ? .blocked(.certificateExpired) : .expired
+            }
+            if now < validity.notBeforeAt, refusal == nil { return .blocked(.notYetValid) }
         }
-        guard let reason: RejectionReason = listRefusal(ofEntry: record, at: now) else { return .works }
-        return .blocked(reason)
+        return refusal.map(CredentialStanding.blocked) ?? .works
+    }
+
+    /// The standing of one certificate of a CA. If it has expired or is in a CRL, another one may still admit clients.
+    package func standing(of record: AuthorityRecord, at now: Int64) -> CredentialStanding {
+        if revocation(ofCertificate: record.fingerprint) != nil { return .revoked }
+        guard let certificate: Certificate = keys.authorities.certificate(record.fingerprint) else {
+            return .blocked(.unknownCertificate)
+        }
+        if now >= certificate.notAfterAt { return .expired }
+        if let link = keys.authorities.link(above: certificate), isListed(link) { return .blocked(.certificateRevoked) }
+        guard let obstacle = obstacle(forClientsOf: certificate.issuerIdentity, at: now) else { return .works }
+        return .blocked(obstacle.reason)
     }
 
     func standing(of token: AddTokenRecord, at now: Int64) -> CredentialStanding {

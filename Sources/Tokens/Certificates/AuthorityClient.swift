@@ -18,7 +18,7 @@ package final class AuthorityClient: Sendable {
     /// client's certificate does.
     private let isOwnGrant: Bool
     /// Caches the most recent certification path and the set of CAs that it was built from.
-    private let cached = Mutex<(set: AuthoritySet, path: VouchedPath)?>(nil)
+    private let cached = Mutex<(set: AuthoritySet, path: ClientPaths)?>(nil)
 
     /// Returns nil if the token has no `client_certificate` claim.
     ///
@@ -58,11 +58,11 @@ package final class AuthorityClient: Sendable {
         }
     }
 
-    private func path(in set: AuthoritySet, at now: Int64) throws(RejectionReason) -> VouchedPath {
-        if let cached = cached.withLock({ $0 }), cached.set === set, cached.path.validity.contains(now) {
+    private func path(in set: AuthoritySet, at now: Int64) throws(RejectionReason) -> ClientPaths {
+        if let cached = cached.withLock({ $0 }), cached.set === set, cached.path.areValid(at: now) {
             return cached.path
         }
-        let path = try set.path(of: certificate, sent: sent, at: now)
+        let path = try ClientPaths(of: certificate, sent: sent, in: set, at: now)
         cached.withLock { $0 = (set, path) }
         return path
     }

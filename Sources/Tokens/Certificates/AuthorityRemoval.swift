@@ -15,12 +15,27 @@ package struct AuthorityRemoval: Sendable {
     package var overdueEntries: [String] = []
     /// The `Certificate.issuerName` of the CA if it is revoked. Certificates issued under that name remain rejected.
     package var revokedName: String?
+    /// Another certificate of the same CA, which takes over the CRL and its URL.
+    package var heir: String?
+    /// True if the heir lacks the CRL or its URL, and the cluster's feature level is too low to move them.
+    package var losesList: Bool = false
+    /// The CA's name and key. Nil below `Feature.sharedRevocationLists`.
+    var identity: String?
 
     /// The commands that remove the CA. Certificates in `revokedEntries` are revoked first, so that they stay revoked.
     package func commands(removing authority: AuthorityRecord) -> [any Change] {
         let reason = "listed in the CRL of CA \(authority.fingerprint.prefix(12))"
         let revocations: [any Change] = revokedEntries.map { Revoke(.certificate(fingerprint: $0), reason: reason) }
-        return revocations + [RemoveAuthority(fingerprint: authority.fingerprint, name: revokedName)]
+        return revocations + [change(removing: authority.fingerprint)]
+    }
+
+    fileprivate func change(removing fingerprint: String) -> RemoveAuthority {
+        var change = RemoveAuthority(fingerprint: fingerprint, name: revokedName)
+        if let identity {
+            change.identity = identity
+            change.heir = heir
+        }
+        return change
     }
 }
 
@@ -32,18 +47,36 @@ extension TokenView {
         // The chain begins with the CA itself, and continues with the trusted CAs above it.
         let chain = authorities.certificates(from: fingerprint)
         guard let removed = chain.first else { return removal }
+        removal.heir = authorities.siblings(of: fingerprint).first
+        if state.supports(.sharedRevocationLists) {
+            removal.identity = removed.issuerIdentity
+        } else {
+            removal.losesList = removal.heir != nil && !siblingsHaveList(of: fingerprint)
+        }
         if revocation(ofCertificate: fingerprint) != nil {
             // Members at feature level 1 cannot store a revoked CA name.
             removal.revokedName = state.supports(.removalRestrictions) ? removed.issuerName : nil
         } else {
-            let hasList = state.revocationList(ofAuthority: fingerprint) != nil
-            removal.successors = authorities.successors(of: fingerprint, includingEqual: hasList)
+            let endsList: Bool = removal.heir == nil && state.revocationList(ofAuthority: fingerprint) != nil
+            removal.successors = authorities.successors(of: fingerprint, includingEqual: endsList)
         }
         if chain.contains(where: { restrictsIssuedCAs($0, at: now) }) {
             removal.freed = authorities.dependents(on: fingerprint).filter { revocation(ofCertificate: $0) == nil }
         }
         addEntriesRejectedOnlyByCRL(ofAuthority: fingerprint, to: &removal, at: now)
         return removal
+    }
+
+    /// Whether the CA's other certificates have a CRL that is as recent as this one's, and a URL if this one has one.
+    private func siblingsHaveList(of fingerprint: String) -> Bool {
+        guard let list: RevocationListRecord = state.revocationList(ofAuthority: fingerprint) else { return true }
+        let siblings: [String] = keys.authorities.siblings(of: fingerprint)
+        let hasList: Bool = siblings.compactMap(state.revocationList(ofAuthority:)).contains {
+            $0.contents.supersedes(list.contents)
+        }
+        let needsURL: Bool = state.authorities[fingerprint]?.listURL != nil
+        let hasURL: Bool = siblings.contains { state.authorities[$0]?.listURL != nil }
+        return hasList && (hasURL || !needsURL)
     }
 
     /// Whether the CAs below this one are restricted or rejected because of it.
@@ -56,16 +89,14 @@ extension TokenView {
         ofAuthority fingerprint: String, to removal: inout AuthorityRemoval, at now: Int64
     ) {
         guard !state.revocationLists.isEmpty else { return }
-        let after = TokenView(state: state, keys: keys.without(authority: fingerprint, in: state))
-        for record in state.certificates.values {
-            guard let refusal = listRefusal(ofEntry: record, at: now),
-                after.listRefusal(ofEntry: record, at: now) == nil,
-                revocation(ofCertificate: record.fingerprint) == nil
-            else { continue }
-            if refusal == .certificateRevoked {
+        let after: TokenView = applying([removal.change(removing: fingerprint)], at: now)
+        for record in state.certificates.values where revocation(ofCertificate: record.fingerprint) == nil {
+            switch listObstacle(ofEntry: record, at: now) {
+            case .listed where !after.isRevoked(record, at: now):
                 removal.revokedEntries.append(record.fingerprint)
-            } else {
+            case .listOverdue where after.listObstacle(ofEntry: record, at: now) == nil:
                 removal.overdueEntries.append(record.fingerprint)
+            default: continue
             }
         }
         removal.revokedEntries.sort()

@@ -1,5 +1,6 @@
 internal import Crypto
 internal import HashTreeCollections
+internal import Synchronization
 package import TrustStore
 
 /// The authorities of one state, ready to trace certificates to them. Made again whenever one comes or goes; who keeps what
@@ -24,6 +25,14 @@ package final class AuthoritySet: Sendable {
             serial = certificate.serial
             isSubordinate = certificate.isAuthority && certificate.issuerIdentity != issuer
             points = certificate.revocationListPoints
+        }
+
+        /// Stands for any certificate of the issuer that no CRL lists.
+        init(unlistedBy issuer: String, isSubordinate: Bool = false, points: [String] = []) {
+            self.issuer = issuer
+            serial = []
+            self.isSubordinate = isSubordinate
+            self.points = points
         }
     }
 
@@ -57,6 +66,14 @@ package final class AuthoritySet: Sendable {
     /// By fingerprint.
     private let authorities: [String: Authority]
     private let anchors: TrustAnchors?
+    /// The fingerprints of the certificates at which a path ends.
+    let anchorFingerprints: Set<String>
+    /// Whether any CA has `AuthorityRecord.requiresList`.
+    let requiresList: Bool
+    /// Each list begins with the certificate that expires last.
+    private let fingerprintsByIdentity: [String: [String]]
+    /// Filled on first use, because the set is created on the cluster loop.
+    private let chainsByIdentity = Mutex<[String: [AuthorityChain]]>([:])
 
     static let empty = AuthoritySet([])
 
@@ -80,6 +97,10 @@ package final class AuthoritySet: Sendable {
         let tops = certificates.filter { authorities[$0.fingerprint]?.link == nil || rings.contains($0.fingerprint) }
         let others = certificates.filter { !tops.contains($0) }
         self.authorities = authorities
+        anchorFingerprints = Set(tops.map(\.fingerprint))
+        requiresList = records.contains(where: \.requiresList)
+        let latestFirst: [Certificate] = certificates.sorted { $0.notAfterAt > $1.notAfterAt }
+        fingerprintsByIdentity = Dictionary(grouping: latestFirst, by: \.issuerIdentity).mapValues { $0.map(\.fingerprint) }
         anchors = tops.isEmpty ? nil : try? TrustAnchors(anchors: tops, helpers: others)
     }
 
@@ -99,8 +120,30 @@ package final class AuthoritySet: Sendable {
 
     /// The fingerprints of those with this name and key.
     func fingerprints(ofIssuer identity: String) -> [String] {
-        authorities.values.filter { $0.identity == identity }.map(\.certificate.fingerprint)
+        fingerprintsByIdentity[identity] ?? []
     }
+
+    func certificate(_ fingerprint: String) -> Certificate? { authorities[fingerprint]?.certificate }
+
+    /// The name and key of a trusted CA certificate.
+    func identity(of fingerprint: String) -> String? { authorities[fingerprint]?.identity }
+
+    /// The other trusted certificates with the same name and key. The one that expires last comes first.
+    package func siblings(of fingerprint: String) -> [String] {
+        guard let identity: String = identity(of: fingerprint) else { return [] }
+        return fingerprints(ofIssuer: identity).filter { $0 != fingerprint }
+    }
+
+    /// The chains that begin with a certificate of this name and key.
+    func chains(ofIssuer identity: String) -> [AuthorityChain] {
+        if let known = chainsByIdentity.withLock({ $0[identity] }) { return known }
+        let chains: [AuthorityChain] = AuthorityChain.all(ofIssuer: identity, in: self)
+        chainsByIdentity.withLock { $0[identity] = chains }
+        return chains
+    }
+
+    /// Whether any CA has several trusted certificates.
+    var hasSiblings: Bool { fingerprintsByIdentity.count < authorities.count }
 
     /// The authority that signed a certificate, if any did.
     func link(of certificate: Certificate) -> Link? {
@@ -228,17 +271,23 @@ struct VouchedPath: Sendable {
     let validity: ClosedRange<Int64>
 
     init?(_ chain: [Certificate], in set: AuthoritySet) {
-        guard chain.count > 1, let leaf = chain.first, let top = chain.last, let (authority, strangers) = set.conditions(below: Array(chain.dropFirst()))
-        else { return nil }
+        self.init(leaf: chain.first, issuers: Array(chain.dropFirst()), in: set)
+    }
+
+    /// - Parameter leaf: Nil stands for any valid client of the first issuer.
+    init?(leaf: Certificate?, issuers: [Certificate], in set: AuthoritySet) {
+        guard let top = issuers.last, let (authority, strangers) = set.conditions(below: issuers) else { return nil }
+        let chain: [Certificate] = [leaf].compactMap(\.self) + issuers
         self.authority = authority
         self.strangers = strangers
         // A path's owner chooses what it is made of: other certificates for the same authority's name and key, and those that
         // differ in an ECDSA signature's form. Whatever is said of one of them is said of all.
         let twins = zip(chain, chain.dropFirst() + [top]).map { $0.twin(issuer: $1)?.fingerprint }
-        leafTwin = twins[0]
-        let known = chain.dropFirst().flatMap { set.fingerprints(ofIssuer: $0.issuerIdentity) }
-        fingerprints = [leaf.fingerprint] + chain.dropFirst().map(\.fingerprint) + twins.compactMap(\.self) + known
+        leafTwin = leaf == nil ? nil : twins[0]
+        let known = issuers.flatMap { set.fingerprints(ofIssuer: $0.issuerIdentity) }
+        fingerprints = chain.map(\.fingerprint) + twins.compactMap(\.self) + known
         var links = zip(chain, chain.dropFirst()).map { AuthoritySet.Link($0, issuer: $1.issuerIdentity) }
+        if leaf == nil { links.insert(AuthoritySet.Link(unlistedBy: issuers[0].issuerIdentity), at: 0) }
         if top.isIssued(by: top) {
             links.append(AuthoritySet.Link(top, issuer: top.issuerIdentity))
         } else if let above = set.link(above: top) {

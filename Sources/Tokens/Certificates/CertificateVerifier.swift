@@ -29,28 +29,26 @@ package enum CertificateVerifier {
         let set = view.keys.authorities
         guard !set.isEmpty, certificate.der.count <= StateLimits.blobBytesMax else { throw .unknownCertificate }
         let clock = TokenClock.now(wallClock: now, appliedAtMilliseconds: view.state.appliedAtMilliseconds)
-        let path: VouchedPath
+        let path: ClientPaths
         if let paths {
             path = try paths.path(of: certificate, sent: sent, in: set, at: clock)
         } else {
-            path = try set.path(of: certificate, sent: sent, at: clock)
+            path = try ClientPaths(of: certificate, sent: sent, in: set, at: clock)
         }
         return try vouched(certificate, by: path, in: view, at: clock)
     }
 
     /// As above, with a path that was found before. What can change since is asked here.
     static func vouched(
-        _ certificate: Certificate, by path: VouchedPath, in view: TokenView, at clock: Int64
+        _ certificate: Certificate, by paths: ClientPaths, in view: TokenView, at clock: Int64
     ) throws(RejectionReason) -> TrustedCertificateRecord {
+        let (path, obstacle) = try paths.best(in: view, at: clock)
         guard let authority = view.state.authorities[path.authority] else { throw .unknownCertificate }
         // An entry wins, also that of the certificate which this one is but for the form of a signature.
         guard path.leafTwin.map({ view.state.certificates[$0] == nil }) ?? true else { throw .unknownCertificate }
         guard !view.isBarred(path, leaf: certificate.fingerprint) else { throw .certificateRevoked }
         guard path.validity.contains(clock) else { throw .certificateExpired }
-        for fingerprint in path.fingerprints where view.state.broadRevocations[RevocationTarget.name(ofCertificate: fingerprint)] != nil {
-            throw .certificateRevoked
-        }
-        if let reason = view.listRefusal(ofPath: path, vouchedBy: authority, at: clock) { throw reason }
+        if let obstacle { throw obstacle.reason }
         let entry = NewCertificate(
             fingerprint: certificate.fingerprint, certificate: certificate.der, type: authority.type, name: certificate.subjectCommonName ?? "",
             isRestricted: authority.isRestricted, projects: authority.projects)

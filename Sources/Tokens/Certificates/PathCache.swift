@@ -8,7 +8,7 @@ package final class PathCache {
     static let refusalSeconds: Int64 = 2
 
     private enum Found {
-        case path(VouchedPath)
+        case path(ClientPaths)
         case refusal(RejectionReason, at: Int64)
     }
 
@@ -22,7 +22,7 @@ package final class PathCache {
 
     func path(
         of certificate: Certificate, sent: [Certificate], in set: AuthoritySet, at now: Int64
-    ) throws(RejectionReason) -> VouchedPath {
+    ) throws(RejectionReason) -> ClientPaths {
         if self.set !== set {
             self.set = set
             found = [:]
@@ -30,13 +30,13 @@ package final class PathCache {
         let key = certificate.fingerprint + sent.map(\.fingerprint).joined()
         switch found[key] {
         // Of one that has run out there may be another by now.
-        case .path(let path) where path.validity.contains(now): return path
+        case .path(let path) where path.areValid(at: now): return path
         case .refusal(let reason, let at) where abs(now - at) <= Self.refusalSeconds: throw reason
         case .path, .refusal, nil: break
         }
         if found.count >= Self.countMax { found = [:] }
         do throws(RejectionReason) {
-            let path = try set.path(of: certificate, sent: sent, at: now)
+            let path = try ClientPaths(of: certificate, sent: sent, in: set, at: now)
             found[key] = .path(path)
             return path
         } catch {

@@ -38,7 +38,7 @@ package struct RenewalPermit: Sendable {
     {
         let state: TrustState = view.state
         guard let record = Self.entry(of: presented, in: state) else { throw .unknown }
-        guard !view.isRevoked(record) else { throw .revoked }
+        guard !view.isRevoked(record, at: now) else { throw .revoked }
         let cause: Cause = try Self.cause(ofRenewing: presented, of: record, in: state)
         let terms: RenewalTerms = Self.terms(forRenewing: presented, cause: cause, isForced: isForced, in: state)
 

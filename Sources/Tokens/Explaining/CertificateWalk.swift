@@ -86,14 +86,23 @@ struct CertificateWalk {
 
     /// Checks the certificate against the CRLs.
     private mutating func checkLists(of record: TrustedCertificateRecord) {
-        switch view.listRefusal(ofEntry: record, at: now) {
-        case nil: add(.crl, .pass, "not listed in any of the cluster's CRLs")
-        case .crlOverdue?:
-            add(
-                .crl, .fail, "the CRL of its issuer is past its nextUpdate time",
-                hint: "import a newer CRL with `credence authority import-crl`")
-        default: add(.crl, .fail, "listed in the CRL of its issuer, \(issuer)")
-        }
+        addListResult(view.listObstacle(ofEntry: record, at: now))
+    }
+
+    private mutating func addListResult(_ obstacle: CertificateObstacle?) {
+        guard let obstacle else { return add(.crl, .pass, "not listed in any of the cluster's CRLs") }
+        add(.crl, failing: obstacle)
+    }
+
+    private mutating func add(_ check: CertificateExplanation.Check, failing obstacle: CertificateObstacle) {
+        let words = AuthorityWords(in: view, at: now)
+        add(check, .fail, words.cause(of: obstacle), hint: words.advice(for: obstacle))
+    }
+
+    /// The verifier's paths for a client that sends these intermediates. Nil if none of them counts.
+    private func paths(sending sent: [Certificate]) -> ClientPaths? {
+        let paths = try? ClientPaths(of: certificate, sent: sent, in: view.keys.authorities, at: now)
+        return (try? paths?.best(in: view, at: now)) == nil ? nil : paths
     }
 
     private var issuer: String { certificate.issuerCommonName.map(QuotedText.quoted) ?? "an unnamed CA" }
@@ -117,6 +126,11 @@ struct CertificateWalk {
 
     /// Checks the chain to a trusted CA. Depth zero is the client's own certificate, and higher depths are its CAs.
     private mutating func checkAuthority() {
+        if let paths: ClientPaths = paths(sending: sent) {
+            acceptChain()
+            checkValidity()
+            return checkPath(among: paths)
+        }
         switch view.keys.authorities.flaw(of: certificate, sent: sent, at: now) {
         case .expired(let depth)?:
             add(.authority, .pass, "the chain leads to a trusted CA")
@@ -149,16 +163,15 @@ struct CertificateWalk {
             add(.authority, .fail, "OpenSSL reports\(whose): \(reason)", hint: hint(for: reason))
             skip([.validity, .revocation, .crl])
         case nil:
-            acceptChain()
-            checkValidity()
-            checkPath()
+            add(.authority, .fail, "no chain leads to a trusted CA")
+            skip([.validity, .revocation, .crl])
         }
     }
 
     /// Most proxies forward only the client's own certificate, so the routes for proxies read no intermediates.
     private mutating func acceptChain() {
         let detail: String = "issued by \(issuer), and the chain leads to a trusted CA"
-        guard !sent.isEmpty, view.keys.authorities.flaw(of: certificate, sent: [], at: now) != nil else {
+        guard !sent.isEmpty, paths(sending: []) == nil else {
             return add(.authority, .pass, detail)
         }
         add(
@@ -169,23 +182,26 @@ struct CertificateWalk {
     }
 
     /// Runs the verifier on the whole certification path and reports its result.
-    private mutating func checkPath() {
+    private mutating func checkPath(among paths: ClientPaths) {
+        let obstacle: CertificateObstacle? = try? paths.best(in: view, at: now).obstacle
         do throws(RejectionReason) {
-            _ = try CertificateVerifier.vouched(certificate, sent: sent, in: view, now: now, paths: nil)
+            _ = try CertificateVerifier.vouched(certificate, by: paths, in: view, at: now)
             add(.revocation, .pass, "neither the certificate nor any CA in its chain is revoked")
-            add(.crl, .pass, "not listed in any of the cluster's CRLs")
+            addListResult(nil)
         } catch .crlOverdue {
             add(.revocation, .pass, "not revoked")
-            add(
-                .crl, .fail, "the CRL of a CA in the chain is missing or past its nextUpdate time",
-                hint:
-                    "find the CA with `credence authority list`, then import its CRL with `credence authority import-crl`"
-            )
+            addListResult(obstacle)
         } catch .certificateRevoked {
-            add(
-                .revocation, .fail,
-                "the certificate, a CA in its chain, or the certificate that it renews is revoked, either directly or by a CRL",
-                hint: "check `credence revoke list` and the CRL of \(issuer)")
+            if view.revocation(ofCertificate: certificate.fingerprint) != nil {
+                checkRevocation()
+            } else if let obstacle, obstacle.reason == .certificateRevoked {
+                add(.revocation, failing: obstacle)
+            } else {
+                add(
+                    .revocation, .fail,
+                    "the certificate was replaced or removed from the trust store, or its CA was revoked and removed",
+                    hint: "check `credence revoke list`")
+            }
             skip([.crl])
         } catch {
             if !hasFailed { add(.revocation, .fail, "rejected: \(error.rawValue)") }

@@ -21,14 +21,7 @@ extension RuleWords {
                 .revocation,
                 "\(idName) \(QuotedText.quoted(token.tokenID)) is not among the \(view.state.revokedTokens.count) revoked tokens, and the subject, key and certificate are not revoked"
             )
-        case .refusedByList(let fingerprint, .certificateRevoked)?:
-            walk.fail(
-                .revocation, .certificateRevoked, "certificate \(fingerprint) is listed in its issuer's CRL",
-                hint: "use another certificate")
-        case .refusedByList(let fingerprint, let reason)?:
-            walk.fail(
-                .revocation, reason, "the CRL that covers certificate \(fingerprint) is past its nextUpdate time",
-                hint: "import a newer CRL with `credence authority import-crl`")
+        case .refusedByList(let fingerprint, let reason)?: failByList(fingerprint, reason)
         case .tokenRevoked?: failRevokedToken()
         case .ancestorRevoked?: failRevokedAncestor()
         case .certificateRevoked?:
@@ -122,5 +115,14 @@ extension RuleWords {
             default: "request a new token"
             }
         walk.fail(.revocation, reason, "\(opening) revoked by entry \(id) \(cause)", hint: hint)
+    }
+
+    private mutating func failByList(_ fingerprint: String, _ reason: RejectionReason) {
+        let words = AuthorityWords(in: view, at: walk.now)
+        let entry: TrustedCertificateRecord? = view.state.certificateEntry(presented: fingerprint)
+        let obstacle: CertificateObstacle? = entry.flatMap { view.listObstacle(ofEntry: $0, at: walk.now) }
+        let cause: String = obstacle.map(words.cause) ?? reason.rawValue
+        walk.fail(
+            .revocation, reason, "certificate \(fingerprint) is rejected: \(cause)", hint: obstacle.map(words.advice))
     }
 }

@@ -1,5 +1,4 @@
 internal import HashTreeCollections
-internal import Raft
 internal import TrustStore
 
 /// Decides which parts of a plan no undo reverses.
@@ -40,22 +39,8 @@ struct Permanence {
         case "descendant_tokens": !revocation.canUndoDescendants
         case "subject_tokens": revocation.holder.kind == .client
         case "derived_tokens": revocation.holder.kind == .token || endedItems.contains { $0.kind == .oauthClient }
-        case "certificate": false
+        case "certificate", AuthorityRevocation.clientsKind: false
         default: true
         }
-    }
-}
-
-extension TokenView {
-    /// The view after these changes. It keeps the parsed keys, and ignores a change that the state rejects.
-    fileprivate func applying(_ changes: [any Change], at now: Int64) -> TokenView {
-        var next: TrustState = state.forRehearsal
-        for (position, change) in changes.enumerated() {
-            let proposal = Proposal(
-                requestID: RequestID(high: 0, low: UInt64(position)), proposedAfter: next.lastCommandIndex,
-                actor: Actor(id: "plan", method: "member", address: nil), change: change)
-            _ = next.apply(Command(proposal, stampedAtMilliseconds: now * 1_000), at: next.lastCommandIndex.next)
-        }
-        return TokenView(state: next, keys: keys)
     }
 }

@@ -1,4 +1,6 @@
+internal import Crypto
 internal import HashTreeCollections
+internal import JOSE
 internal import Notation
 internal import TrustStore
 
@@ -33,11 +35,12 @@ package struct RevocationPlan: Sendable {
             stopping = included + Self.dependents(of: included, holder, in: view, at: now).filter(isVisible)
             permanence = Permanence(of: revocation, graph: graph, in: view, at: now)
         }
+        let authority = AuthorityRevocation(of: revocation, in: view, at: now)
         let unnamedTokens: [PlanEntry] = Self.unnamedTokens(of: revocation, graph, stopping, in: view.state)
-        stops = Self.stops(classes: unnamedTokens, items: stopping, permanence: permanence)
+        stops = Self.stops(classes: authority.stops + unnamedTokens, items: stopping, permanence: permanence)
         loss = CredentialLoss(of: stopping, in: view.state, isPermanent: permanence?.isTotal ?? false)
 
-        var working: [PlanEntry] = []
+        var working: [PlanEntry] = authority.stillWorks
         // `roles` is nil for an administrator.
         if revocation.roles == nil {
             working += Self.limits(of: revocation, in: view, at: now)
@@ -55,7 +58,7 @@ package struct RevocationPlan: Sendable {
 
         identityWarnings = otherIdentities.warnings
         warnings =
-            Self.warnings(about: holder, in: view, at: now) + otherIdentities.warnings
+            Self.warnings(about: holder, in: view, at: now) + authority.warnings + otherIdentities.warnings
             + Self.crlWarnings(for: revocation, graph, in: view, at: now)
             + Self.namesakeWarnings(for: revocation, in: view, at: now)
     }
@@ -146,7 +149,9 @@ package struct RevocationPlan: Sendable {
         // If `stopping` already lists the token, it needs no second entry.
         case .token where stopping.first?.id != holder.id:
             add("token", "Token \(holder.id)" + (holder.subject.map { " of \($0)" } ?? ""))
-        case .certificate where stopping.isEmpty: add("certificate", "Certificate \(holder.id)")
+        case .certificate where stopping.isEmpty:
+            let name: String? = holder.certificate?.subjectCommonName.map(QuotedText.quoted)
+            add("certificate", "Certificate \(holder.id)" + (name.map { " of \($0)" } ?? ""))
         case .token, .certificate, .addToken, .joinToken: break
         }
         let canBeExchanged = holder.kind == .token && state.namedTokens[holder.id]?.apiKey == nil

@@ -72,7 +72,9 @@ package struct UndoRemainder {
 
     /// Below feature level 6, the revocation of an owner did not record that it covers the owner's certificates.
     private mutating func addEarlierRevocation(ofOwnerOf fingerprint: String, after undone: BroadRevocationRecord) {
-        guard let entry = view.state.certificateEntry(everNamed: fingerprint), !view.isRevoked(entry) else { return }
+        guard let entry = view.state.certificateEntry(everNamed: fingerprint), !view.isRevoked(entry, at: now) else {
+            return
+        }
         let later = view.state.revocations(named: RevocationTarget.name(ofSubject: entry.name)).last {
             $0.group == nil && $0.index > undone.index
         }

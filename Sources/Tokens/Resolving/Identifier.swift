@@ -59,6 +59,13 @@ package struct Identifier: Sendable {
             ?? item.firstFingerprint.flatMap { way(toCertificate: $0, in: state) }
     }
 
+    /// How the text matches a trusted CA. Nil if it does not match.
+    func way(toAuthority fingerprint: String, named name: String) -> Match.Way? {
+        if digits == fingerprint { return .id }
+        if let digits, fingerprint.hasPrefix(digits) { return .fingerprintPrefix }
+        return name == text ? .name : nil
+    }
+
     /// Whether the text identifies this actor of the audit log.
     package func matches(actor: String, in state: TrustState) -> Bool {
         if actor == text || actor == Self.actorLabels[text] { return true }

@@ -1,3 +1,4 @@
+internal import Crypto
 internal import HashTreeCollections
 internal import Intake
 internal import TrustStore
@@ -42,6 +43,8 @@ package struct Match: Sendable {
     /// True if the text was a whole certificate or a key in PEM format. Such a text means all of its matches together, so
     /// they are not ambiguous. If a restore lost a certificate's renewal, it matches both itself and its entry.
     var isJoint: Bool = false
+    /// Set if the text was a whole certificate.
+    var certificate: Certificate?
     /// Set if the text was a whole token.
     package internal(set) var token: VerifiedToken?
 

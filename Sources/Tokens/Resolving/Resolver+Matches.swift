@@ -99,6 +99,17 @@ extension Resolver {
         return kind != nil && !item.isDeleted && identifier.isOwner(of: item, in: view.state)
     }
 
+    /// The certificates of trusted CAs. Revoking one affects many clients, so any other meaning of the text wins.
+    func authorities(_ identifier: Identifier) -> [Match] {
+        var found: [Match] = items.filter { $0.kind == .authority }.compactMap { item in
+            guard let way: Match.Way = identifier.way(toAuthority: item.id, named: item.name) else { return nil }
+            return Match(kind: .certificate, id: item.id, name: item.name, way: way, standing: item.standing)
+        }
+        let isOneCA: Bool = Set(found.map { view.keys.authorities.identity(of: $0.id) }).count == 1
+        for position in found.indices { found[position].isJoint = isOneCA }
+        return found.sorted { $0.id < $1.id }
+    }
+
     /// The keys and issuers that the text identifies. A caller with roles sees none of them.
     private func signers(_ identifier: Identifier) -> [Match] {
         guard roles == nil else { return [] }

@@ -97,7 +97,10 @@ extension Resolver {
         var found: [Match] = [entry?.fingerprint, certificate.fingerprint].compactMap(\.self).flatMap {
             resolve($0, kind: .certificate, acceptsUnseen: true)
         }
-        for position in found.indices { found[position].isJoint = true }
+        for position in found.indices {
+            found[position].isJoint = true
+            found[position].certificate = certificate
+        }
         return found
     }
 }

@@ -53,6 +53,8 @@ package struct Resolver: Sendable {
         let foundSecrets: [Match] = found.filter { $0.way == .secret }
         if foundSecrets.count > 1 { return foundSecrets }
 
+        if found.isEmpty, kind == nil || kind == .certificate { found = authorities(Identifier(text)) }
+
         // A name must not hide the ID of a token or certificate that is not stored.
         let hasUniqueMatch: Bool = found.contains(where: \.way.isUnique)
         if !hasUniqueMatch, let unseen: Match = unseen(Identifier(text), kind: kind) {

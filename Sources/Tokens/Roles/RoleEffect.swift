@@ -36,7 +36,9 @@ package struct RoleEffect: Sendable, Equatable {
             return isAffected { $0.allows(token) }
         }
         renewalCount = before.state.certificates.values.count { record in
-            guard record.roleID == id, record.isRenewedThroughRole, !before.isRevoked(record) else { return false }
+            guard record.roleID == id, record.isRenewedThroughRole, !before.isRevoked(record, at: now) else {
+                return false
+            }
             return isAffected { CertificateRenewalRules.lifetime(of: record, through: $0) != nil }
         }
     }

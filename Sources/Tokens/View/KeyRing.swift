@@ -103,13 +103,6 @@ package struct KeyRing: Sendable {
         authorities = AuthoritySet(state.authorities.values.map(\.self))
     }
 
-    /// The ring as it would be without one authority.
-    func without(authority fingerprint: String, in state: TrustState) -> KeyRing {
-        var ring = self
-        ring.authorities = AuthoritySet(state.authorities.values.filter { $0.fingerprint != fingerprint })
-        return ring
-    }
-
     /// The ring with the signing and imported keys of a new state. Keys whose material did not change are taken over, so that nothing is
     /// unsealed again when a key only moves on in its life.
     ///

@@ -10,43 +10,66 @@ extension RevocationListContents {
     }
 }
 
-/// What the CRLs held say. One function for each kind of certificate, so that TLS, tokens and explain cannot come to differ.
+/// The rules for CRLs. A CRL belongs to the name and key of a CA, which is called `issuer` here.
 extension TokenView {
-    /// What is known of the certificates of one issuer.
-    private enum Standing {
-        case revoked, good, overdue, noList
-        /// There is a list, and it is about others.
-        case unsaid
+    /// False if no CRL rule can reject any certificate.
+    var checksRevocationLists: Bool { !state.revocationLists.isEmpty || keys.authorities.requiresList }
+
+    /// The trusted certificates of a CA. The one that expires last comes first.
+    func authorities(ofIssuer issuer: String) -> [AuthorityRecord] {
+        keys.authorities.fingerprints(ofIssuer: issuer).compactMap { state.authorities[$0] }
     }
 
-    private func standing(_ link: AuthoritySet.Link, at now: Int64) -> (Standing, OverduePolicy?) {
-        var standing = Standing.noList
-        var policy: OverduePolicy?
-        for fingerprint in keys.authorities.fingerprints(ofIssuer: link.issuer) {
-            if let own = state.authorities[fingerprint]?.overdue, policy != .refuse { policy = own }
-            guard let list = state.revocationList(ofAuthority: fingerprint) else { continue }
-            if state.revokedSerials[list.id]?.contains(link.serial) ?? false { return (.revoked, nil) }
-            guard list.contents.isAbout(link) else {
-                if standing == .noList { standing = .unsaid }
-                continue
-            }
-            // RFC 5280 §5.1.2.5: a newer list is there by then, at the latest.
-            if now < list.contents.nextUpdateAt { standing = .good } else if standing != .good { standing = .overdue }
-        }
-        return (standing, policy)
+    /// A CA has several active CRLs only if they are partitions, or were imported before `sharedRevocationLists`.
+    func activeLists(ofIssuer issuer: String) -> [RevocationListRecord] {
+        keys.authorities.fingerprints(ofIssuer: issuer).compactMap(state.revocationList(ofAuthority:))
     }
 
-    /// Once any authority on the path has a list, every issuer on it needs one (X509_V_FLAG_CRL_CHECK_ALL): whoever checks
-    /// revocation half-way checks nothing.
-    func listRefusal(ofPath path: VouchedPath, vouchedBy authority: AuthorityRecord, at now: Int64) -> RejectionReason? {
-        guard !state.revocationLists.isEmpty else { return nil }
-        let standings = path.links.map { standing($0, at: now) }
-        if standings.contains(where: { $0.0 == .revoked }) { return .certificateRevoked }
-        guard standings.contains(where: { $0.0 != .noList }) else { return nil }
-        let isUnknown = standings.contains { standing, policy in
-            standing != .good && (policy ?? authority.overdue) == .refuse
+    func retainedLists(ofIssuer issuer: String) -> [RevocationListRecord] {
+        state.revocationLists.values.filter { $0.retainedFor == issuer }
+    }
+
+    /// Of several active CRLs, this is the one that is due last.
+    func currentList(ofIssuer issuer: String) -> RevocationListRecord? {
+        activeLists(ofIssuer: issuer).max { $0.contents.nextUpdateAt < $1.contents.nextUpdateAt }
+    }
+
+    func isListed(_ link: AuthoritySet.Link) -> Bool {
+        let fingerprints: [String] = keys.authorities.fingerprints(ofIssuer: link.issuer)
+        return state.revocationLists.values.contains { list in
+            guard list.isInForce, list.retainedFor == link.issuer || fingerprints.contains(list.authority) else { return false }
+            return state.revokedSerials[list.id]?.contains(link.serial) ?? false
         }
-        return isUnknown ? .crlOverdue : nil
+    }
+
+    /// Why no current CRL says that the certificate is not revoked. Nil if one does.
+    private func gap(at link: AuthoritySet.Link, at now: Int64) -> CertificateObstacle? {
+        let lists: [RevocationListRecord] = activeLists(ofIssuer: link.issuer)
+        guard !lists.isEmpty else { return .listMissing(issuer: link.issuer) }
+        let covering = lists.lazy.filter { $0.contents.isAbout(link) }
+        guard let dueAt: Int64 = covering.map(\.contents.nextUpdateAt).max() else { return .notCovered(issuer: link.issuer) }
+        // RFC 5280 §5.1.2.5: a newer list is there by then, at the latest.
+        return now < dueAt ? nil : .listOverdue(issuer: link.issuer)
+    }
+
+    /// - Parameter authority: The CA that admits a client without an entry. Once any CA on such a path has a CRL, every
+    ///   issuer on it needs one (X509_V_FLAG_CRL_CHECK_ALL). Nil for an entry, which is trusted for itself.
+    func listObstacle(on links: [AuthoritySet.Link], admittedBy authority: String?, at now: Int64) -> CertificateObstacle? {
+        guard checksRevocationLists else { return nil }
+        if let listed: AuthoritySet.Link = links.first(where: isListed) { return .listed(listed) }
+        for link in links {
+            guard let gap: CertificateObstacle = gap(at: link, at: now) else { continue }
+            let records: [AuthorityRecord] = authorities(ofIssuer: link.issuer)
+            let admitting: AuthorityRecord? = authority.flatMap { state.authorities[$0] }
+            // The strictest certificate of a CA decides. An intermediate that is not trusted itself has no policy.
+            let refuses: Bool = records.isEmpty ? admitting?.overdue == .refuse : records.contains { $0.overdue == .refuse }
+            guard refuses else { continue }
+            if case .listOverdue = gap { return gap }
+            if case .listMissing = gap, records.contains(where: \.requiresList) { return gap }
+            let needsEveryList: Bool = admitting != nil && links.contains { !activeLists(ofIssuer: $0.issuer).isEmpty }
+            if needsEveryList { return gap }
+        }
+        return nil
     }
 
     /// Nil as well for a certificate without an entry, of which only the fingerprint is known here.
@@ -54,20 +77,25 @@ extension TokenView {
         state.certificateEntry(presented: fingerprint).flatMap { listRefusal(ofEntry: $0, at: now) }
     }
 
-    /// An entry is trusted for itself, but not against its issuer's word. An issuer without a list says nothing.
     func listRefusal(ofEntry record: TrustedCertificateRecord, at now: Int64) -> RejectionReason? {
-        guard !state.revocationLists.isEmpty else { return nil }
+        listObstacle(ofEntry: record, at: now)?.reason
+    }
+
+    /// An entry is trusted for itself, but not against its issuer's word.
+    func listObstacle(ofEntry record: TrustedCertificateRecord, at now: Int64) -> CertificateObstacle? {
+        guard checksRevocationLists else { return nil }
         // Of an entry that the ring does not have nobody can say here who issued it.
-        guard let key = keys.trustedKey(for: record) else { return .crlOverdue }
-        guard let link = key.link(in: keys.authorities) else { return nil }
-        var isOverdue = false
-        for link in keys.authorities.links(from: link) {
-            switch standing(link, at: now) {
-            case (.revoked, _): return .certificateRevoked
-            case (.overdue, .refuse?): isOverdue = true
-            default: continue
-            }
+        guard let key = keys.trustedKey(for: record) else { return .listMissing(issuer: "") }
+        guard !keys.authorities.isEmpty, let link = key.link(in: keys.authorities) else { return nil }
+        guard let obstacle = listObstacle(on: keys.authorities.links(from: link), admittedBy: nil, at: now) else { return nil }
+        guard state.supports(.alternativeChains) else { return obstacle }
+
+        // The obstacle may concern only one chain of the issuer. An expired or revoked chain cannot take its place.
+        var results: [CertificateObstacle?] = []
+        for chain in keys.authorities.chains(ofIssuer: link.issuer)
+        where chain.path.validity.contains(now) && revokedCertificate(on: chain.path) == nil {
+            results.append(listObstacle(on: [link] + chain.path.links.filter(\.isSubordinate), admittedBy: nil, at: now))
         }
-        return isOverdue ? .crlOverdue : nil
+        return results.min { CertificateObstacle.rank($0) < CertificateObstacle.rank($1) } ?? obstacle
     }
 }

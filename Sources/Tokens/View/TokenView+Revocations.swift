@@ -14,10 +14,9 @@ extension TokenView {
     }
 
     /// Whether the certificate is revoked, either directly or by its issuer's CRL. Used in listings.
-    package func isRevoked(_ record: TrustedCertificateRecord) -> Bool {
-        // Whether a CRL lists a certificate does not depend on the time, so any time can be passed.
+    package func isRevoked(_ record: TrustedCertificateRecord, at now: Int64) -> Bool {
         revocation(ofCertificate: record.fingerprint) != nil
-            || listRefusal(ofEntry: record, at: record.createdAt) == .certificateRevoked
+            || listRefusal(ofEntry: record, at: now) == .certificateRevoked
     }
 
     /// The revocation of another certificate of the same entry. Revoking one of them revokes all.

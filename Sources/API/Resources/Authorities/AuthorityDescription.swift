@@ -2,21 +2,23 @@ import Bodies
 import Cluster
 import Crypto
 import HashTreeCollections
+import Health
 import Intake
 import JOSE
 import Notation
 import Raft
+import Tokens
 import TrustStore
 
 /// An authority as programs see it, with the CRL held of it.
 struct AuthorityDescription {
-    let record: AuthorityRecord
-    let list: RevocationListRecord?
+    let status: AuthorityStatus
     /// The member asked, and what it knows of its own attempts to fetch the CRL.
     let member: String
     let attempt: RevocationListAttempt?
-    let isRevoked: Bool
 
+    var record: AuthorityRecord { status.record }
+    var list: RevocationListRecord? { status.list }
     var url: String { "/1.0/authorities/\(record.fingerprint)" }
 
     var json: JSON {
@@ -32,9 +34,43 @@ struct AuthorityDescription {
             $0.crl = list?.body
             $0.crlURL = record.listURL
             $0.crlRefreshSeconds = record.listRefreshSeconds ?? AuthorityRecord.listRefreshSecondsDefault
-            $0.crlFetch = attempt?.body(member: member)
-            $0.revoked = isRevoked
+            $0.crlFetch = fetch
+            $0.revoked = CertificateStatus(status.standing) == .revoked
+            $0.status = CertificateStatus(status.standing).rawValue
+            $0.expiresAt = status.expiresAt
+            $0.acceptsClients = status.acceptsClients
+            $0.acceptedUntil = status.acceptedUntil
+            $0.crlStatus = status.listState.rawValue
+            $0.siblings = status.siblings
+            $0.problems = status.problems.map(\.body)
         }.json
+    }
+
+    /// This member's own attempts, unless another member has had a different result since.
+    private var fetch: Body<CRLFetchStatusFields>? {
+        if let attempt, attempt.error == status.fetchFailure?.error { return attempt.body(member: member) }
+        guard let failure: RevocationListFetchFailure = status.fetchFailure else { return nil }
+        return Body {
+            $0.member = failure.member
+            $0.attemptedAt = failure.since
+            $0.succeededAt = nil
+            $0.error = failure.error
+            $0.failures = 1
+            $0.nextAt = attempt?.nextAt
+        }
+    }
+}
+
+extension AuthorityProblem {
+    var outcome: Finding.Outcome { kind.isFailure ? .failure : .warning }
+
+    fileprivate var body: Body<AuthorityProblemFields> {
+        Body {
+            $0.kind = kind.rawValue
+            $0.outcome = outcome.rawValue
+            $0.detail = detail
+            $0.advice = advice
+        }
     }
 }
 
@@ -73,11 +109,13 @@ struct AuthorityLookup {
         exchange.state.authorities.values.sorted { $0.fingerprint < $1.fingerprint }.map(describe)
     }
 
-    func describe(_ record: AuthorityRecord) -> AuthorityDescription {
-        AuthorityDescription(
-            record: record, list: exchange.state.revocationList(ofAuthority: record.fingerprint), member: exchange.member.name,
-            attempt: record.listURL == nil ? nil : exchange.member.revocationListAttempt(of: record.fingerprint),
-            isRevoked: exchange.state.broadRevocations[RevocationTarget.name(ofCertificate: record.fingerprint)] != nil)
+    func describe(_ record: AuthorityRecord) -> AuthorityDescription { describe(record, in: exchange.view.tokens) }
+
+    func describe(_ record: AuthorityRecord, in view: TokenView) -> AuthorityDescription {
+        let member: Member = exchange.member
+        let status = AuthorityStatus(of: record, in: view, at: member.time.roughSeconds, localFailures: member.revocationListFailures)
+        return AuthorityDescription(
+            status: status, member: member.name, attempt: status.source.flatMap { member.revocationListAttempt(of: $0.fingerprint) })
     }
 
     /// The one authority whose fingerprint begins with what the path names.

@@ -28,33 +28,46 @@ enum AuthorityEndpoints {
             let authority = try lookup.authorityOfPath()
             return Answer.sync(lookup.describe(authority).json).with(.eTag, VersionCondition.tag(authority.version))
         },
-        .post("/1.0/authorities", creation, reading: NewAuthorityFields.self) { (exchange, body) async throws(Problem) in
-            let certificate = try body.parsed(at: exchange.member.time.roughSeconds)
-            let committed = try await exchange.propose(body.change(adding: certificate))
-            return Answer.created(warning(of: certificate, at: exchange.member.time.roughSeconds), location: "/1.0/authorities/\(committed.result.id)")
-                .notingAccess(ofAuthority: committed.result.id, exchange)
+        .post("/1.0/authorities", creation, reading: NewAuthorityFields.self) { (exchange, body) async throws in
+            let new: NewAuthority = body.change(adding: try body.parsed(at: exchange.member.time.roughSeconds))
+            return try await AuthorityChange.perform(on: new.fingerprint, exchange) { change in
+                try await change.commit(new, setsURL: new.listURL != nil)
+                return Answer.created(.null, location: "/1.0/authorities/\(new.fingerprint)").notingAccess(ofAuthority: new.fingerprint, exchange)
+            }
         },
         .patch("/1.0/authorities/{fingerprint}", change, reading: AuthorityChangeFields.self) {
-            (exchange, body) async throws(Problem) in
-            let authority = try AuthorityLookup(exchange: exchange).authorityOfPath()
-            _ = try await exchange.propose(try VersionCondition(exchange, version: authority.version).applied(to: body.change(of: authority)))
-            let answer = Answer.sync(exchange.member.view.state.authorities[authority.fingerprint].map { AuthorityLookup(exchange: exchange).describe($0).json } ?? .object([:]))
-            let setsAccess: Bool = body.restricted != nil || body.projects != nil
-            return setsAccess ? answer.notingAccess(ofAuthority: authority.fingerprint, exchange) : answer
+            (exchange, body) async throws in
+            let lookup = AuthorityLookup(exchange: exchange)
+            let authority = try lookup.authorityOfPath()
+            let settings = try VersionCondition(exchange, version: authority.version).applied(to: body.change(of: authority))
+            return try await AuthorityChange.perform(on: authority.fingerprint, exchange) { change in
+                try await change.commit(settings, setsURL: body.crlURL?.unlessEmpty != nil)
+                let view: TokenView = exchange.newestView.tokens
+                let answer = Answer.sync(view.state.authorities[authority.fingerprint].map { lookup.describe($0, in: view).json } ?? .object([:]))
+                let setsAccess: Bool = body.restricted != nil || body.projects != nil
+                return setsAccess ? answer.notingAccess(ofAuthority: authority.fingerprint, exchange) : answer
+            }
         },
         .delete("/1.0/authorities/{fingerprint}", removal) { (exchange) async throws in
-            try await AuthorityRemover(exchange: exchange).removeAuthority(isForced: try exchange.query.value("force") == "true")
+            let authority = try AuthorityLookup(exchange: exchange).authorityOfPath()
+            return try await AuthorityChange.perform(on: authority.fingerprint, exchange) { _ in
+                try await AuthorityRemover(exchange: exchange).remove(authority, isForced: try exchange.query.value("force") == "true")
+            }
         },
         .waiting(.put, "/1.0/authorities/{fingerprint}/crl", listImport) { (exchange) async throws in
             try await RevocationListUpload(exchange: exchange).importRevocationList()
         },
         .post("/1.0/authorities/{fingerprint}/crl/fetch", listFetch, reading: NoFields.self) {
             (exchange, _) async throws in
-            let authority = try AuthorityLookup(exchange: exchange).authorityOfPath()
-            let fetched = try await exchange.member.fetchRevocationList(of: authority.fingerprint, by: exchange.actor)
-            var list = fetched.list?.body
-            list?.new = fetched.isNew
-            return .sync(list?.json ?? .null)
+            let lookup = AuthorityLookup(exchange: exchange)
+            let authority = try lookup.authorityOfPath()
+            let source: AuthorityRecord = lookup.describe(authority).status.source ?? authority
+            return try await AuthorityChange.perform(on: authority.fingerprint, exchange) { _ in
+                let fetched = try await exchange.member.fetchRevocationList(of: source.fingerprint, by: exchange.actor)
+                var list = fetched.list?.body
+                list?.new = fetched.isNew
+                return .sync(list?.json ?? .null)
+            }
         },
         .get("/1.0/crls", EndpointDocument(
             id: "listCRLs", tag: .authorities, access: .read, availability: .onVerifierSocket, result: .array(CRLFields.schema),
@@ -74,38 +87,31 @@ enum AuthorityEndpoints {
         })
     }
 
-    /// Of a CA whose clients are all refused. It is added all the same: its CRL counts for certificates that are trusted by themselves.
-    private static func warning(of certificate: Certificate, at now: Int64) -> JSON {
-        guard let flaw = try? certificate.flawAsAuthority(at: now) else { return .null }
-        var body = Body<AuthorityWarningFields>()
-        body.warning = "all client certificates from this CA will be rejected: \(flaw). Reissue the CA certificate according to RFC 5280 (critical basicConstraints, keyUsage keyCertSign, subjectKeyIdentifier), and add it again"
-        return body.json
-    }
-
     private static let creation = EndpointDocument(
         id: "createAuthority", tag: .authorities, access: .admin, canBeRehearsed: true, result: .nullable(AuthorityWarningFields.schema),
         summary: "Trust a client CA. Any client that presents a certificate issued by it is trusted",
-        statuses: [201],
+        query: [AuthorityChange.dryRun], statuses: [201],
         exceptions: [.effect: "It takes no access away."])
 
     private static let change = EndpointDocument(
         id: "updateAuthority", tag: .authorities, access: .admin, canBeRehearsed: true, result: AuthorityFields.schema,
-        summary: "Update the given fields of a trusted CA. Its certificate and type cannot be changed", statuses: [200, 412])
+        summary: "Update the given fields of a trusted CA. Its certificate and type cannot be changed", query: [AuthorityChange.dryRun], statuses: [200, 412])
 
     private static let removal = EndpointDocument(
         id: "deleteAuthority", tag: .authorities, access: .admin, canBeRehearsed: true, result: .empty,
-        summary: "Remove a trusted CA and its CRL. Every member stops trusting it within max_staleness, and certificates that the CRL revoked stay revoked. The request fails if any client would gain access: because another CA would trust it with more rights or without a CRL, because this CA constrains another CA, or because this CA's CRL is overdue",
-        query: [EndpointDocument.Parameter(name: "force", schema: .values(["true", "false"]), summary: "Set to true to remove the CA even if clients would gain access.")], statuses: [200, 409, 412])
+        summary: "Remove a certificate of a trusted CA. Every member stops trusting it within max_staleness. Another certificate of the same CA takes over the CRL and its URL, and certificates that the CRL revoked stay revoked. The request fails if any client would gain access: because another CA would trust it with more rights or without a CRL, because this CA constrains another CA, or because this CA's CRL is overdue",
+        query: [EndpointDocument.Parameter(name: "force", schema: .values(["true", "false"]), summary: "Set to true to remove the CA even if clients would gain access."), AuthorityChange.dryRun], statuses: [200, 409, 412])
 
     private static let listFetch = EndpointDocument(
         id: "fetchCRL", tag: .authorities, access: .admin, result: .nullable(CRLFields.schema),
         summary: "Fetch the CA's CRL from its crl_url now and activate it. The member that handles the request does the fetch. A failed fetch returns 502 with the reason",
-        body: [], statuses: [200, 409, 502],
+        query: [AuthorityChange.dryRun], body: [], statuses: [200, 409, 502],
         exceptions: [.ifMatch: "The number and the dates of a CRL decide whether it replaces the current one."])
 
     private static let listImport = EndpointDocument(
         id: "importCRL", tag: .authorities, access: .admin, result: .nullable(CRLFields.schema),
-        summary: "Import the CA's CRL, in DER or PEM. It is committed before the response, and every member enforces it within max_staleness", body: [], bodyType: .crl,
+        summary: "Import the CA's CRL, in DER or PEM. It is committed before the response, and every member enforces it within max_staleness",
+        query: [AuthorityChange.dryRun], body: [], bodyType: .crl,
         exceptions: [.ifMatch: "The number and the dates of a CRL decide whether it replaces the current one."])
 }
 
@@ -117,8 +123,10 @@ private struct RevocationListUpload {
         let authority = try AuthorityLookup(exchange: exchange).authorityOfPath()
         try requireListContentType()
         let list = try await parsedList(of: authority)
-        _ = try await exchange.member.importRevocationList(list, of: authority.fingerprint, by: exchange.actor)
-        return .sync(exchange.member.view.state.revocationList(ofAuthority: authority.fingerprint)?.body.json ?? .null)
+        return try await AuthorityChange.perform(on: authority.fingerprint, exchange) { _ in
+            let imported = try await exchange.member.importRevocationList(list, of: authority.fingerprint, by: exchange.actor)
+            return .sync(imported.list?.body.json ?? .null)
+        }
     }
 
     private func requireListContentType() throws(Problem) {

@@ -8,20 +8,18 @@ import TrustStore
 struct AuthorityRemover {
     let exchange: Exchange
 
-    /// The trust store entries that the CA's CRL lists are revoked individually before the CRL is deleted. This limits their number.
+    /// The trust store entries that the CA's CRL lists are revoked individually. This limits their number.
     static let carriedRevocationsMax = 10_000
 
     /// Checks the removal against the newest committed state.
     ///
     /// - Parameter isForced: Removes the CA even if clients gain access. Revoked entries still stay revoked.
-    func removeAuthority(isForced: Bool) async throws -> Answer {
-        _ = try await exchange.member.readBarrier(timeout: exchange.conditions.timeout)
-        let authority = try AuthorityLookup(exchange: exchange).authorityOfPath()
+    func remove(_ authority: AuthorityRecord, isForced: Bool) async throws -> Answer {
         let condition = try VersionCondition(exchange, version: authority.version)
         let newest = exchange.newestView
         let now = exchange.member.time.roughSeconds
         let removal = try await exchange.offLoop { newest.tokens.removal(ofAuthority: authority.fingerprint, at: now) }
-        if !isForced { try requireNobodyGains(by: removal, of: authority, in: newest.state) }
+        if !isForced { try requireNobodyGains(by: removal, of: authority, in: newest.tokens) }
         guard removal.revokedEntries.count <= Self.carriedRevocationsMax else {
             throw Problem.conflict(
                 "cannot remove this CA: its CRL lists \(removal.revokedEntries.count) certificates that have their own trust store entries, and one removal can revoke at most "
@@ -31,25 +29,41 @@ struct AuthorityRemover {
         return .sync(.object([:]))
     }
 
-    private func requireNobodyGains(by removal: AuthorityRemoval, of authority: AuthorityRecord, in state: TrustState)
+    /// A revocation applies to all certificates of a CA, so it is never the advice for a CA that has several.
+    private func requireNobodyGains(by removal: AuthorityRemoval, of authority: AuthorityRecord, in view: TokenView)
         throws(Problem)
     {
+        let state: TrustState = view.state
+        let words = AuthorityWords(in: view, at: exchange.member.time.roughSeconds)
         func describeFirst(_ fingerprints: [String]) -> String? {
             guard let first = fingerprints.first, let record = state.authorities[first] else { return nil }
             return "\(record.name) (\(first.prefix(12)))"
                 + (fingerprints.count > 1 ? " (and \(fingerprints.count - 1) more)" : "")
         }
         let forceAdvice = "or force the removal with force=true (credence authority remove --force)"
-        if let successor = describeFirst(removal.successors) {
+        if removal.losesList, let heir = removal.heir.flatMap({ state.authorities[$0] }) {
+            let command: String =
+                authority.listURL == nil
+                ? words.command("import-crl", heir, "FILE") : words.command("edit", heir, "--crl-url URL")
             throw .conflict(
-                "if this CA is removed, its clients may be trusted through the CA \(successor) instead, with more rights or without this CRL. First revoke this CA's "
-                    + "certificate (POST /1.0/revocations, credence revoke), or restrict the other CA (PATCH, credence authority edit), \(forceAdvice)"
+                "until every member runs version 0.7.0, this CA's CRL cannot move to its other certificate, \(words.label(of: heir)). "
+                    + "First run \(command), or finish the upgrade, \(forceAdvice)")
+        }
+        if let successor = describeFirst(removal.successors) {
+            guard removal.heir == nil else {
+                throw .conflict(
+                    "if this certificate is removed, the CA's clients get more rights through its other certificate, \(successor). "
+                        + "First give both the same restrictions (PATCH, credence authority edit), \(forceAdvice)")
+            }
+            throw .conflict(
+                "if this CA is removed, its clients may be trusted through the CA \(successor) instead, with more rights or without this CRL. To reject all of its clients, first revoke this CA's "
+                    + "certificate (POST /1.0/revocations, credence revoke). Otherwise, restrict the other CA (PATCH, credence authority edit), \(forceAdvice)"
             )
         }
         if let freed = describeFirst(removal.freed) {
             throw .conflict(
-                "this CA's restrictions and revocations also apply to the CA \(freed), and removing it would lift them. First remove or revoke that CA "
-                    + "(credence authority remove, credence revoke), \(forceAdvice)")
+                "this CA's restrictions and revocations also apply to the CA \(freed), and removing it would lift them. First remove that CA certificate "
+                    + "(credence authority remove), \(forceAdvice)")
         }
         if let first = removal.overdueEntries.first {
             throw .conflict(

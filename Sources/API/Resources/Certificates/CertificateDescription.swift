@@ -19,17 +19,20 @@ struct CertificateDescription: Sendable {
 
     let owner: Owner
     let fingerprint: String
-    /// Of an entry: it stays on the list, and opens nothing.
-    let isRevoked: Bool
+    /// Nil for the certificate of a member.
+    private var status: CertificateStatus?
+    private var statusDetail: String?
     /// The role through which it was issued, while that role exists.
     private(set) var roleName: String?
     private var lastUse: LastUse?
     private var renewalSeconds: Int64?
 
-    init(_ record: TrustedCertificateRecord, in view: TokenView) {
+    init(_ record: TrustedCertificateRecord, in view: TokenView, at now: Int64) {
         owner = .entry(record)
         fingerprint = record.fingerprint
-        isRevoked = view.isRevoked(record)
+        let standing: CredentialStanding = view.standing(of: record, at: now)
+        status = CertificateStatus(standing)
+        if standing.obstacle != nil { statusDetail = AuthorityWords(in: view, at: now).cause(ofRejecting: record) }
         roleName = record.roleID.flatMap { view.state.roles[$0]?.name }
         lastUse = UseTracking(view.state)?.lastUse(of: record)
         renewalSeconds = CertificateRenewalRules.lifetime(of: record, in: view.state)
@@ -38,8 +41,9 @@ struct CertificateDescription: Sendable {
     init(_ member: MemberRecord) {
         owner = .member(member)
         fingerprint = Hex.encode(SHA256.hash(member.certificate))
-        isRevoked = false
     }
+
+    var isRevoked: Bool { status == .revoked }
 
     var roleID: String? {
         if case .entry(let record) = owner { record.roleID } else { nil }
@@ -76,6 +80,8 @@ struct CertificateDescription: Sendable {
             body.previous = record.history.map { history in Body { ($0.fingerprint, $0.trustedUntil) = (history.previousFingerprint, history.previousTrustedUntil) } }
             body.role = roleName
             body.roleID = record.roleID
+            body.status = status?.rawValue
+            body.statusDetail = statusDetail
         case .member(let member):
             body.certificate = PEM.encode(label: "CERTIFICATE", member.certificate)
             (body.restricted, body.projects, body.description) = (false, [], "")
@@ -97,6 +103,8 @@ struct CertificateDescription: Sendable {
 struct CertificateLookup {
     let exchange: Exchange
 
+    private var now: Int64 { exchange.member.time.roughSeconds }
+
     /// A restricted certificate sees every entry, as in Incus.
     var visibleRoles: VisibleRoles {
         exchange.caller.isRestricted ? .all : RoleAccess(exchange: exchange).visibleRoles(.certificates, unless: .read)
@@ -105,7 +113,7 @@ struct CertificateLookup {
     /// The entries and member certificates that pass the filter, sorted by fingerprint. The sequence is lazy.
     func candidates(_ filter: CertificateFilter, after last: String?) -> AnySequence<CertificateDescription> {
         let view = exchange.view.tokens, start = last ?? ""
-        let entries = filter.candidates(in: view.state, from: start).lazy.map { CertificateDescription($0, in: view) }
+        let entries = filter.candidates(in: view.state, from: start).lazy.map { CertificateDescription($0, in: view, at: now) }
         let members = view.state.members.values.map(CertificateDescription.init).sorted { $0.fingerprint < $1.fingerprint }
         let all = MergedSequence([AnySequence(entries), AnySequence(members)]) { $0.fingerprint < $1.fingerprint }
         return AnySequence(all.lazy.filter { $0.fingerprint > start })
@@ -115,14 +123,14 @@ struct CertificateLookup {
     func certificateOfPath() async throws(Problem) -> CertificateDescription {
         let text = exchange.parameter("fingerprint")
         guard let prefix = FingerprintText.digits(text) else { throw .notFound("Certificate", FingerprintText.hint(for: text)) }
-        if let record = exchange.state.certificateEntry(everNamed: prefix) { return CertificateDescription(record, in: exchange.view.tokens) }
+        if let record = exchange.state.certificateEntry(everNamed: prefix) { return CertificateDescription(record, in: exchange.view.tokens, at: now) }
         // The fingerprints of up to 1,024 members are computed for this.
         let view = exchange.view.tokens
-        return try await exchange.offLoop { try Self.certificate(beginningWith: prefix, in: view) }
+        return try await exchange.offLoop { try Self.certificate(beginningWith: prefix, in: view, at: now) }
     }
 
-    private static func certificate(beginningWith prefix: String, in view: TokenView) throws(Problem) -> CertificateDescription {
-        let found = view.state.certificatesByFingerprint(from: prefix).prefix(2).filter { $0.fingerprint.hasPrefix(prefix) }.map { CertificateDescription($0, in: view) }
+    private static func certificate(beginningWith prefix: String, in view: TokenView, at now: Int64) throws(Problem) -> CertificateDescription {
+        let found = view.state.certificatesByFingerprint(from: prefix).prefix(2).filter { $0.fingerprint.hasPrefix(prefix) }.map { CertificateDescription($0, in: view, at: now) }
             + view.state.members.values.map(CertificateDescription.init).filter { $0.fingerprint.hasPrefix(prefix) }
         guard let first = found.first else { throw .notFound("Certificate", FingerprintText.hint(for: prefix)) }
         guard found.count == 1 else { throw .badRequest("More than one certificate matches") }

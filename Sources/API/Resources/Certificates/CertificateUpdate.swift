@@ -82,7 +82,9 @@ struct CertificateUpdate {
 
     /// A replacement drops the entry's history, through which one revocation covers all of its certificates.
     private func keepRevoked(_ record: TrustedCertificateRecord) async throws(Problem) {
-        guard let history = record.history, exchange.view.tokens.isRevoked(record) else { return }
+        guard let history = record.history,
+            exchange.view.tokens.isRevoked(record, at: exchange.member.time.roughSeconds)
+        else { return }
         for fingerprint in [record.fingerprint] + history.recentFingerprints {
             _ = try await exchange.proposeNext(
                 Revoke(

@@ -42,6 +42,12 @@ enum RehearsalEndpoint {
         var result = await run(steps, at: routes, in: rehearsal, as: exchange)
         result.restores = restores
         let now: Int64 = exchange.member.time.roughSeconds
+        if routes.contains(where: { $0.endpoint.document.tag == .authorities }) {
+            let warnings: [String] = try await exchange.offLoop {
+                AuthorityImpact(from: before, to: rehearsal.view.tokens, at: now).warnings
+            }
+            result.impact = Body { $0.warnings = warnings.unlessEmpty }
+        }
         if request.revokeEverything {
             var revocation = Revoke(.everything(before: request.before), reason: nil, keepsAPIKeys: request.keepAPIKeys)
             revocation.isReversible = before.state.supports(.reversibleRevocations)

@@ -1,5 +1,6 @@
 import Bodies
 import HashTreeCollections
+import Tokens
 import TrustStore
 
 /// A trusted item and its expiry time.
@@ -21,6 +22,8 @@ struct ExpiringItem: Sendable {
     var subject: String?
     /// True for a revoked item, which is never listed.
     var hasEnded: Bool = false
+    /// Set only for a client certificate or a trusted CA.
+    var status: CertificateStatus?
 
     struct Renewal: Sendable {
         /// Nil unless the certificate is renewable.
@@ -54,6 +57,7 @@ struct ExpiringItem: Sendable {
                     .rawValue
             }
             $0.subject = subject
+            $0.status = status?.rawValue
         }
     }
 

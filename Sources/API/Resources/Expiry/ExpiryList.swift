@@ -30,7 +30,7 @@ struct ExpiryList: Sendable {
     func candidates(after last: ExpiringItem.Place? = nil) -> AnySequence<ExpiringItem> {
         let afterExpired = ExpiringItem.Place(end: now + 1, kind: "", id: "")
         let start: ExpiringItem.Place = max(last ?? afterExpired, afterExpired)
-        let others: [ExpiringItem] = Self.others(view).filter { start < $0.place && filter.includes($0.kind) }
+        let others: [ExpiringItem] = Self.others(view, at: now).filter { start < $0.place && filter.includes($0.kind) }
         var sources: [AnySequence<ExpiringItem>] = [AnySequence(others.sorted { $0.place < $1.place })]
         if filter.includes(.certificate) { sources.append(certificates(after: start)) }
         if filter.includes(.token), filter.roleIDs == nil { sources.append(tokens(after: start)) }
@@ -48,13 +48,14 @@ struct ExpiryList: Sendable {
         let places: [ExpiringItem.Place] = cache.certificatePlaces(in: view.state)
         return Self.items(from: places[places.partitioningIndex { start < $0 }...]) { place in
             guard let record = view.state.certificates[place.id] else { return nil }
+            let status = CertificateStatus(view.standing(of: record, at: now))
             let lifetime = CertificateRenewalRules.lifetime(of: record, in: view.state)
             return ExpiringItem(
                 kind: .certificate, id: record.fingerprint, name: record.name,
                 may: Self.may(record.access),
                 endsAt: place.end == .max ? nil : place.end, isRenewed: record.renewal != nil || lifetime != nil,
                 renewal: ExpiringItem.Renewal(lifetime: lifetime, hasConflict: record.history?.conflictAt != nil),
-                hasEnded: view.isRevoked(record))
+                hasEnded: status == .revoked, status: status)
         }
     }
 
@@ -75,13 +76,14 @@ struct ExpiryList: Sendable {
         AnySequence(AnySequence(records).lazy.compactMap(describe))
     }
 
-    private static func others(_ view: TokenView) -> [ExpiringItem] {
+    private static func others(_ view: TokenView, at now: Int64) -> [ExpiringItem] {
         let state = view.state
         let authorities = state.authorities.values.map { record in
             ExpiringItem(
                 kind: .authority, id: record.fingerprint, name: record.name,
                 may: "admit " + may(record.access),
-                endsAt: CertificateEnd.seconds(ofDER: record.certificate))
+                endsAt: CertificateEnd.seconds(ofDER: record.certificate),
+                status: CertificateStatus(view.standing(of: record, at: now)))
         }
         let clients = state.oauthClients.values.map { record in
             ExpiringItem(

@@ -86,9 +86,19 @@ enum MetricsEndpoints {
 
     private static func addLists(to text: inout PrometheusText, _ exchange: Exchange) {
         let authorities = AuthorityLookup(exchange: exchange).authorities
-        func each(_ value: (AuthorityDescription) -> Double?) -> [(labels: [(String, String)], value: Double?)] {
-            authorities.map { ([("authority", String($0.record.fingerprint.prefix(12))), ("name", $0.record.name)], value($0)) }
+        func labels(_ authority: AuthorityDescription) -> [(String, String)] {
+            [("authority", String(authority.record.fingerprint.prefix(12))), ("name", authority.record.name)]
         }
+        func each(_ value: (AuthorityDescription) -> Double?) -> [(labels: [(String, String)], value: Double?)] {
+            authorities.map { (labels($0), value($0)) }
+        }
+        text.add("authority_accepts_clients", .gauge, "1 if the valid clients of a trusted CA are accepted, otherwise 0.", each { $0.status.acceptsClients ? 1 : 0 })
+        text.add(
+            "authority_accepted_until_timestamp_seconds", .gauge, "Time from which a trusted CA's clients are rejected unless a CRL or a CA certificate is renewed, in Unix seconds.",
+            each { $0.status.acceptedUntil.map { Double($0) } })
+        text.add(
+            "authority_problem", .gauge, "1 for each problem that the doctor reports about a trusted CA, by kind.",
+            authorities.flatMap { authority in authority.status.problems.map { (labels(authority) + [("kind", $0.kind.rawValue)], 1) } })
         text.add("crl_next_update_timestamp_seconds", .gauge, "nextUpdate time of a trusted CA's CRL, in Unix seconds.", each { $0.list.map { Double($0.contents.nextUpdateAt) } })
         text.add(
             "crl_fetch_failures", .gauge, "Consecutive failed fetches of a trusted CA's CRL. Reported by the leader, which does the fetching.",

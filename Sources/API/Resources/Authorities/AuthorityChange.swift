@@ -1,0 +1,92 @@
+import Bodies
+import Cluster
+import HashTreeCollections
+import JOSE
+import Tokens
+import TrustStore
+
+/// One request that changes a trusted CA or its CRL. Its response says whom the change affects.
+struct AuthorityChange {
+    static let dryRun: EndpointDocument.Parameter = EndpointDocument.Parameter(
+        name: "dry_run", schema: .values(["true", "false"]),
+        summary: "Set to true to get the response and its warnings without changing anything.")
+
+    let exchange: Exchange
+    /// The fingerprint of the CA certificate that the request names.
+    let fingerprint: String
+    private var fetch: FirstRevocationListFetch?
+
+    /// Runs `work` on the cluster, or for a dry run on a copy of its state.
+    static func perform(
+        on fingerprint: String, _ exchange: Exchange, _ work: (inout AuthorityChange) async throws -> Answer
+    ) async throws -> Answer {
+        var change = AuthorityChange(exchange: exchange, fingerprint: fingerprint)
+        // `POST /1.0/rehearsals` reports the impact of all its steps together.
+        guard Rehearsal.current == nil else { return try await work(&change) }
+        let isDryRun: Bool = try isDryRun(exchange)
+        try await exchange.member.readBarrier(timeout: exchange.conditions.timeout)
+        let before: MemberView = exchange.member.view
+        let rehearsal: Rehearsal? = isDryRun ? Rehearsal(startingFrom: before) : nil
+        let answer: Answer = try await Rehearsal.$current.withValue(rehearsal) { try await work(&change) }
+        let after: MemberView = rehearsal?.view ?? exchange.member.view
+        return change.adding(await change.warnings(from: before.tokens, to: after.tokens), to: answer)
+    }
+
+    private static func isDryRun(_ exchange: Exchange) throws(Problem) -> Bool {
+        guard exchange.query.isGiven(dryRun.name) else { return false }
+        guard let isDryRun: Bool = try exchange.query.value(dryRun.name).flatMap(Bool.init) else {
+            throw .badRequest("query parameter dry_run must be true or false")
+        }
+        return isDryRun
+    }
+
+    /// Commits a CA's settings.
+    ///
+    /// - Parameter setsURL: Whether they include a CRL URL, which is then tried immediately.
+    mutating func commit(_ settings: any Change, setsURL: Bool) async throws(Problem) {
+        if setsURL { await beginFetch(for: settings) }
+        _ = try await exchange.propose(settings)
+        await fetch?.finish()
+    }
+
+    /// Fetches nothing if the settings will be rejected.
+    private mutating func beginFetch(for settings: any Change) async {
+        let trial = Rehearsal(startingFrom: exchange.newestView)
+        guard (try? trial.apply(settings, by: .system, at: exchange.member.time.roughSeconds)) != nil,
+            let record: AuthorityRecord = trial.view.state.authorities[fingerprint]
+        else { return }
+        fetch = await FirstRevocationListFetch(for: record, by: exchange.member)
+
+        // Under `refuse`, the CA's clients would be rejected between storing the URL and storing the CRL.
+        let certificates: [String] = [fingerprint] + trial.view.tokens.keys.authorities.siblings(of: fingerprint)
+        let refuses: Bool = certificates.contains { trial.view.state.authorities[$0]?.overdue == .refuse }
+        let trusted: String? = certificates.first { exchange.newestView.state.authorities[$0] != nil }
+        if refuses, let trusted { await fetch?.store(under: trusted) }
+    }
+
+    /// The change is committed by now, so a busy member must not report a failure.
+    private func warnings(from before: TokenView, to after: TokenView) async -> [String] {
+        let now: Int64 = exchange.member.time.roughSeconds
+        let impact: [String]? = try? await exchange.offLoop { [fingerprint] in
+            AuthorityImpact(from: before, to: after, at: now, subject: fingerprint).warnings
+        }
+        var warnings: [String] =
+            impact ?? ["This member is too busy to check whom the change affects. Run `credence doctor`."]
+        let isFailureInStatus: Bool = after.state.authorities[fingerprint]?.fetchFailure != nil
+        if let error = fetch?.error, !isFailureInStatus { warnings.append("The CRL cannot be fetched: \(error).") }
+        return warnings
+    }
+
+    private func adding(_ warnings: [String], to original: Answer) -> Answer {
+        var answer: Answer = original
+        if let list = fetch?.stored { answer = answer.noting(Notice.fetchedList(entries: list.contents.count)) }
+        guard !warnings.isEmpty, case .sync(let metadata) = answer.body else { return answer }
+        // Only the creation of a CA has no result of its own.
+        let creation = Body<AuthorityWarningFields> { $0.warning = warnings.joined(separator: " ") }
+        var result: JSONObject = metadata.objectValue ?? creation.object
+        let impact = Body<AuthorityImpactFields> { $0.warnings = warnings }
+        for field in impact.object.members { result[field.name] = field.value }
+        answer.body = .sync(.object(result))
+        return answer
+    }
+}

@@ -1,0 +1,154 @@
+internal import Crypto
+internal import HashTreeCollections
+internal import Notation
+internal import TrustStore
+
+/// Says whom a change to CAs or CRLs affects, by comparing the statuses before and after it. It reads trust store
+/// entries, so it must not run on a request loop.
+package struct AuthorityImpact {
+    /// Finding the issuer of an entry costs a signature check, so a larger trust store is not compared.
+    package static let comparedEntriesMax: Int = 5_000
+    private static let namedEntriesMax: Int = 5
+
+    /// Whole sentences.
+    package var warnings: [String] { authorityWarnings + entryWarnings }
+    private var authorityWarnings: [String] = []
+    private(set) var entryWarnings: [String] = []
+    /// The CAs that are still trusted, but whose clients are no longer accepted.
+    private(set) var stopped: [AuthorityRecord] = []
+
+    private let before: TokenView
+    private let after: TokenView
+    private let now: Int64
+
+    /// - Parameter subject: The fingerprint of the CA that the request names. All of its problems are reported, and not
+    ///   only the new ones.
+    package init(from before: TokenView, to after: TokenView, at now: Int64, subject: String? = nil) {
+        self.before = before
+        self.after = after
+        self.now = now
+        for record in Self.authorities(in: before) where after.state.authorities[record.fingerprint] == nil {
+            addRemoval(of: AuthorityStatus(of: record, in: before, at: now))
+        }
+        for record in Self.authorities(in: after) {
+            let status = AuthorityStatus(of: record, in: after, at: now)
+            let oldRecord =
+                before.state.authorities[record.fingerprint] ?? before.authorities(ofIssuer: status.issuer).first
+            let old = oldRecord.map { AuthorityStatus(of: $0, in: before, at: now) }
+            addChange(from: old, to: status, isSubject: record.fingerprint == subject)
+        }
+        addEntries()
+    }
+
+    private static func authorities(in view: TokenView) -> [AuthorityRecord] {
+        view.state.authorities.values.sorted { ($0.name, $0.fingerprint) < ($1.name, $1.fingerprint) }
+    }
+
+    private mutating func add(_ text: String, about record: AuthorityRecord, in view: TokenView) {
+        authorityWarnings.append("CA \(AuthorityWords(in: view, at: now).label(of: record)): \(text)")
+    }
+
+    // MARK: CAs
+
+    private mutating func addRemoval(of old: AuthorityStatus) {
+        let isStillTrusted: Bool = !after.authorities(ofIssuer: old.issuer).isEmpty
+        if isStillTrusted { return }
+        let hasParent: Bool = before.keys.authorities.certificates(from: old.record.fingerprint).count > 1
+        var text: String = "its clients are rejected, unless they have a trust store entry"
+        text += hasParent ? " or send a chain that another trusted CA accepts." : "."
+        if let list: RevocationListRecord = old.list {
+            let isForgotten: Bool = list.contents.count > 0 && after.retainedLists(ofIssuer: old.issuer).isEmpty
+            text += isForgotten ? " Its CRL is deleted." : " Its CRL is no longer updated."
+        }
+        add(text, about: old.record, in: before)
+    }
+
+    private mutating func addChange(from old: AuthorityStatus?, to new: AuthorityStatus, isSubject: Bool) {
+        if old?.acceptsClients == true, !new.acceptsClients { stopped.append(new.record) }
+        var texts: [String] = []
+        if old?.acceptsClients == false, new.acceptsClients { texts.append("its clients are accepted again.") }
+        let hasNewObstacle: Bool = old?.obstacle != new.obstacle
+        for problem in new.problems {
+            let isKnown: Bool = old?.problems.contains { $0.kind == problem.kind } ?? false
+            if isSubject || hasNewObstacle || !isKnown { texts.append("\(problem.detail). \(problem.advice)") }
+        }
+        if old?.source != nil, new.source == nil { texts.append("its CRL is no longer fetched.") }
+        if old?.list != nil, new.list == nil {
+            texts.append("its CRL is deleted, so its revocations are not enforced.")
+        }
+        if new.acceptsClients {
+            let oldLimits: [String] = limits(ofIssuer: new.issuer, in: before)
+            texts += limits(ofIssuer: new.issuer, in: after).filter { !oldLimits.contains($0) }
+        }
+        for text in texts { add(text, about: new.record, in: after) }
+    }
+
+    /// Describes the clients that are rejected or unchecked, although the CA's other clients are accepted.
+    private func limits(ofIssuer issuer: String, in view: TokenView) -> [String] {
+        func rejects(_ links: [AuthoritySet.Link], on chains: [AuthorityChain]) -> Bool {
+            !chains.isEmpty
+                && chains.allSatisfy {
+                    view.listObstacle(on: links + $0.path.links, admittedBy: $0.path.authority, at: now) != nil
+                }
+        }
+        let chains: [AuthorityChain] = view.workingChains(ofIssuer: issuer, at: now)
+        var limits: [String] = []
+        let throughIntermediate: [AuthoritySet.Link] = [
+            .init(unlistedBy: ""), .init(unlistedBy: issuer, isSubordinate: true),
+        ]
+        if rejects(throughIntermediate, on: chains.filter { $0.allowsIntermediates(count: 1) }) {
+            limits.append(
+                "if it has intermediate CAs that you have not added, their clients are rejected for lack of a CRL.")
+        }
+        let lists: [RevocationListContents] = view.activeLists(ofIssuer: issuer).map(\.contents).filter {
+            now < $0.nextUpdateAt
+        }
+        if !lists.isEmpty, lists.allSatisfy({ !$0.points.isEmpty }) {
+            let scope: String = Set(lists.map(AuthorityWords.scope)).sorted().joined(separator: " and ")
+            let isRejected: Bool = rejects([.init(unlistedBy: issuer, points: [""])], on: chains)
+            let outcome: String = isRejected ? "rejected, unless they have a trust store entry" : "not checked"
+            limits.append("its CRL covers only \(scope). Clients with another distribution point are \(outcome).")
+        }
+        return limits
+    }
+
+    // MARK: Trust store entries
+
+    /// The entries that the cluster CA did not issue. Nil if there are too many.
+    static func comparableEntries(in view: TokenView) -> [TrustedCertificateRecord]? {
+        let entries = view.state.certificates.values.filter { view.state.issuedCertificates[$0.fingerprint] == nil }
+        return entries.count <= comparedEntriesMax ? entries : nil
+    }
+
+    private mutating func addEntries() {
+        guard before.checksRevocationLists || after.checksRevocationLists else { return }
+        guard let entries: [TrustedCertificateRecord] = Self.comparableEntries(in: after) else {
+            return entryWarnings.append(
+                "The trust store is too large to check here. `credence trust list` shows the status of each certificate."
+            )
+        }
+        let words = AuthorityWords(in: after, at: now)
+        var namesByOutcome: [String: [String]] = [:]
+        for entry in entries {
+            guard let old: TrustedCertificateRecord = before.state.certificates[entry.fingerprint] else { continue }
+            let outcome: String? =
+                switch (before.standing(of: old, at: now), after.standing(of: entry, at: now)) {
+                case (.works, .blocked): words.cause(ofRejecting: entry).map { "rejected, because \($0)" }
+                case (.blocked, .works): "accepted again"
+                case (.blocked, .revoked): "now revoked in the cluster, and not only by a CRL"
+                default: nil
+                }
+            if let outcome { namesByOutcome[outcome, default: []].append(entry.name) }
+        }
+        for (outcome, names) in namesByOutcome.sorted(by: { $0.key < $1.key }) {
+            let subject: String = names.count == 1 ? "entry \(Self.list(names)) is" : "entries \(Self.list(names)) are"
+            entryWarnings.append("The trust store \(subject) \(outcome).")
+        }
+    }
+
+    private static func list(_ names: [String]) -> String {
+        let shown: [String] = names.sorted().prefix(namedEntriesMax).map { "\"\(PrintableText.of($0))\"" }
+        let more: String = names.count > shown.count ? " and \(names.count - shown.count) more" : ""
+        return shown.joined(separator: ", ") + more
+    }
+}

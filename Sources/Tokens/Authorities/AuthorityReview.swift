@@ -1,0 +1,113 @@
+internal import Crypto
+internal import Notation
+internal import TrustStore
+
+/// Finds the problems of a CA. It warns ahead in proportion to the lifetime of each certificate and CRL.
+struct AuthorityReview {
+    private static let day: Int64 = 86_400
+    /// A CA certificate is reported in the last tenth of its lifetime, but renewing one takes days however short that is.
+    private static let expiryDivisor: Int64 = 10
+    private static let expiryWarningSeconds: ClosedRange<Int64> = (7 * day)...(180 * day)
+    private static let importedListDivisor: Int64 = 5
+    /// CAs publish the next CRL only shortly before the last one is due, and a failed fetch has its own warning.
+    private static let fetchedListDivisor: Int64 = 16
+    private static let listWarningSecondsMax: Int64 = 30 * day
+
+    let status: AuthorityStatus
+    let view: TokenView
+    let now: Int64
+
+    var problems: [AuthorityProblem] {
+        var problems: [AuthorityProblem] = [rejection, revocationByParent, expiry].compactMap(\.self)
+        if let list, !problems.contains(where: { $0.kind == list.kind }) { problems.append(list) }
+        if let fetch { problems.append(fetch) }
+        return problems
+    }
+
+    private var words: AuthorityWords { AuthorityWords(in: view, at: now) }
+
+    private var rejection: AuthorityProblem? {
+        guard let obstacle: CertificateObstacle = status.obstacle else { return nil }
+        let kind: AuthorityProblem.Kind =
+            switch obstacle {
+            case _ where status.standing == .revoked: .revoked
+            case .listOverdue(status.issuer): .listOverdue
+            case .listMissing(status.issuer): .listMissing
+            default: .clientsRejected
+            }
+        return AuthorityProblem(
+            kind: kind, detail: "its clients are rejected, because \(words.cause(of: obstacle))",
+            advice: words.advice(for: obstacle))
+    }
+
+    private var revocationByParent: AuthorityProblem? {
+        guard status.acceptsClients, status.standing == .blocked(.certificateRevoked) else { return nil }
+        return AuthorityProblem(
+            kind: .revoked,
+            detail:
+                "its issuer revoked this certificate, but its clients are accepted through another certificate with the same key",
+            advice: "If the key is compromised, run `credence revoke \(status.record.fingerprint.prefix(12))`. "
+                + "Otherwise, run \(words.command("remove", status.record)).")
+    }
+
+    /// A certificate that has been renewed is not reported, because the chain that lasts longest decides.
+    private var expiry: AuthorityProblem? {
+        let chains: [AuthorityChain] = view.workingChains(ofIssuer: status.issuer, at: now)
+        let longest: AuthorityChain? = chains.max { $0.path.validity.upperBound < $1.path.validity.upperBound }
+        let expiring: [Certificate] = longest?.certificates.filter(expiresSoon) ?? []
+        guard let first: Certificate = expiring.min(by: { $0.notAfterAt < $1.notAfterAt }) else { return nil }
+        return AuthorityProblem(
+            kind: .expiring,
+            detail:
+                "its clients will be rejected from \(RFC3339.text(first.notAfterAt)), when \(words.certificate(first.fingerprint)) expires",
+            advice: "Renew that certificate, and add the new one with `credence authority add FILE`.")
+    }
+
+    private func expiresSoon(_ certificate: Certificate) -> Bool {
+        let share: Int64 = (certificate.notAfterAt - certificate.notBeforeAt) / Self.expiryDivisor
+        let period: Int64 = min(max(share, Self.expiryWarningSeconds.lowerBound), Self.expiryWarningSeconds.upperBound)
+        return certificate.notAfterAt - now < period
+    }
+
+    private var list: AuthorityProblem? {
+        let advice: String = words.adviceForList(ofIssuer: status.issuer)
+        if status.listState == .missing {
+            let detail: String =
+                status.source == nil
+                ? "it has had no CRL since it was added again, so only its earlier revocations are enforced"
+                : "its CRL has never been fetched, so its revocations are not enforced"
+            return AuthorityProblem(kind: .listMissing, detail: detail, advice: advice)
+        }
+        guard let contents: RevocationListContents = firstDueList else { return nil }
+        let dueText: String = RFC3339.text(contents.nextUpdateAt)
+        guard now < contents.nextUpdateAt else {
+            return AuthorityProblem(
+                kind: .listOverdue,
+                detail: "its CRL has been overdue since \(dueText), so newer revocations are not enforced",
+                advice: advice)
+        }
+        let isFetched: Bool = status.source != nil && status.fetchFailure == nil
+        let divisor: Int64 = isFetched ? Self.fetchedListDivisor : Self.importedListDivisor
+        let period: Int64 = min((contents.nextUpdateAt - contents.thisUpdateAt) / divisor, Self.listWarningSecondsMax)
+        guard contents.nextUpdateAt - now <= period else { return nil }
+        return AuthorityProblem(kind: .listDue, detail: "its CRL will be overdue at \(dueText)", advice: advice)
+    }
+
+    /// Ignores a CRL if another one covers the same certificates for longer.
+    private var firstDueList: RevocationListContents? {
+        let lists: [RevocationListContents] = view.activeLists(ofIssuer: status.issuer).map(\.contents)
+        let needed: [RevocationListContents] = lists.filter { list in
+            !lists.contains { $0.covers(list) && $0.nextUpdateAt > list.nextUpdateAt }
+        }
+        return needed.min { $0.nextUpdateAt < $1.nextUpdateAt }
+    }
+
+    private var fetch: AuthorityProblem? {
+        guard let failure = status.fetchFailure, let source = status.source, let url = source.listURL else {
+            return nil
+        }
+        return AuthorityProblem(
+            kind: .fetchFailed, detail: "\(failure.member) cannot fetch its CRL from \(url): \(failure.error)",
+            advice: "If the URL is wrong, run \(words.command("edit", source, "--crl-url URL")).")
+    }
+}

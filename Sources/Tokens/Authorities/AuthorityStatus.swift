@@ -1,0 +1,105 @@
+internal import Crypto
+internal import HashTreeCollections
+package import TrustStore
+
+/// Whether the clients of a trusted CA are accepted, until when, and whether its revocations are enforced. The API, the
+/// doctor and the metrics only display it.
+///
+/// Only `standing` and `expiresAt` are about one certificate. The rest is about the CA's name and key.
+package struct AuthorityStatus: Sendable {
+    package enum ListState: String, Sendable, CaseIterable {
+        /// The CA has no CRL, and none is expected.
+        case none
+        /// The CA has no CRL, although it has a URL or had a CRL before its removal.
+        case missing
+        case current, overdue
+    }
+
+    package let record: AuthorityRecord
+    package let standing: CredentialStanding
+    package let expiresAt: Int64?
+    /// The fingerprints of the CA's other trusted certificates.
+    package let siblings: [String]
+    package let list: RevocationListRecord?
+    package let listState: ListState
+    /// The certificate of this CA that has the CRL URL. If several have one, each is its own source.
+    package let source: AuthorityRecord?
+    package let fetchFailure: RevocationListFetchFailure?
+    /// The time from which its clients are rejected, unless a CRL or a CA certificate is renewed. Nil if they already are.
+    package let acceptedUntil: Int64?
+    /// The most important one comes first.
+    package private(set) var problems: [AuthorityProblem] = []
+
+    let issuer: String
+    let obstacle: CertificateObstacle?
+
+    /// Whether a valid client without a trust store entry is accepted.
+    package var acceptsClients: Bool { obstacle == nil }
+
+    /// - Parameter localFailures: This member's failed fetches by fingerprint. They count while none can be replicated.
+    package init(
+        of record: AuthorityRecord, in view: TokenView, at now: Int64,
+        localFailures: [String: RevocationListFetchFailure] = [:]
+    ) {
+        let certificate: Certificate? = view.keys.authorities.certificate(record.fingerprint)
+        self.record = record
+        issuer = certificate?.issuerIdentity ?? ""
+        standing = view.standing(of: record, at: now)
+        expiresAt = certificate?.notAfterAt
+        siblings = view.keys.authorities.siblings(of: record.fingerprint)
+        obstacle =
+            certificate == nil ? .flawed("this member cannot read it") : view.obstacle(forClientsOf: issuer, at: now)
+        acceptedUntil = obstacle == nil ? Self.firstRejection(ofClientsOf: issuer, in: view, after: now) : nil
+
+        list = view.currentList(ofIssuer: issuer)
+        source = ([record] + view.authorities(ofIssuer: issuer)).first { $0.listURL != nil }
+        if view.state.supports(.revocationListFetchFailures) {
+            fetchFailure = source?.fetchFailure
+        } else {
+            fetchFailure = source.flatMap { localFailures[$0.fingerprint] }
+        }
+        if let list {
+            listState = now < list.contents.nextUpdateAt ? .current : .overdue
+        } else {
+            let isExpected: Bool = source != nil || !view.retainedLists(ofIssuer: issuer).isEmpty
+            listState = isExpected ? .missing : .none
+        }
+        problems = AuthorityReview(status: self, view: view, now: now).problems
+    }
+
+    /// The verdict can change only when a certificate expires or a CRL is due, so only those times are tried.
+    private static func firstRejection(ofClientsOf issuer: String, in view: TokenView, after now: Int64) -> Int64? {
+        var times: Set<Int64> = []
+        for chain in view.keys.authorities.chains(ofIssuer: issuer) {
+            times.formUnion(chain.certificates.map(\.notAfterAt))
+            let lists: [RevocationListRecord] = chain.path.links.flatMap { view.activeLists(ofIssuer: $0.issuer) }
+            times.formUnion(lists.map(\.contents.nextUpdateAt))
+        }
+        return times.sorted().first { $0 > now && view.obstacle(forClientsOf: issuer, at: $0) != nil }
+    }
+}
+
+/// Something about a trusted CA that needs an operator's attention.
+package struct AuthorityProblem: Sendable, Equatable {
+    package enum Kind: String, Sendable, CaseIterable {
+        case clientsRejected = "clients_rejected"
+        /// An administrator or the parent CA revoked this certificate.
+        case revoked
+        case expiring
+        case listMissing = "crl_missing"
+        case listOverdue = "crl_overdue"
+        case listDue = "crl_due"
+        case fetchFailed = "crl_fetch_failed"
+
+        /// False if the problem is only a warning.
+        package var isFailure: Bool { [.clientsRejected, .listMissing, .listOverdue].contains(self) }
+
+        package var isAboutList: Bool { [.listMissing, .listOverdue, .listDue, .fetchFailed].contains(self) }
+    }
+
+    package let kind: Kind
+    /// A clause that follows the name of the CA.
+    package let detail: String
+    /// Whole sentences.
+    package let advice: String
+}

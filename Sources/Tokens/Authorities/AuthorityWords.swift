@@ -1,0 +1,139 @@
+internal import Crypto
+internal import HashTreeCollections
+internal import Notation
+package import TrustStore
+
+/// The text for a `CertificateObstacle`, which lists, warnings, explanations and the doctor share.
+package struct AuthorityWords {
+    let view: TokenView
+    let now: Int64
+
+    package init(in view: TokenView, at now: Int64) {
+        self.view = view
+        self.now = now
+    }
+
+    /// The quoted name of a CA. It has a fingerprint if several CAs have that name.
+    package func label(of record: AuthorityRecord) -> String {
+        let name: String = "\"\(PrintableText.of(record.name))\""
+        return hasUniqueName(record) ? name : "\(name) (\(record.fingerprint.prefix(12)))"
+    }
+
+    /// A subcommand of `credence authority` for this CA, in backticks.
+    package func command(_ verb: String, _ record: AuthorityRecord, _ arguments: String...) -> String {
+        let isPlain: Bool = !record.name.hasPrefix("-") && PrintableText.of(record.name) == record.name
+        let target: String = isPlain && hasUniqueName(record) ? record.name : String(record.fingerprint.prefix(12))
+        let words: [String] = ["credence authority", verb, ShellWord.quoted(target)] + arguments
+        return "`\(words.joined(separator: " "))`"
+    }
+
+    /// Why a CRL rule rejects a trust store entry. Nil if none does.
+    package func cause(ofRejecting entry: TrustedCertificateRecord) -> String? {
+        view.listObstacle(ofEntry: entry, at: now).map(cause)
+    }
+
+    /// A clause that can follow "because".
+    func cause(of obstacle: CertificateObstacle) -> String {
+        switch obstacle {
+        case .revoked(let fingerprint):
+            return "an administrator revoked \(certificate(fingerprint))"
+        case .listed(let link):
+            let listed: String = link.isSubordinate ? certificate(fingerprint(of: link)) : "the certificate"
+            return "\(listed) is listed in the CRL of \(name(ofIssuer: link.issuer))"
+        case .listOverdue(let issuer):
+            let dueAt: Int64 =
+                view.activeLists(ofIssuer: issuer).map(\.contents.nextUpdateAt).filter { $0 <= now }.max() ?? now
+            return "the CRL of \(name(ofIssuer: issuer)) has been overdue since \(RFC3339.text(dueAt))"
+        case .listMissing(let issuer):
+            if source(ofIssuer: issuer) != nil { return "the CRL of \(name(ofIssuer: issuer)) has not been fetched" }
+            return "\(name(ofIssuer: issuer)) has no CRL, while another CA in the chain has one"
+        case .notCovered(let issuer):
+            let scope: String =
+                view.currentList(ofIssuer: issuer).map { Self.scope(of: $0.contents) } ?? "other certificates"
+            return "the CRL of \(name(ofIssuer: issuer)) covers only \(scope)"
+        case .notValid(let fingerprint):
+            guard let end: Int64 = view.keys.authorities.certificate(fingerprint)?.notAfterAt, end <= now else {
+                return "\(certificate(fingerprint)) is not valid yet"
+            }
+            return "\(certificate(fingerprint)) expired at \(RFC3339.text(end))"
+        case .flawed(let reason):
+            return "the chain of CA certificates is not valid (\(reason))"
+        }
+    }
+
+    /// What the operator can do, in whole sentences.
+    func advice(for obstacle: CertificateObstacle) -> String {
+        switch obstacle {
+        case .revoked(let fingerprint):
+            let id: String = view.revocation(ofCertificate: fingerprint)?.id ?? "ID"
+            return "If that was a mistake, run `credence revoke undo \(id)`."
+        case .listed(let link):
+            guard link.isSubordinate else { return "Get a new certificate from the CA." }
+            return "Add a new certificate for that CA with `credence authority add FILE`, or remove the CA."
+        case .listOverdue(let issuer), .listMissing(let issuer):
+            return adviceForList(ofIssuer: issuer) + adviceToAccept(clientsOf: issuer)
+        case .notCovered(let issuer):
+            return "Import a complete CRL." + adviceToAccept(clientsOf: issuer)
+        case .notValid:
+            return "Add its renewed certificate with `credence authority add FILE`, or remove the CA."
+        case .flawed:
+            return "Reissue the CA certificate according to RFC 5280, and add it with `credence authority add FILE`."
+        }
+    }
+
+    /// How to get a current CRL.
+    func adviceForList(ofIssuer issuer: String) -> String {
+        if let source: AuthorityRecord = source(ofIssuer: issuer) {
+            return "Check that the CA publishes a current CRL at its URL, and run \(command("fetch-crl", source))."
+        }
+        guard let record: AuthorityRecord = view.authorities(ofIssuer: issuer).first else {
+            return "Add that CA with `credence authority add FILE`, and import its CRL."
+        }
+        return "Import a current CRL with \(command("import-crl", record, "FILE"))."
+    }
+
+    /// A noun phrase for a CA certificate.
+    func certificate(_ fingerprint: String?) -> String {
+        guard let fingerprint, let record = view.state.authorities[fingerprint] else {
+            return "a certificate in the chain"
+        }
+        return "the certificate of CA \(label(of: record))"
+    }
+
+    /// The certificates to which a partial CRL applies.
+    static func scope(of contents: RevocationListContents) -> String {
+        let kind: String = contents.isForUsersOnly ? "end-entity certificates" : "certificates"
+        guard let point: String = contents.points.first else { return kind }
+        return "\(kind) with the distribution point \(PrintableText.of(point))"
+    }
+
+    static func count(_ count: Int, _ noun: String) -> String { count == 1 ? "1 \(noun)" : "\(count) \(noun)s" }
+
+    /// Begins with a space, unless it is empty.
+    private func adviceToAccept(clientsOf issuer: String) -> String {
+        let refusing: [AuthorityRecord] = view.authorities(ofIssuer: issuer).filter { $0.overdue == .refuse }
+        guard !refusing.isEmpty else { return "" }
+        let commands: [String] = refusing.map { command("edit", $0, "--crl-overdue warn") }
+        return " To accept clients without it, run \(commands.joined(separator: " and "))."
+    }
+
+    private func name(ofIssuer issuer: String) -> String {
+        guard let record: AuthorityRecord = view.authorities(ofIssuer: issuer).first else {
+            return "an intermediate CA"
+        }
+        return "CA \(label(of: record))"
+    }
+
+    private func source(ofIssuer issuer: String) -> AuthorityRecord? {
+        view.authorities(ofIssuer: issuer).first { $0.listURL != nil }
+    }
+
+    private func fingerprint(of link: AuthoritySet.Link) -> String? {
+        let set: AuthoritySet = view.keys.authorities
+        return view.state.authorities.keys.filter { set.certificate($0).flatMap(set.link(above:)) == link }.min()
+    }
+
+    private func hasUniqueName(_ record: AuthorityRecord) -> Bool {
+        view.state.authorities.values.count { $0.name == record.name } <= 1
+    }
+}

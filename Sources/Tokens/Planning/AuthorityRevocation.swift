@@ -1,0 +1,86 @@
+internal import Crypto
+internal import HashTreeCollections
+internal import JOSE
+internal import Notation
+package import TrustStore
+
+/// The part of a plan that applies if the revoked certificate belongs to a CA.
+struct AuthorityRevocation {
+    /// The kind of the plan entries that stand for all clients of one CA.
+    static let clientsKind: String = "authority_clients"
+
+    private(set) var stops: [PlanEntry] = []
+    private(set) var stillWorks: [PlanEntry] = []
+    private(set) var warnings: [String] = []
+
+    init(of revocation: AccessRevocation, in view: TokenView, at now: Int64) {
+        // A caller with roles may not see CAs.
+        guard revocation.roles == nil else { return }
+        let holder: Match = revocation.holder
+        if holder.kind == .certificate, let record: AuthorityRecord = view.state.authorities[holder.id] {
+            addClients(of: record, in: view, at: now)
+        } else if holder.certificate?.isAuthority == true, view.state.certificates[holder.id] == nil {
+            warnings.append(
+                "This is a CA certificate, but not a trusted one. The revocation affects only clients whose chain needs exactly this certificate."
+            )
+        } else if holder.way == .name {
+            let namesakes: [String] = view.state.authorities.values.filter { $0.name == holder.name }.map(\.fingerprint)
+            warnings = namesakes.sorted().map {
+                "A trusted CA has the same name, and is not affected. To revoke it, run `\(Remedy.revoke($0).command)`."
+            }
+        }
+    }
+
+    private mutating func addClients(of record: AuthorityRecord, in view: TokenView, at now: Int64) {
+        let words = AuthorityWords(in: view, at: now)
+        let after: TokenView = view.applying(
+            [Revoke(.certificate(fingerprint: record.fingerprint), reason: nil)], at: now)
+        let impact = AuthorityImpact(from: view, to: after, at: now)
+        stops = [
+            PlanEntry(
+                kind: "certificate", id: record.fingerprint,
+                summary: "Certificate of the trusted CA \(words.label(of: record))")
+        ]
+        stops += ([record] + impact.stopped).map {
+            PlanEntry(
+                kind: Self.clientsKind, id: $0.fingerprint,
+                summary: "All clients of the CA \(words.label(of: $0)) without a trust store entry, and their tokens")
+        }
+        warnings = impact.entryWarnings
+        if !view.keys.authorities.siblings(of: record.fingerprint).isEmpty {
+            warnings.append(
+                "The revocation also applies to this CA's other certificates. To retire only this one, run \(words.command("remove", record)) instead."
+            )
+        }
+        addEntries(below: record, in: after, at: now)
+    }
+
+    /// An entry is trusted for itself, so the revocation of its CA does not reach it.
+    private mutating func addEntries(below record: AuthorityRecord, in view: TokenView, at now: Int64) {
+        guard let entries: [TrustedCertificateRecord] = AuthorityImpact.comparableEntries(in: view) else {
+            return stillWorks.append(
+                PlanEntry(kind: "authority_entries", summary: "Any trust store entries that this CA issued"))
+        }
+        let set: AuthoritySet = view.keys.authorities
+        let issuer: String? = set.identity(of: record.fingerprint)
+        let issued: [TrustedCertificateRecord] = entries.filter { entry in
+            guard let link: AuthoritySet.Link = view.keys.trustedKey(for: entry)?.link(in: set) else { return false }
+            return set.links(from: link).contains { $0.issuer == issuer }
+        }
+        let items: [AccessItem] = CertificateItems(in: view, at: now).items(Set(issued.map(\.fingerprint))).map {
+            view.judged($0, at: now)
+        }
+        stillWorks = items.filter(\.standing.isCurrent).sorted { ($0.name, $0.id) < ($1.name, $1.id) }.map {
+            PlanEntry($0, note: ", which has its own trust store entry")
+        }
+    }
+}
+
+extension TrustState {
+    /// Whether this is the current or the previous cluster CA. No verdict depends on its revocation.
+    package func isClusterAuthority(_ fingerprint: String) -> Bool {
+        guard certificates[fingerprint] == nil else { return false }
+        let own: [[UInt8]] = [cluster?.caCertificate, cluster?.formerAuthority?.certificate].compactMap(\.self)
+        return own.contains { Hex.encode(SHA256.hash($0)) == fingerprint }
+    }
+}

@@ -1,0 +1,60 @@
+internal import Crypto
+internal import HashTreeCollections
+internal import TrustStore
+
+/// Judges the paths of clients and the chains of CAs by the same rules.
+extension TokenView {
+    /// The fingerprint of a certificate on the path that an administrator revoked.
+    func revokedCertificate(on path: VouchedPath) -> String? {
+        guard !state.broadRevocations.isEmpty else { return nil }
+        return path.fingerprints.first { state.broadRevocations[RevocationTarget.name(ofCertificate: $0)] != nil }
+    }
+
+    /// What rejects every client of a CA that has no trust store entry and sends no intermediates.
+    func obstacle(forClientsOf issuer: String, at now: Int64) -> CertificateObstacle? {
+        let results: [CertificateObstacle?] = usableChains(ofIssuer: issuer, at: now).map { obstacle(on: $0, at: now) }
+        return results.min { CertificateObstacle.rank($0) < CertificateObstacle.rank($1) }
+            ?? .flawed("a CA above it has expired")
+    }
+
+    /// The chains on which a valid client of the CA is accepted.
+    func workingChains(ofIssuer issuer: String, at now: Int64) -> [AuthorityChain] {
+        usableChains(ofIssuer: issuer, at: now).filter { obstacle(on: $0, at: now) == nil }
+    }
+
+    func obstacle(on path: VouchedPath, at now: Int64) -> CertificateObstacle? {
+        if let fingerprint: String = revokedCertificate(on: path) { return .revoked(fingerprint: fingerprint) }
+        return listObstacle(on: path.links, admittedBy: path.authority, at: now)
+    }
+
+    private func obstacle(on chain: AuthorityChain, at now: Int64) -> CertificateObstacle? {
+        if let invalid = chain.certificates.first(where: { !$0.isUsable(at: now) }) {
+            return .notValid(fingerprint: invalid.fingerprint)
+        }
+        if let flaw: String = chain.flaw { return .flawed(flaw) }
+        return obstacle(on: chain.path, at: now)
+    }
+
+    /// The chains that `ClientPaths` tries for a client of this CA.
+    private func usableChains(ofIssuer issuer: String, at now: Int64) -> [AuthorityChain] {
+        let chains: [AuthorityChain] = keys.authorities.chains(ofIssuer: issuer)
+        if state.supports(.alternativeChains) { return chains }
+        let first: AuthorityChain? = chains.min { left, right in
+            left.certificates.lexicographicallyPrecedes(right.certificates) {
+                searchOrder(of: $0, at: now) < searchOrder(of: $1, at: now)
+            }
+        }
+        return [first].compactMap(\.self)
+    }
+
+    /// OpenSSL prefers a trust anchor, then a certificate that is valid, and then the one that it was given first.
+    private func searchOrder(of certificate: Certificate, at now: Int64) -> (Int, Int, String) {
+        let isAnchor: Bool = keys.authorities.anchorFingerprints.contains(certificate.fingerprint)
+        return (isAnchor ? 0 : 1, certificate.isUsable(at: now) ? 0 : 1, certificate.fingerprint)
+    }
+}
+
+extension Certificate {
+    /// Whether a chain can be built with this certificate. OpenSSL excludes the last second of the validity period.
+    func isUsable(at now: Int64) -> Bool { notBeforeAt <= now && now < notAfterAt }
+}
