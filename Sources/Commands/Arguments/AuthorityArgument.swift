@@ -10,9 +10,19 @@ enum AuthorityArgument {
         "/1.0/authorities/\(PercentEncoding.encode(try await fingerprint(text, remote)))"
     }
 
-    private static func fingerprint(_ text: String, _ remote: Remote) async throws(CommandFailure) -> String {
+    /// The API path of the CA's CRL. The certificates of a renewed CA share it, so they may have the same name.
+    static func listTarget(_ text: String, _ remote: Remote) async throws(CommandFailure) -> String {
+        "/1.0/authorities/\(PercentEncoding.encode(try await fingerprint(text, remote, mergesSiblings: true)))/crl"
+    }
+
+    private static func fingerprint(_ text: String, _ remote: Remote, mergesSiblings: Bool = false)
+        async throws(CommandFailure) -> String
+    {
         if let whole = FingerprintText.whole(text) { return whole }
-        let authorities = try await remote.getAll("/1.0/authorities?recursion=1", of: AuthorityFields.self)
+        var authorities = try await remote.getAll("/1.0/authorities?recursion=1", of: AuthorityFields.self)
+        if mergesSiblings, let siblings: [String] = authorities.first(where: { $0.name == text })?.siblings {
+            authorities.removeAll { siblings.contains($0.fingerprint) }
+        }
         return try chosen(
             text, among: authorities.map { ($0.name, $0.fingerprint) })
     }

@@ -101,9 +101,7 @@ struct ApplyCommand: Verb {
     }
 
     private func showWarnings(in response: JSON, of change: PlannedChange) {
-        var warnings = response["warnings"]?.texts ?? []
-        if let warning = response["warning"]?.stringValue { warnings.append(warning) }
-        for warning in warnings {
+        for warning in response.warnings {
             Terminal.error("Warning: \(change.entry?.label ?? "settings"): \(Table.printable(warning))")
         }
     }

@@ -40,7 +40,7 @@ extension ConfigurationPlan {
         } catch {
             throw error.failure(in: path, status: .refused)
         }
-        guard case .done(_, let sources, _) = rehearsal else { return Rehearsed(plan: plan) }
+        guard case .done(_, let sources, _, _) = rehearsal else { return Rehearsed(plan: plan) }
         return Rehearsed(plan: plan, sources: sources)
     }
 }

@@ -48,7 +48,9 @@ struct ConfigurationPlan {
             for change in changes where cluster.caller.isAtRisk(from: change) {
                 report(line(of: change), "cannot \(change.title), because that could remove \(Self.ownAccess)")
             }
-        case .done(let outcomes, _, let loss):
+        case .done(let outcomes, _, let loss, let warnings):
+            // A notice has no final period.
+            notices += warnings.map { "after these changes: " + Table.printable(String($0.dropLast())) }
             self.loss = loss
             for (position, change) in changes.enumerated() {
                 switch outcomes[position] {

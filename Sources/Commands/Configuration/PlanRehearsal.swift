@@ -9,7 +9,8 @@ enum PlanRehearsal {
     ///   - outcomes: The changes that would not simply succeed, by their position in the plan.
     ///   - sources: The resources on which the caller's access would depend afterwards.
     ///   - loss: The credentials that the changes would end.
-    case done(outcomes: [Int: Outcome], sources: JSON?, loss: LossPreview?)
+    ///   - warnings: Whom the changes to trusted CAs would affect.
+    case done(outcomes: [Int: Outcome], sources: JSON?, loss: LossPreview?, warnings: [String])
     case needsAdministrator
     /// The reason completes the sentence "the changes were not checked, because".
     case unavailable(reason: String)
@@ -47,7 +48,7 @@ enum PlanRehearsal {
                 .decoded(as: RehearsalFields.self)
             self = .done(
                 outcomes: try Self.outcomes(in: result, of: steps), sources: result.authSources?.json,
-                loss: result.ends.map { LossPreview($0) })
+                loss: result.ends.map { LossPreview($0) }, warnings: result.impact.warnings ?? [])
         }
     }
 

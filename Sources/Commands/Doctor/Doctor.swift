@@ -31,11 +31,14 @@ struct Doctor: Verb {
         findings += [diagnosis.serverCertificate(server)] + [diagnosis.serverNames(server, status), diagnosis.authority(server)].compactMap(\.self)
         findings += await look("signing keys") { () async throws(CommandFailure) in [diagnosis.keys(try await remote.get("/1.0/keys"))] }
         findings += await look("CRLs") { () async throws(CommandFailure) in diagnosis.revocationLists(try await remote.get("/1.0/crls")) }
+        let reported: [Finding]? = try? await remote.get("/1.0/doctor").arrayValue?.compactMap(Finding.init(json:))
+        if let reported {
+            findings.removeAll { StateCheck.isAboutAuthority($0.check) }
+            findings += reported.filter { StateCheck.isAboutAuthority($0.check) }
+        }
         // Older members have none.
         if let issuers = try? await remote.get(IssuerCommand.path) { findings += diagnosis.issuers(issuers) }
-        if let reported = try? await remote.get("/1.0/doctor").arrayValue {
-            findings += reported.compactMap(Finding.init(json:)).filter { StateCheck.all.contains($0.check) }
-        }
+        findings += (reported ?? []).filter { StateCheck.all.contains($0.check) }
         findings += await look("connections between members") { () async throws(CommandFailure) in
             diagnosis.reachability(try await askAll(of: status.decoded(as: ClusterStatusFields.self), server.decoded(as: ServerFields.self), remote))
         }

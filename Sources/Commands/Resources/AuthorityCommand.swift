@@ -8,6 +8,10 @@ struct AuthorityCommand: Noun {
     static let configuration = CommandConfiguration(
         commandName: "authority", abstract: "Manage the certificate authorities (CAs) that are trusted to issue client certificates.",
         subcommands: [List.self, Add.self, Show.self, Edit.self, Remove.self, ImportCRL.self, FetchCRL.self], aliases: ["ca"])
+
+    private static var overdueHelp: ArgumentHelp {
+        "What to do when the CA's CRL is overdue or missing: refuse (reject the CA's certificates) or warn. A CRL counts as missing if the CA has a CRL URL, or if another CA in the chain has a CRL."
+    }
 }
 
 extension AuthorityCommand {
@@ -15,16 +19,27 @@ extension AuthorityCommand {
         static let configuration = CommandConfiguration(abstract: "List trusted CAs and the status of their certificate revocation lists (CRLs).")
         @OptionGroup var connection: ConnectionOptions
 
+        /// Scripts read the headings of a piped table.
+        private func onTerminal(_ heading: String) -> String? { Terminal.isOutputTerminal ? heading : nil }
+
         func perform() async throws(CommandFailure) {
+            let authorities = try await connection.remote().getAll("/1.0/authorities?recursion=1", of: AuthorityFields.self)
             connection.format.show(
-                try await connection.remote().getAll("/1.0/authorities?recursion=1", of: AuthorityFields.self),
+                authorities,
                 columns: [
                     .init("FINGERPRINT") { .string(String($0.fingerprint.prefix(12))) },
-                    .init("NAME", \.name), .init("TYPE", \.type).optional(), .init("RESTRICTED", \.restricted).optional(priority: 2), .init("PROJECTS", \.projects).optional(priority: 2),
-                    .init("CRL NUMBER") { $0.crl?[\.number] }.optional(), .init("REVOKED") { $0.crl?[\.entries] },
-                    .init("NEXT UPDATE") { $0.crl?[\.nextUpdate] }.shortened(to: .date), .init("OVERDUE", \.crlOverdue),
-                    .init("FETCHED FROM", \.crlURL, heading: "CRL URL").optional(), .init("LAST FETCH") { $0.crlFetch?.error.map(JSON.string) ?? $0.crlFetch?[\.succeededAt] }.shortened(to: .date).optional(priority: 1),
+                    .init("NAME", \.name), .init("TYPE", \.type).optional(), .init("RESTRICTED", \.restricted).optional(priority: 3), .init("PROJECTS", \.projects).optional(priority: 2),
+                    .init("CRL NUMBER") { $0.crl?[\.number] }.optional(), .init("REVOKED", heading: onTerminal("CRL ENTRIES")) { $0.crl?[\.entries] }.optional(priority: 1),
+                    .init("NEXT UPDATE") { $0.crl?[\.nextUpdate] }.shortened(to: .date).optional(priority: 1), .init("OVERDUE", \.crlOverdue, heading: onTerminal("IF OVERDUE")).optional(priority: 1),
+                    .init("FETCHED FROM", \.crlURL, heading: "CRL URL").optional(), .init("LAST FETCH") { $0.crlFetch?.error.map(JSON.string) ?? $0.crlFetch?[\.succeededAt] }.shortened(to: .date).optional(),
+                    .init("STATUS", \.status), .init("CRL", \.crlStatus), .init("ACCEPTED UNTIL", \.acceptedUntil).shortened(to: .date),
                 ])
+            guard connection.format == .table else { return }
+            for authority in authorities {
+                for problem in authority.problems ?? [] {
+                    Terminal.error(Table.printable("WARNING: CA \"\(authority.name)\": \(problem.detail)."))
+                }
+            }
         }
     }
 
@@ -39,10 +54,11 @@ extension AuthorityCommand {
         @Option(help: "Display name. Default: the certificate's common name.") var name: String?
         @Option(help: "Access type of the CA's clients: client, or metrics (can only read metrics).") var type = "client"
         @Option(help: "Free-text description.") var description: String?
-        @Option(help: "What to do when the CA's CRL is missing or past its nextUpdate time: refuse (reject the CA's certificates) or warn.") var crlOverdue = "refuse"
+        @Option(help: AuthorityCommand.overdueHelp) var crlOverdue = "refuse"
         @OptionGroup var source: ListSource
         @OptionGroup var conditions: TrustConditions
         @OptionGroup var existing: IfNotExists
+        @OptionGroup var change: AuthorityChangeOptions
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
@@ -58,8 +74,7 @@ extension AuthorityCommand {
                 try await ExistingResources(remote: remote).entry(in: "authorities", pem: body.certificate)
             }
             if exists { return }
-            let answer = try await remote.post("/1.0/authorities", body.object)
-            if let warning = try? answer.decoded(as: AuthorityWarningFields.self).warning { Terminal.error("WARNING: \(Table.printable(warning))") }
+            change.report(try await remote.postLong(try await change.target("/1.0/authorities", waits: false, at: remote), body.object))
         }
     }
 
@@ -70,9 +85,10 @@ extension AuthorityCommand {
         @Argument(help: "Name, fingerprint or fingerprint prefix of the CA.", completion: Completion.names("authorities")) var fingerprint: String
         @Option(help: "New name.") var name: String?
         @Option(help: "New description.") var description: String?
-        @Option(help: "What to do when the CA's CRL is missing or past its nextUpdate time: refuse (reject the CA's certificates) or warn.") var crlOverdue: String?
+        @Option(help: AuthorityCommand.overdueHelp) var crlOverdue: String?
         @OptionGroup var source: ListSource
         @OptionGroup var conditions: TrustConditions
+        @OptionGroup var change: AuthorityChangeOptions
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
@@ -89,13 +105,13 @@ extension AuthorityCommand {
             let remote = try connection.remote()
             let target = try await AuthorityArgument.target(fingerprint, remote)
             if conditions.projects != nil { conditions.warnIfUnrestricted(isRestricted: try await remote.get(target, as: AuthorityFields.self).restricted) }
-            try await remote.confirm(.patch, target, body.object)
+            change.report(try await remote.call(.patch, try await change.target(target, at: remote), body: body.object, timeout: Remote.uploadTimeout))
         }
     }
 
     /// From where, and how often, the leader fetches the CRL.
     struct ListSource: ParsableArguments {
-        @Option(help: "URL from which the leader fetches the CRL (http://HOST[:PORT]/PATH). An empty value turns fetching off.") var crlUrl: String?
+        @Option(help: "URL from which the leader fetches the CRL (http://HOST[:PORT]/PATH). The command tries it immediately. An empty value turns fetching off.") var crlUrl: String?
         @Option(help: "Interval between CRL fetches, in seconds or with a unit (10s to 7d). Default: 1h.") var crlRefresh: String?
 
         func refreshSeconds() throws(CommandFailure) -> Int64? {
@@ -116,15 +132,17 @@ extension AuthorityCommand {
 
     struct Remove: Verb {
         static let configuration = CommandConfiguration(
-            abstract: "Stop trusting a CA and delete its CRL.",
-            discussion: "Certificates from this CA that have their own entry in the trust store keep that entry.")
+            abstract: "Stop trusting a CA certificate.",
+            discussion: "If the CA was renewed with the same key, its other certificate takes over the CRL and its URL. Certificates in the CRL stay revoked. Certificates from this CA that have their own entry in the trust store keep that entry.")
         @Argument(help: "Name, fingerprint or fingerprint prefix of the CA.", completion: Completion.names("authorities")) var fingerprint: String
         @Flag(help: "Remove the CA even if its clients would then get more access through another trusted CA.") var force = false
+        @OptionGroup var change: AuthorityChangeOptions
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
             let remote = try connection.remote()
-            try await remote.confirm(.delete, try await AuthorityArgument.target(fingerprint, remote) + (force ? "?force=true" : ""))
+            let target = try await AuthorityArgument.target(fingerprint, remote) + (force ? "?force=true" : "")
+            change.report(try await remote.delete(try await change.target(target, at: remote)))
         }
     }
 
@@ -133,6 +151,7 @@ extension AuthorityCommand {
             commandName: "import-crl", abstract: "Import the CRL of a trusted CA. Every member enforces it.")
         @Argument(help: "Name, fingerprint or fingerprint prefix of the CA.", completion: Completion.names("authorities")) var fingerprint: String
         @Argument(help: "CRL file, in DER or PEM format.", completion: .file()) var file: String
+        @OptionGroup var change: AuthorityChangeOptions
         @OptionGroup var connection: ConnectionOptions
 
         static let bytesMax = 64 << 20
@@ -140,9 +159,8 @@ extension AuthorityCommand {
         func perform() async throws(CommandFailure) {
             let bytes = try FileArgument.read(file, bytesMax: Self.bytesMax)
             let remote = try connection.remote()
-            let answer = try await remote.put(
-                Remote.waitingEverywhere(try await AuthorityArgument.target(fingerprint, remote) + "/crl"), bytes, contentType: "application/pkix-crl")
-            connection.format.show(answer.reportingEffect())
+            let target = try await change.target(try await AuthorityArgument.listTarget(fingerprint, remote), at: remote)
+            connection.format.show(change.report(try await remote.put(target, bytes, contentType: "application/pkix-crl")))
         }
     }
 
@@ -151,12 +169,13 @@ extension AuthorityCommand {
             commandName: "fetch-crl", abstract: "Fetch the CRL of a trusted CA from its URL now and import it.",
             discussion: "The member that you connect to downloads the CRL.")
         @Argument(help: "Name, fingerprint or fingerprint prefix of the CA.", completion: Completion.names("authorities")) var fingerprint: String
+        @OptionGroup var change: AuthorityChangeOptions
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
             let remote = try connection.remote()
-            let target = Remote.waitingEverywhere(try await AuthorityArgument.target(fingerprint, remote) + "/crl/fetch")
-            connection.format.show(try await remote.postLong(target).reportingEffect())
+            let target = try await change.target(try await AuthorityArgument.listTarget(fingerprint, remote) + "/fetch", at: remote)
+            connection.format.show(change.report(try await remote.postLong(target)))
         }
     }
 }

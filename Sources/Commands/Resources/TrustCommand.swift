@@ -41,9 +41,9 @@ extension TrustCommand {
                     .init("TYPE", \.type).optional(priority: 1), .init("NAME", \.name),
                     .init("RESTRICTED", \.restricted),
                     .init("PROJECTS", \.projects).optional(priority: 1),
-                    .init("DESCRIPTION", \.description).optional(), .init("REVOKED", \.revoked),
+                    .init("DESCRIPTION", \.description).optional(), .init("REVOKED", \.revoked).optional(),
                     .lastUse().optional(priority: 2),
-                    .init("EXPIRES", Self.expiry).shortened(to: .date),
+                    .init("EXPIRES", Self.expiry).shortened(to: .date), .init("STATUS", \.status),
                 ])
         }
 
