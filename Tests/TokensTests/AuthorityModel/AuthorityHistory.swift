@@ -1,0 +1,260 @@
+import Crypto
+import HashTreeCollections
+import Notation
+import Tokens
+import TrustStore
+
+/// A random history of two roots and two issuing CAs. Each step changes the oracle and the cluster together.
+struct AuthorityHistory {
+    /// What the operator was told about a step.
+    enum Announcement {
+        /// The warnings of a command, which its dry run also has.
+        case warnings([String])
+        /// The plan of a revocation.
+        case plans([RevocationPlan])
+        /// The CAs about which the doctor warned before time passed.
+        case doctor(Set<Int>)
+    }
+
+    static let day: Int64 = 86_400
+    private static let start: Int64 = 1_800_000_000
+    /// The doctor must warn at least this long before clients are rejected.
+    private static let noticeSeconds: Int64 = 600
+
+    private(set) var oracle: AuthorityOracle
+    private(set) var cluster: AuthorityCluster
+    /// By serial number.
+    private(set) var encoded: [Int: Certificate] = [:]
+    private(set) var clientKey: ModelSigner
+    /// For each CA, a client that is never revoked and never expires.
+    private(set) var probes: [Certificate] = []
+    /// The serial number of the CA certificate whose CRL the last step fetched, and the result.
+    private(set) var lastFetch: (serial: Int, hasFailed: Bool)?
+    private(set) var log: [String] = []
+
+    private let signers: [ModelSigner]
+    private let usesPartitions: Bool
+    private var published: [AuthorityOracle.List] = []
+    private var random: SplitMix64
+
+    init(seed: UInt64) throws {
+        random = SplitMix64(seed: seed)
+        usesPartitions = seed % 4 == 1
+        oracle = AuthorityOracle(isUpgraded: seed % 3 != 0, now: Self.start)
+        cluster = try AuthorityCluster(now: Self.start, featureLevel: oracle.isUpgraded ? 7 : 6)
+        signers = try (0..<AuthorityOracle.authorityCount).map { try ModelSigner("ca\($0)", seed: seed) }
+        clientKey = try ModelSigner("client")
+        for authority in signers.indices {
+            let isRoot = authority < AuthorityOracle.rootCount
+            let position = try certify(authority, by: isRoot ? authority : 0)
+            if chance(75) { trust(position) }
+            probes.append(try encode(clientKey, by: authority, until: Self.start + 8_000 * Self.day).certificate)
+            for _ in 0..<3 { try addClient(of: authority, sending: isRoot ? nil : position) }
+            enter(oracle.clients.count - 1)
+        }
+    }
+
+    mutating func step() throws -> Announcement {
+        lastFetch = nil
+        let before = cluster.view
+        let any = pick(oracle.certificates.indices)
+        let trusted = oracle.certificates.indices.filter { oracle.certificates[$0].isTrusted }
+        switch (pick(0..<100), trusted.randomElement(using: &random)) {
+        case (0..<8, _), (_, nil): trust(any)
+        case (8..<17, _): trust(try certify(oracle.certificates[any].subject, by: oracle.certificates[any].issuer))
+        case (17..<23, _): trust(try certify(pick(signers.indices), by: pick(0..<AuthorityOracle.rootCount)))
+        case (23..<35, let position?): remove(position)
+        case (35..<62, let position?): try importList(under: position)
+        case (62..<72, let position?): try fetch(under: position)
+        case (72..<78, let position?): togglePolicy(position)
+        case (78..<80, let position?): return .plans(revokeAuthority(position))
+        case (80..<82, _): return .plans(revokeClient())
+        case (82..<84, _): enter(pick(oracle.clients.indices))
+        case (84..<88, _) where !oracle.isUpgraded: return upgrade()
+        default: return passTime()
+        }
+        return .warnings(cluster.warnings(since: before))
+    }
+
+    func certificate(_ serial: Int) -> Certificate {
+        guard let certificate = encoded[serial] else {
+            preconditionFailure("no certificate has the serial number \(serial)")
+        }
+        return certificate
+    }
+
+    private mutating func pick<Values: Collection>(_ values: Values) -> Values.Element {
+        Array(values)[Int.random(in: 0..<values.count, using: &random)]
+    }
+
+    private mutating func chance(_ percent: Int) -> Bool { pick(0..<100) < percent }
+
+    // MARK: The CAs
+
+    private mutating func encode(_ subject: ModelSigner, by issuer: Int, until end: Int64, partition: Int? = nil) throws
+        -> (serial: Int, certificate: Certificate)
+    {
+        let serial = encoded.count + 1
+        encoded[serial] = try signers[issuer].issue(
+            to: subject, serial: serial, validity: oracle.now...end, isAuthority: subject.name != clientKey.name,
+            partition: partition)
+        return (serial, certificate(serial))
+    }
+
+    /// Issues, renews or cross-signs a CA certificate, and returns its position.
+    private mutating func certify(_ subject: Int, by issuer: Int) throws -> Int {
+        let end = oracle.now + pick([2, 10, 40, 400, 400]) * Self.day + pick(0..<20) * 3_600
+        let serial = try encode(signers[subject], by: issuer, until: end).serial
+        oracle.certificates.append(.init(serial: serial, subject: subject, issuer: issuer, expiresAt: end))
+        log.append("ca\(issuer) issues ca\(subject)-\(serial) until \(end - Self.start)")
+        return oracle.certificates.count - 1
+    }
+
+    private mutating func addClient(of issuer: Int, sending sent: Int?) throws {
+        let end = oracle.now + pick([20, 3_000, 3_000, 3_000]) * Self.day
+        let partition = usesPartitions ? pick([1, 2]) : nil
+        let serial = try encode(clientKey, by: issuer, until: end, partition: partition).serial
+        oracle.clients.append(.init(serial: serial, issuer: issuer, expiresAt: end, partition: partition, sent: sent))
+    }
+
+    /// The CA may revoke a certificate, put one on hold or release a hold. It then signs a CRL.
+    private mutating func publish(by issuer: Int) -> AuthorityOracle.List {
+        let selfSigned = oracle.certificates.filter { $0.subject == $0.issuer }.map(\.serial)
+        let own = oracle.serials(of: issuer, partition: nil).subtracting(selfSigned).sorted()
+        switch pick(0..<10) {
+        case 0..<2: oracle.revoked.insert(pick(own))
+        case 2..<6: oracle.onHold.insert(pick(own))
+        case 6..<9: oracle.onHold.subtract(own)
+        default: break
+        }
+        let partition = usesPartitions ? pick([nil, 1, 2]) : nil
+        let covered = oracle.serials(of: issuer, partition: partition)
+        let list = AuthorityOracle.List(
+            issuer: issuer, number: published.count + 1,
+            validity: oracle.now...oracle.now + pick([4, 24, 168, 4_320]) * 3_600,
+            partition: partition, revoked: oracle.revoked.intersection(covered),
+            onHold: oracle.onHold.intersection(covered).subtracting(oracle.revoked))
+        published.append(list)
+        return list
+    }
+
+    // MARK: The operator
+
+    private mutating func trust(_ position: Int) {
+        let facts = oracle.certificates[position]
+        guard !facts.isTrusted, oracle.now < facts.expiresAt else { return }
+        let refuses = chance(70)
+        log.append("add \(facts.name), refuses: \(refuses)")
+        cluster.trust(certificate(facts.serial), as: facts.name, overdue: refuses ? .refuse : .warn)
+        oracle.certificates[position].isTrusted = true
+        oracle.certificates[position].refuses = refuses
+    }
+
+    private mutating func togglePolicy(_ position: Int) {
+        oracle.certificates[position].refuses.toggle()
+        let facts = oracle.certificates[position]
+        log.append("edit \(facts.name), refuses: \(facts.refuses)")
+        cluster.apply(
+            ChangeAuthority(
+                fingerprint: certificate(facts.serial).fingerprint, overdue: facts.refuses ? .refuse : .warn))
+    }
+
+    private mutating func remove(_ position: Int) {
+        let facts = oracle.certificates[position]
+        let isForced = oracle.isUpgraded && chance(30)
+        guard cluster.remove(certificate(facts.serial), isForced: isForced) else { return }
+        log.append("remove \(facts.name), forced: \(isForced)")
+        for (index, client) in oracle.clients.enumerated() where client.hasEntry {
+            let ancestors = oracle.ancestors(of: client.issuer)
+            let chain = [client.serial] + oracle.certificates.filter { ancestors.contains($0.subject) }.map(\.serial)
+            let isSuspected = ancestors.contains { !oracle.knowledge[$0].suspected.isDisjoint(with: chain) }
+            if isSuspected, ancestors.contains(facts.subject) { oracle.clients[index].mayStayRevoked = true }
+        }
+        oracle.certificates[position].isTrusted = false
+        guard oracle.trusted(facts.subject).isEmpty else { return }
+        // Members of earlier releases cannot retain the revocations of a CA that is no longer trusted.
+        if !oracle.isUpgraded { oracle.knowledge[facts.subject] = .init() }
+        oracle.knowledge[facts.subject].lastList = nil
+        oracle.knowledge[facts.subject].hadURL = false
+        oracle.knowledge[facts.subject].awaitsList = false
+    }
+
+    /// Sometimes the operator imports an outdated file.
+    @discardableResult private mutating func importList(under position: Int) throws -> Bool {
+        let facts = oracle.certificates[position]
+        let earlier = published.filter { $0.issuer == facts.subject && oracle.now < $0.validity.upperBound }
+        let list = !earlier.isEmpty && chance(15) ? pick(earlier) : publish(by: facts.subject)
+        let bytes = try signers[list.issuer].list(
+            number: list.number, validity: list.validity, revoked: list.revoked, onHold: list.onHold,
+            partition: list.partition)
+        let isImported = try cluster.importList(bytes, of: certificate(facts.serial))
+        log.append("import under \(facts.name): \(list), accepted: \(isImported)")
+        if isImported { oracle.learn(list) }
+        return isImported
+    }
+
+    /// Sets a new URL, from which the fetch may fail.
+    private mutating func fetch(under position: Int) throws {
+        let facts = oracle.certificates[position]
+        let certificate = certificate(facts.serial)
+        log.append("set the URL of \(facts.name)")
+        cluster.apply(ChangeAuthority(fingerprint: certificate.fingerprint, listURL: "http://ca.example/\(log.count)"))
+        oracle.knowledge[facts.subject].hadURL = true
+        oracle.knowledge[facts.subject].awaitsList =
+            oracle.isUpgraded && oracle.knowledge[facts.subject].lastList == nil
+        _ = publish(by: facts.subject)
+        let hasFailed = try chance(50) || !importList(under: position)
+        cluster.noteFetch(of: certificate, error: hasFailed ? "the server returned status 404" : nil)
+        lastFetch = (facts.serial, hasFailed)
+    }
+
+    /// An operator who trusts a certificate without its CA does not ask for that CA's revocations.
+    private mutating func enter(_ index: Int) {
+        let client = oracle.clients[index]
+        guard !client.hasEntry, !oracle.trusted(client.issuer).isEmpty else { return }
+        let certificate = certificate(client.serial)
+        log.append("add an entry for \(client.name)")
+        let entry = NewCertificate(
+            fingerprint: certificate.fingerprint, certificate: certificate.der, type: .client, name: client.name)
+        oracle.clients[index].hasEntry = cluster.apply(entry) != nil
+    }
+
+    private mutating func revokeAuthority(_ position: Int) -> [RevocationPlan] {
+        let facts = oracle.certificates[position]
+        log.append("revoke \(facts.name)")
+        oracle.certificates[position].isRevokedByOperator = true
+        return cluster.revoke(chance(50) ? facts.name : certificate(facts.serial).fingerprint)
+    }
+
+    /// Prefers a client that is on hold, because the revocation must outlast the hold.
+    private mutating func revokeClient() -> [RevocationPlan] {
+        let held = oracle.clients.firstIndex { $0.hasEntry && oracle.onHold.contains($0.serial) }
+        let index = held ?? pick(oracle.clients.indices)
+        let client = oracle.clients[index]
+        log.append("revoke \(client.name)")
+        oracle.clients[index].isRevokedByOperator = true
+        return cluster.revoke(client.hasEntry ? client.name : certificate(client.serial).fingerprint)
+    }
+
+    /// An upgrade announces nothing, so it must reject no client.
+    private mutating func upgrade() -> Announcement {
+        log.append("upgrade")
+        cluster.apply(RaiseFeatureLevel(7))
+        oracle.isUpgraded = true
+        return .warnings([])
+    }
+
+    /// Advances just beyond the next time at which a CA certificate expires or a CRL is due.
+    private mutating func passTime() -> Announcement {
+        let times = oracle.certificates.map(\.expiresAt) + published.map(\.validity.upperBound)
+        let next = times.filter { $0 > oracle.now }.min() ?? oracle.now + Self.day
+        cluster.history.now = max(oracle.now, next - Self.noticeSeconds)
+        let reported = oracle.certificates.filter { facts in
+            cluster.status(of: certificate(facts.serial))?.problems.contains { $0.kind != .fetchFailed } ?? false
+        }
+        oracle.now = next + 1
+        cluster.history.now = oracle.now
+        log.append("the time is \(oracle.now - Self.start)")
+        return .doctor(Set(reported.map(\.subject)))
+    }
+}

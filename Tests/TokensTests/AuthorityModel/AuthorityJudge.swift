@@ -1,0 +1,226 @@
+import Crypto
+import HashTreeCollections
+import JOSE
+import Notation
+import Tokens
+import TrustStore
+
+/// Checks three rules after each step of an `AuthorityHistory`.
+///
+/// 1. A certificate that its CA revoked stays rejected, until that CA says otherwise.
+/// 2. No valid client stops working, unless the command or the doctor said so beforehand.
+/// 3. Every list, plan, explanation and finding agrees with the verdict, on every member.
+struct AuthorityJudge {
+    enum Way {
+        case tls, proxy
+        /// A JWT that the cluster issued to the client, and one that the client signed.
+        case issuedToken, signedToken
+    }
+
+    private struct Attempt: Hashable {
+        let client: Int
+        let way: Way
+    }
+
+    static let stepCount = 32
+    private static let restartInterval = 8
+
+    private(set) var history: AuthorityHistory
+    /// The first violation of each rule.
+    private(set) var violations: [Int: String] = [:]
+    private(set) var counts: [String: Int] = [:]
+    private var accepted: Set<Attempt> = []
+    /// For each CA, the last `acceptedUntil` that was checked.
+    private var checkedEnds: [Int: Int64] = [:]
+    private let paths = PathCache()
+
+    private var oracle: AuthorityOracle { history.oracle }
+    private var view: TokenView { history.cluster.view }
+
+    init(seed: UInt64) throws {
+        history = try AuthorityHistory(seed: seed)
+        try check(step: 0, after: .warnings([]))
+        for step in 1...Self.stepCount { try check(step: step, after: try history.step()) }
+    }
+
+    private mutating func require(_ condition: Bool, rule: Int, _ problem: @autoclosure () -> String) {
+        guard !condition, violations[rule] == nil else { return }
+        violations[rule] = "rule \(rule): \(problem())\n" + history.log.joined(separator: "\n")
+    }
+
+    /// Tokens and explanations cost many signatures. They are checked when a verdict changes, and for one more client.
+    private mutating func check(step: Int, after announcement: AuthorityHistory.Announcement) throws {
+        let member = step % Self.restartInterval == 0 ? try history.cluster.restartedView() : view
+        for (position, client) in oracle.clients.enumerated() {
+            let before = accepted
+            for way in [Way.tls, .proxy] { try checkVerdict(on: client, way, after: announcement) }
+            if client.hasEntry { checkLists(of: client, on: member, after: announcement) }
+            guard accepted != before || position == step % oracle.clients.count else { continue }
+            try checkOtherWays(of: client, on: member)
+        }
+        for facts in oracle.certificates where facts.isTrusted { checkStatus(of: facts, on: member) }
+    }
+
+    // MARK: Rules 1 and 2
+
+    private mutating func checkVerdict(
+        on client: AuthorityOracle.Client, _ way: Way, after announcement: AuthorityHistory.Announcement
+    ) throws {
+        let attempt = Attempt(client: client.serial, way: way)
+        let isAccepted = try accepts(client, way)
+        counts[isAccepted ? "accepted" : "rejected", default: 0] += 1
+        if let cause = oracle.revocation(of: client, sendsChain: way == .tls) {
+            counts["revoked", default: 0] += 1
+            require(!isAccepted, rule: 1, "\(client) is accepted by \(way), although \(cause)")
+        }
+        require(
+            isAccepted || !oracle.mustAccept(client), rule: 2, "\(client) has a sound chain, but is rejected by \(way)")
+        if !isAccepted, accepted.contains(attempt), oracle.isValid(client), !dependsOnOwnIntermediate(client, way) {
+            counts["stopped", default: 0] += 1
+            require(
+                isAnnounced(client, way, in: announcement), rule: 2,
+                "\(client) stopped working by \(way) after \(announcement)")
+        }
+        if isAccepted { accepted.insert(attempt) } else { accepted.remove(attempt) }
+    }
+
+    /// Whether the client sends an intermediate that is no longer valid, and of which the cluster has no record.
+    private func dependsOnOwnIntermediate(_ client: AuthorityOracle.Client, _ way: Way) -> Bool {
+        guard way == .tls, !client.hasEntry, let sent = client.sent.map({ oracle.certificates[$0] }), !sent.isTrusted
+        else { return false }
+        return oracle.now >= sent.expiresAt || oracle.knowledge[sent.issuer].suspected.contains(sent.serial)
+    }
+
+    private func isAnnounced(
+        _ client: AuthorityOracle.Client, _ way: Way, in announcement: AuthorityHistory.Announcement
+    ) -> Bool {
+        var names = client.hasEntry ? ["\"\(client.name)\"", " more are"] : ["CA \"ca\(client.issuer)-"]
+        if way == .tls, !client.hasEntry, let sent = client.sent {
+            names.append("CA \"ca\(oracle.certificates[sent].issuer)-")
+        }
+        switch announcement {
+        case .warnings(let warnings):
+            let subjects = warnings.filter { $0.contains(" rejected") }.map { $0.prefix { $0 != ":" } }
+            return subjects.contains { subject in names.contains { subject.contains($0) } }
+        case .plans(let plans):
+            let lines = plans.flatMap { $0.stops.map(\.summary) + $0.warnings }
+            return lines.contains { line in names.contains { line.contains($0) } }
+        case .doctor(let authorities):
+            return !authorities.isDisjoint(with: oracle.ancestors(of: client.issuer))
+        }
+    }
+
+    private func chain(of client: AuthorityOracle.Client) -> [Certificate] {
+        client.sent.map { [history.certificate(oracle.certificates[$0].serial)] } ?? []
+    }
+
+    private func accepts(_ client: AuthorityOracle.Client, _ way: Way) throws -> Bool {
+        let certificate = history.certificate(client.serial)
+        let token: String
+        switch way {
+        case .tls: return view.refusal(of: certificate, sent: chain(of: client), at: oracle.now, paths: paths) == nil
+        case .proxy: return view.refusal(of: certificate, at: oracle.now, paths: paths) == nil
+        case .issuedToken:
+            // A member issues no token to an expired certificate.
+            guard oracle.now < client.expiresAt else { return false }
+            let id = JSON.string(certificate.fingerprint)
+            var claims: JSONObject = [
+                "iss": "https://credence.test", "sub": id, "client_id": id, "jti": "model", "iat": .integer(oracle.now),
+                "exp": .integer(oracle.now + 60),
+            ]
+            if !client.hasEntry {
+                claims["client_certificate"] = AuthorityClient.claim(certificate, sent: [], in: view)
+            }
+            let header: JSON = ["alg": "ES256", "kid": .string(view.state.signingKeys.keys.joined())]
+            token = try jwt(header, .object(claims), key: history.cluster.signingKey, .ecdsaP256SHA256)
+        case .signedToken:
+            token = try jwt(
+                ["alg": "EdDSA"], ["sub": .string(certificate.fingerprint)], key: history.clientKey.key, .ed25519)
+        }
+        guard case .accepted = verdict(Array(token.utf8), view, now: oracle.now) else { return false }
+        return true
+    }
+
+    /// The cluster's own minter would refuse to issue a token that members reject.
+    private func jwt(_ header: JSON, _ claims: JSON, key: PrivateKey, _ algorithm: SignatureAlgorithm) throws -> String
+    {
+        let signed = Base64URL.encode(header.encoded()) + "." + Base64URL.encode(claims.encoded())
+        return signed + "." + Base64URL.encode(try key.sign(Array(signed.utf8), algorithm: algorithm))
+    }
+
+    // MARK: Rule 3
+
+    private func isAccepted(_ client: AuthorityOracle.Client, by way: Way) -> Bool {
+        accepted.contains(Attempt(client: client.serial, way: way))
+    }
+
+    private mutating func checkOtherWays(of client: AuthorityOracle.Client, on member: TokenView) throws {
+        let certificate = history.certificate(client.serial)
+        let explanation = CertificateExplainer.explain(
+            certificate, sent: chain(of: client), in: member, now: oracle.now)
+        let passes = !explanation.steps.contains { $0.outcome == .fail }
+        require(
+            passes == isAccepted(client, by: .tls) && passes == (explanation.reason == nil), rule: 3,
+            "\(client) has \(explanation)")
+        for way in client.hasEntry ? [Way.issuedToken, .signedToken] : [.issuedToken] {
+            counts["tokens", default: 0] += 1
+            require(
+                try accepts(client, way) == isAccepted(client, by: .proxy), rule: 3,
+                "\(client) has another verdict by \(way)")
+        }
+    }
+
+    private mutating func checkLists(
+        of client: AuthorityOracle.Client, on member: TokenView, after announcement: AuthorityHistory.Announcement
+    ) {
+        let certificate = history.certificate(client.serial)
+        let isAccepted = isAccepted(client, by: .tls)
+        let item = AccessGraph(of: .holder(client.name), in: member, at: oracle.now).items.first
+        require(
+            (item?.standing == .works) == isAccepted, rule: 3,
+            "\(client) is listed as \(String(describing: item?.standing))")
+        guard case .plans(let plans) = announcement, isAccepted else { return }
+        for plan in plans {
+            require(
+                !plan.stops.contains { $0.id == certificate.fingerprint }, rule: 3,
+                "the plan stops \(client), which works")
+            let issuers = oracle.trusted(client.issuer).map { history.certificate($0.serial).fingerprint }
+            guard issuers.contains(plan.stops.first?.id ?? "") else { continue }
+            require(
+                plan.stillWorks.contains { $0.id == certificate.fingerprint }, rule: 3,
+                "the plan omits \(client), which works")
+        }
+    }
+
+    private mutating func checkStatus(of facts: AuthorityOracle.AuthorityCertificate, on member: TokenView) {
+        guard let status = history.cluster.status(of: history.certificate(facts.serial), in: member) else {
+            return require(false, rule: 3, "\(facts.name) is not listed")
+        }
+        let probe = history.probes[facts.subject]
+        let isAccepted = view.refusal(of: probe, at: oracle.now, paths: paths) == nil
+        let problem = "\(facts.name) accepts clients: \(isAccepted), but is \(status.standing) with \(status.problems)"
+        require(status.acceptsClients == isAccepted, rule: 3, problem)
+        require(isAccepted || status.standing != .works, rule: 3, problem)
+        require(
+            status.problems.contains { $0.detail.hasPrefix("its clients are rejected") } != isAccepted, rule: 3, problem
+        )
+        require((status.acceptedUntil != nil) == isAccepted, rule: 3, problem)
+        if let until = status.acceptedUntil, checkedEnds.updateValue(until, forKey: facts.subject) != until {
+            let endsThen = view.refusal(of: probe, at: until - 1) == nil && view.refusal(of: probe, at: until) != nil
+            require(endsThen, rule: 3, "the clients of \(facts.name) are not accepted exactly until \(until)")
+        }
+        let known = oracle.knowledge[facts.subject]
+        require((status.list != nil) == (known.lastList != nil), rule: 3, "\(facts.name) has lost its CRL")
+        require((status.source != nil) == known.hadURL, rule: 3, "\(facts.name) has lost its CRL URL")
+        if known.hadURL, known.lastList == nil {
+            require(
+                status.problems.contains { $0.kind == .listMissing }, rule: 3,
+                "\(facts.name) lacks a CRL, but passes the doctor")
+        }
+        if let fetch = history.lastFetch, fetch.serial == facts.serial, oracle.isUpgraded {
+            require(
+                status.problems.contains { $0.kind == .fetchFailed } == fetch.hasFailed, rule: 3,
+                "the fetch of \(facts.name) is misreported")
+        }
+    }
+}

@@ -1,0 +1,23 @@
+import TestTraits
+import Testing
+
+@Suite("The lives of CAs, CRLs and certificates")
+struct AuthorityModelTests {
+    private func run(_ seeds: Range<UInt64>) throws {
+        var counts: [String: Int] = [:]
+        for seed in seeds {
+            let judge = try AuthorityJudge(seed: seed)
+            for violation in judge.violations.values { Issue.record("seed \(seed), \(violation)") }
+            counts.merge(judge.counts, uniquingKeysWith: +)
+        }
+        for situation in ["accepted", "rejected", "revoked", "stopped", "tokens"] {
+            #expect(counts[situation, default: 0] > 3 * seeds.count, "too few clients were \(situation)")
+        }
+    }
+
+    @Test("revocations last, lockouts are announced, and every display agrees with the verdict", .slow)
+    func someSeeds() throws { try run(0..<12) }
+
+    @Test("the three rules hold for 500 seeds", .long)
+    func manySeeds() throws { try run(0..<500) }
+}

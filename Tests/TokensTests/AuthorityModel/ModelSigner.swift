@@ -1,0 +1,90 @@
+import Crypto
+import Notation
+
+/// A key with a name, which encodes its own certificates and CRLs. Ed25519 makes them the same in every run of a seed.
+struct ModelSigner {
+    let name: String
+    let key: PrivateKey
+
+    init(_ name: String, seed: UInt64 = 0) throws {
+        self.name = name
+        let secret = SHA256.hash(Array("\(name) \(seed)".utf8))
+        key = try PrivateKey(pkcs8: SecretBytes(sequence(integer(0), ed25519, element(0x04, element(0x04, secret)))))
+    }
+
+    /// - Parameter partition: Selects the URL of a distribution point.
+    func issue(
+        to subject: ModelSigner, serial: Int, validity: ClosedRange<Int64>, isAuthority: Bool, partition: Int? = nil,
+        pathLength: Int? = nil
+    ) throws -> Certificate {
+        var extensions = field(14, element(0x04, subject.keyID)) + authorityKeyID
+        if isAuthority {
+            extensions += field(19, sequence(isTrue, pathLength.map(integer) ?? []), isCritical: true)
+            extensions += field(15, element(0x03, [1, 0x06]), isCritical: true)
+        }
+        if let partition { extensions += field(31, sequence(point(partition))) }
+        let content = sequence(
+            element(0xA0, integer(2)), integer(serial), ed25519, distinguishedName,
+            sequence(time(validity.lowerBound), time(validity.upperBound)), subject.distinguishedName,
+            subject.key.publicKey.spki, element(0xA3, sequence(extensions)))
+        return try Certificate(der: signed(content))
+    }
+
+    func list(
+        number: Int, validity: ClosedRange<Int64>, revoked: Set<Int> = [], onHold: Set<Int> = [], partition: Int? = nil
+    )
+        throws -> [UInt8]
+    {
+        let entries = revoked.union(onHold).sorted().flatMap { serial in
+            let reason: UInt8 = onHold.contains(serial) ? 6 : 1
+            return sequence(integer(serial), time(validity.lowerBound), sequence(field(21, element(0x0A, [reason]))))
+        }
+        var extensions = authorityKeyID + field(20, integer(number))
+        if let partition { extensions += field(28, point(partition), isCritical: true) }
+        return try signed(
+            sequence(
+                integer(1), ed25519, distinguishedName, time(validity.lowerBound), time(validity.upperBound),
+                entries.isEmpty ? [] : sequence(entries), element(0xA0, sequence(extensions))))
+    }
+
+    private var keyID: [UInt8] { Array(key.publicKey.spki.suffix(20)) }
+    private var authorityKeyID: [UInt8] { field(35, sequence(element(0x80, keyID))) }
+
+    private var distinguishedName: [UInt8] {
+        sequence(element(0x31, sequence(element(0x06, [0x55, 4, 3]), element(0x0C, Array(name.utf8)))))
+    }
+
+    private func signed(_ content: [UInt8]) throws -> [UInt8] {
+        sequence(content, ed25519, element(0x03, [0] + (try key.sign(content, algorithm: .ed25519))))
+    }
+}
+
+// MARK: DER, as RFC 5280 and RFC 8410 use it
+
+private let ed25519 = sequence(element(0x06, [0x2B, 0x65, 0x70]))
+private let isTrue = element(0x01, [0xFF])
+
+private func element(_ tag: UInt8, _ content: [UInt8]) -> [UInt8] {
+    if content.count < 0x80 { return [tag, UInt8(content.count)] + content }
+    if content.count < 0x100 { return [tag, 0x81, UInt8(content.count)] + content }
+    return [tag, 0x82, UInt8(content.count >> 8), UInt8(content.count & 0xFF)] + content
+}
+
+private func sequence(_ parts: [UInt8]...) -> [UInt8] { element(0x30, parts.reduce([], +)) }
+
+private func integer(_ value: Int) -> [UInt8] {
+    element(0x02, value < 0x80 ? [UInt8(value)] : [UInt8(value >> 8), UInt8(value & 0xFF)])
+}
+
+private func time(_ seconds: Int64) -> [UInt8] {
+    element(0x17, Array((RFC3339.text(seconds).filter(\.isNumber).dropFirst(2) + "Z").utf8))
+}
+
+/// The extension with the OID 2.5.29.`id`.
+private func field(_ id: UInt8, _ value: [UInt8], isCritical: Bool = false) -> [UInt8] {
+    sequence(element(0x06, [0x55, 0x1D, id]), isCritical ? isTrue : [], element(0x04, value))
+}
+
+private func point(_ partition: Int) -> [UInt8] {
+    sequence(element(0xA0, element(0xA0, element(0x86, Array("http://ca.example/\(partition).crl".utf8)))))
+}
