@@ -59,8 +59,8 @@ package struct AccessGraph: Sendable {
         let mayBeFingerprint = holder.kind == .certificate || (holder.kind == .owner && holder.way == .id)
         fingerprint = mayBeFingerprint ? FingerprintText.whole(holder.id) : nil
 
-        let isOwn: (AccessItem) -> Bool = holder.owns(in: view.state)
-        var otherItems: [AccessItem] = []
+        let isOwn: (StoredItem) -> Bool = holder.owns(in: view.state)
+        var otherItems: [StoredItem] = []
         for item in itemsToExamine(for: holder, isOwn: isOwn, in: view, at: now) {
             if isOwn(item) {
                 addOwn(view.judged(item, at: now), of: holder.id, since: since, in: view.state)
@@ -96,16 +96,16 @@ package struct AccessGraph: Sendable {
     // MARK: The holder's own credentials
 
     /// The holder's certificates, and every stored item that is neither a certificate nor a stored token.
-    private func itemsToExamine(for holder: Match, isOwn: (AccessItem) -> Bool, in view: TokenView, at now: Int64)
-        -> [AccessItem]
+    private func itemsToExamine(for holder: Match, isOwn: (StoredItem) -> Bool, in view: TokenView, at now: Int64)
+        -> [StoredItem]
     {
         // A leak can have thousands of tokens that are related to nothing else.
         let isUnrelatedToken = holder.token != nil && spellings.isEmpty
         if isUnrelatedToken { return [] }
 
         let certificates = CertificateItems(in: view, at: now)
-        let candidates: [AccessItem] = certificates.items(holder.candidates(among: certificates, in: view.state))
-        return candidates.filter(isOwn) + view.accessItems(at: now)
+        let candidates: [StoredItem] = certificates.items(holder.candidates(among: certificates, in: view.state))
+        return candidates.filter(isOwn) + view.accessItems
     }
 
     /// Adds one of the holder's own items. The principals under which it can issue credentials become sources.
@@ -130,7 +130,7 @@ package struct AccessGraph: Sendable {
     private mutating func foldLastKey(in state: TrustState) {
         guard let key: AccessItem = items.last else { return }
         let keyClass = KeyClass(
-            isMade: key.isMade, standing: key.standing, isVisible: Resolver.isVisible(key, to: roles, in: state))
+            isMade: key.isMade, standing: key.standing, isVisible: Resolver.isVisible(key.stored, to: roles, in: state))
         let listed: ListedKeys = listedKeys[keyClass] ?? ListedKeys()
         if listed.count < Self.listedKeysMax {
             listedKeys[keyClass] = ListedKeys(count: listed.count + 1, lastPosition: items.count - 1)
@@ -190,15 +190,16 @@ package struct AccessGraph: Sendable {
     ///
     /// - Parameter groups: one token of each group that can contain descendants.
     private mutating func addTracedKeys(
-        ofGroups groups: [NamedTokenRecord], except isOwn: (AccessItem) -> Bool, in view: TokenView, at now: Int64
+        ofGroups groups: [NamedTokenRecord], except isOwn: (StoredItem) -> Bool, in view: TokenView, at now: Int64
     ) {
         let state: TrustState = view.state
         let records = groups.map(state.tokens(withIssuerOf:)).joined()
         for record in records where record.apiKey != nil && covers(record.trace) {
-            var key: AccessItem = view.item(of: record)
-            guard !isOwn(key) else { continue }
+            let stored: StoredItem = view.item(of: record)
+            guard !isOwn(stored) else { continue }
+            var key: AccessItem = view.judged(stored, at: now)
             key.isMade = true
-            items.append(view.judged(key, at: now))
+            items.append(key)
             foldLastKey(in: state)
         }
     }

@@ -1,47 +1,27 @@
+internal import Crypto
+internal import HashTreeCollections
 internal import TrustStore
 
-/// A stored credential, or a stored source of trust such as a CA.
+/// A `StoredItem` with its standing. Only `TokenView.judged` creates one, so no list can show a placeholder.
+@dynamicMemberLookup
 package struct AccessItem: Sendable, Equatable {
-    package enum Kind: String, Sendable, CaseIterable {
-        case certificate, token
-        case oauthClient = "client"
-        case addToken = "add_token"
-        case joinToken = "join_token"
-        case authority, issuer
-        case importedKey = "imported_key"
-        case member, role
+    package typealias Kind = StoredItem.Kind
 
-        /// Other users' credentials depend on these kinds, so a revocation reports them and does not remove them.
-        package var isShared: Bool { [.authority, .issuer, .importedKey, .member, .role].contains(self) }
-    }
-
-    package let kind: Kind
-    /// The fingerprint, `jti` or ID that is used to revoke the item.
-    package let id: String
-    package let name: String
-    /// The subject of a token.
-    package var subject: String?
-    package var scopes: [String]?
-    package internal(set) var standing: CredentialStanding
-    package let createdAt: Int64
-    package let createdBy: String
-    let trace: IssuanceTrace
-    package var expiresAt: Int64?
+    let stored: StoredItem
+    package private(set) var standing: CredentialStanding
     /// True for a descendant of the holder, and false for one of the holder's own credentials.
-    package var isMade = false
+    package var isMade: Bool = false
     /// True for one of the holder's own credentials that the holder also issued.
     var isSelfIssued: Bool = false
-    /// True if its record was deleted. Other software accepts such a certificate until it is in the cluster's CRL.
-    package var isDeleted: Bool = false
-    /// The fingerprint of a deleted certificate before its first renewal.
-    var firstFingerprint: String?
-    /// True for a member that is a verifier.
-    var isVerifier: Bool = false
     /// More than 1 for an API key that also stands for similar keys, which were too many to list.
     package internal(set) var count: Int = 1
 
-    /// The name that a role's patterns are matched against.
-    var owner: String { subject ?? name }
+    fileprivate init(_ stored: StoredItem, standing: CredentialStanding) {
+        self.stored = stored
+        self.standing = standing
+    }
+
+    package subscript<Value>(dynamicMember path: KeyPath<StoredItem, Value>) -> Value { stored[keyPath: path] }
 
     package var afterRevocation: AccessItem {
         var item = self
@@ -53,4 +33,32 @@ package struct AccessItem: Sendable, Equatable {
 extension [AccessItem] {
     /// The number of credentials, including those that are not listed.
     package var total: Int64 { reduce(0) { $0 + Int64($1.count) } }
+}
+
+extension TokenView {
+    /// Adds the facts that are too expensive to compute for every item: its standing, and the expiry of a certificate.
+    func judged(_ item: StoredItem, at now: Int64) -> AccessItem {
+        var stored: StoredItem = item
+        if item.kind == .certificate, let record = state.certificates[item.id] {
+            stored.expiresAt = CertificateEnd.seconds(ofDER: record.certificate)
+        }
+        return AccessItem(stored, standing: standing(of: item, at: now) ?? .revoked)
+    }
+
+    /// Nil if the item has been deleted.
+    private func standing(of item: StoredItem, at now: Int64) -> CredentialStanding? {
+        switch item.kind {
+        case .token: return state.namedTokens[item.id].map { standing(of: $0, at: now) }
+        case .authority: return state.authorities[item.id].map { standing(of: $0, at: now) }
+        case .addToken: return state.addTokens[item.id].map { standing(of: $0, at: now) }
+        case .joinToken: return state.joinTokens[item.id].map { $0.expiresAt <= now ? .expired : .works }
+        case .oauthClient, .issuer, .importedKey, .member, .role: return item.isDeleted ? nil : .works
+        case .certificate:
+            if let record = state.certificates[item.id] { return standing(of: record, at: now) }
+            // Other software accepts a certificate of the cluster CA even without its entry.
+            guard let expiresAt: Int64 = item.expiresAt else { return nil }
+            if revocation(ofCertificate: item.id) != nil { return .revoked }
+            return now <= expiresAt ? .works : .expired
+        }
+    }
 }

@@ -92,7 +92,7 @@ package struct AccessRevocation: Sendable {
     /// The changes of the current round.
     func actions(for graph: AccessGraph, in view: TokenView) -> [Action] {
         let included: [AccessItem] = graph.items.filter {
-            includes($0) && Resolver.isVisible($0, to: roles, in: view.state)
+            includes($0) && Resolver.isVisible($0.stored, to: roles, in: view.state)
         }
         let remaining: [AccessItem] = included.filter { !$0.standing.hasEnded }
         guard isFirstRound || !remaining.isEmpty else { return [] }

@@ -7,22 +7,21 @@ struct CertificateItems: Sendable {
     private let view: TokenView
     private let now: Int64
     /// The deleted entries that could issue credentials, by fingerprint.
-    private var deletedEntries: [String: AccessItem] = [:]
+    private var deletedEntries: [String: StoredItem] = [:]
 
     init(in view: TokenView, at now: Int64) {
         self.view = view
         self.now = now
         for record in view.state.trustChanges where record.kind == .deletedCertificate {
-            deletedEntries[record.id] = AccessItem(deleted: .certificate, record)
+            deletedEntries[record.id] = StoredItem(deleted: .certificate, record)
         }
     }
 
-    var all: [AccessItem] {
+    var all: [StoredItem] {
         items(Set(view.state.certificates.keys).union(view.state.issuedCertificates.keys).union(deletedEntries.keys))
     }
 
-    /// The item of a trust store entry has the placeholder standing `works`. `TokenView.judged` computes the real one.
-    func items(_ fingerprints: Set<String>) -> [AccessItem] { fingerprints.compactMap(item) }
+    func items(_ fingerprints: Set<String>) -> [StoredItem] { fingerprints.compactMap(item) }
 
     /// Includes every certificate that the text identifies by a name or by a fingerprint.
     func candidates(for identifier: Identifier) -> Set<String> {
@@ -53,23 +52,21 @@ struct CertificateItems: Sendable {
     }
 
     /// Prefers the trust store entry, then the record of an issued certificate, and then that of a deleted entry.
-    private func item(_ fingerprint: String) -> AccessItem? {
+    private func item(_ fingerprint: String) -> StoredItem? {
         let state: TrustState = view.state
         if let record: TrustedCertificateRecord = state.certificates[fingerprint] {
-            return AccessItem(
-                kind: .certificate, id: record.fingerprint, name: record.name, standing: .works,
-                createdAt: record.createdAt, createdBy: record.createdBy, trace: record.trace)
+            return StoredItem(
+                kind: .certificate, id: record.fingerprint, name: record.name, createdAt: record.createdAt,
+                createdBy: record.createdBy, trace: record.trace)
         }
-        let deletedEntry: AccessItem? = deletedEntries[fingerprint]
+        let deletedEntry: StoredItem? = deletedEntries[fingerprint]
         guard let record: IssuedCertificateRecord = state.issuedCertificates[fingerprint],
             state.certificateEntry(everNamed: fingerprint) == nil
         else { return deletedEntry }
         // Its entry may still exist under a newer fingerprint.
         if record.isSuperseded, record.expiresAt < now { return deletedEntry }
-        var standing: CredentialStanding = now <= record.expiresAt ? .works : .expired
-        if view.revocation(ofCertificate: fingerprint) != nil { standing = .revoked }
-        return AccessItem(
-            kind: .certificate, id: fingerprint, name: record.subject, scopes: deletedEntry?.scopes, standing: standing,
+        return StoredItem(
+            kind: .certificate, id: fingerprint, name: record.subject, scopes: deletedEntry?.scopes,
             createdAt: record.issuedAt, createdBy: record.issuedBy, trace: record.trace, expiresAt: record.expiresAt,
             isDeleted: true, firstFingerprint: deletedEntry?.firstFingerprint)
     }

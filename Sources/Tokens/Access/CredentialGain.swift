@@ -20,7 +20,7 @@ package struct CredentialGain: Sendable {
         let certificates: [TrustedCertificateRecord] = Self.certificates(unrevokedFrom: before, to: after)
         let items = CertificateItems(in: after, at: now)
         for record in certificates {
-            guard let item: AccessItem = items.items([record.fingerprint]).first else { continue }
+            guard let item: StoredItem = items.items([record.fingerprint]).first else { continue }
             let isAdministrator: Bool = record.access == .administrator
             if add(after.judged(item, at: now), isAdministrator: isAdministrator) { certificateCount += 1 }
         }

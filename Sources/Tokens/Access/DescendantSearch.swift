@@ -7,7 +7,7 @@ internal import TrustStore
 /// that it has reached are the *sources*, which are keyed by digest.
 struct DescendantSearch {
     struct Candidate {
-        let item: AccessItem
+        let item: StoredItem
         /// The digest of the item's creator. It is set only if the item's trace is empty or may be incomplete.
         let untracedCreator: String?
     }
@@ -30,7 +30,7 @@ struct DescendantSearch {
     private let view: TokenView
     private let certificates: CertificateItems
     /// The holder's own items are never candidates.
-    private let isOwn: (AccessItem) -> Bool
+    private let isOwn: (StoredItem) -> Bool
     /// Items that were created up to this second can lack a trace. It is -1 if the cluster has always had traces.
     private let untracedUntil: Int64
 
@@ -44,7 +44,7 @@ struct DescendantSearch {
     private var expiredTokenLifetimes: [String: [ClosedRange<Int64>]] = [:]
 
     /// - Parameter items: the first candidates. They include no stored tokens and no certificates.
-    init(among items: [AccessItem], except isOwn: @escaping (AccessItem) -> Bool, in view: TokenView, at now: Int64) {
+    init(among items: [StoredItem], except isOwn: @escaping (StoredItem) -> Bool, in view: TokenView, at now: Int64) {
         self.view = view
         self.isOwn = isOwn
         certificates = CertificateItems(in: view, at: now)
@@ -118,12 +118,12 @@ struct DescendantSearch {
         unreachedCertificateTraces.removeSubrange(firstReached...)
     }
 
-    private mutating func addCandidates(_ items: [AccessItem]) {
+    private mutating func addCandidates(_ items: [StoredItem]) {
         let newCandidates: [Candidate] = items.filter { !isOwn($0) }.map(candidate)
         candidates += newCandidates
     }
 
-    private func candidate(_ item: AccessItem) -> Candidate {
+    private func candidate(_ item: StoredItem) -> Candidate {
         let isUntraced = item.trace.isEmpty || item.createdAt <= untracedUntil
         return Candidate(item: item, untracedCreator: isUntraced ? Principal.digest(of: item.createdBy) : nil)
     }

@@ -76,7 +76,8 @@ struct Exposure {
 
     /// The enrollment tokens and join tokens that have not ended, and whose secrets the holder could read.
     private var openTokens: [PlanEntry] {
-        view.accessItems(at: now)
+        view.accessItems.filter { !$0.kind.isShared }
+            .map { view.judged($0, at: now) }
             .filter(isReadableOpenToken)
             .sorted { $0.id < $1.id }
             .map { PlanEntry($0, note: ", which the owner may have read") }

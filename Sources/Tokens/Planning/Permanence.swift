@@ -30,7 +30,7 @@ struct Permanence {
     func applies(to item: AccessItem) -> Bool {
         if isTotal || endedIDs.contains(item.id) { return true }
         guard item.kind == .token, let viewAfterUndo else { return false }
-        return viewAfterUndo.judged(item, at: now).standing.hasEnded
+        return viewAfterUndo.judged(item.stored, at: now).standing.hasEnded
     }
 
     /// - Parameter kind: The kind of an entry that stands for credentials which are not stored.

@@ -23,7 +23,9 @@ package struct RevocationPlan: Sendable {
         let holder: Match = revocation.holder
         let graph: AccessGraph = revocation.graph(in: view, at: now)
         self.graph = graph
-        func isVisible(_ item: AccessItem) -> Bool { Resolver.isVisible(item, to: revocation.roles, in: view.state) }
+        func isVisible(_ item: AccessItem) -> Bool {
+            Resolver.isVisible(item.stored, to: revocation.roles, in: view.state)
+        }
 
         let remaining: [AccessItem] = graph.items.filter { !$0.standing.hasEnded && isVisible($0) }
         let included: [AccessItem] = remaining.filter(revocation.includes)

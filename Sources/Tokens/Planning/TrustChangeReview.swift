@@ -11,14 +11,14 @@ package struct TrustChangeReview {
     private let now: Int64
     /// The first second of the period under review.
     private let since: Int64
-    private let items: [AccessItem]
+    private let items: [StoredItem]
     private let certificates: CertificateItems
 
     package init(in view: TokenView, at now: Int64, since: Int64) {
         self.view = view
         self.now = now
         self.since = since
-        items = view.accessItems(at: now)
+        items = view.accessItems
         certificates = CertificateItems(in: view, at: now)
     }
 
@@ -26,7 +26,9 @@ package struct TrustChangeReview {
     package var everything: [PlanEntry] {
         let created: [PlanEntry] = (certificates.all + items)
             .filter { ![.token, .addToken, .joinToken].contains($0.kind) && !$0.isDeleted }
-            .filter { $0.createdAt >= since && !view.judged($0, at: now).standing.hasEnded }
+            .filter { $0.createdAt >= since }
+            .map { view.judged($0, at: now) }
+            .filter { !$0.standing.hasEnded }
             .sorted { ($0.createdAt, $0.id) < ($1.createdAt, $1.id) }
             .map { PlanEntry($0, note: ", added at \(RFC3339.text($0.createdAt))") }
         let changes: [TrustChangeRecord] = view.state.trustChanges.filter {
@@ -46,7 +48,8 @@ package struct TrustChangeReview {
             if entries.count < Self.listedKeysMax {
                 entries.append(
                     PlanEntry(
-                        view.item(of: record), note: ", an API key that was created, rotated or widened in this period")
+                        view.judged(view.item(of: record), at: now),
+                        note: ", an API key that was created, rotated or widened in this period")
                 )
             } else {
                 othersCount += 1
@@ -75,13 +78,14 @@ package struct TrustChangeReview {
 
     /// At most one entry for each change, in reverse order. A change to a credential that has ended needs no review.
     func entries(for changes: [TrustChangeRecord]) -> [PlanEntry] {
-        let resources: [ResourceKey: AccessItem] = resourcesByKey
+        let resources: [ResourceKey: StoredItem] = resourcesByKey
         return changes.reversed().compactMap { change in
-            guard let item: AccessItem = item(changedBy: change, among: resources) else {
+            guard let item: StoredItem = item(changedBy: change, among: resources) else {
                 return entry(withoutItem: change)
             }
-            guard !view.judged(item, at: now).standing.hasEnded else { return nil }
-            return PlanEntry(item, note: ", added or changed at \(RFC3339.text(change.changedAt))")
+            let judged: AccessItem = view.judged(item, at: now)
+            guard !judged.standing.hasEnded else { return nil }
+            return PlanEntry(judged, note: ", added or changed at \(RFC3339.text(change.changedAt))")
         }
     }
 
@@ -92,8 +96,8 @@ package struct TrustChangeReview {
         let id: String
     }
 
-    private var resourcesByKey: [ResourceKey: AccessItem] {
-        var resources: [ResourceKey: AccessItem] = [:]
+    private var resourcesByKey: [ResourceKey: StoredItem] {
+        var resources: [ResourceKey: StoredItem] = [:]
         for item in items where item.kind != .token && !item.isDeleted {
             let key = ResourceKey(kind: item.kind.rawValue, id: item.kind == .role ? item.name : item.id)
             if resources[key] == nil { resources[key] = item }
@@ -101,8 +105,8 @@ package struct TrustChangeReview {
         return resources
     }
 
-    /// Returns nil if the resource has been removed, or is not of a kind that `AccessItem` has.
-    private func item(changedBy change: TrustChangeRecord, among resources: [ResourceKey: AccessItem]) -> AccessItem? {
+    /// Returns nil if the resource has been removed, or is not of a kind that `StoredItem` has.
+    private func item(changedBy change: TrustChangeRecord, among resources: [ResourceKey: StoredItem]) -> StoredItem? {
         switch change.kind {
         case .certificate:
             // The entry may have been renewed since the change.
@@ -115,7 +119,7 @@ package struct TrustChangeReview {
         }
     }
 
-    /// Describes a change that has no current `AccessItem`. Returns nil if nothing of it is left to review.
+    /// Describes a change that has no current `StoredItem`. Returns nil if nothing of it is left to review.
     private func entry(withoutItem change: TrustChangeRecord) -> PlanEntry? {
         let time: String = RFC3339.text(change.changedAt)
         func entry(_ summary: String, _ remedy: Remedy) -> PlanEntry {

@@ -44,7 +44,7 @@ package struct Identifier: Sendable {
     }
 
     /// Whether the text is the name of the item's owner. The previous names of a certificate or a client count too.
-    func isOwner(of item: AccessItem, in state: TrustState) -> Bool {
+    func isOwner(of item: StoredItem, in state: TrustState) -> Bool {
         switch item.kind {
         case .token, .addToken: item.owner == text
         case .certificate, .oauthClient: item.name == text || Self.names(ofID: item.id, in: state).contains(text)
@@ -53,7 +53,7 @@ package struct Identifier: Sendable {
     }
 
     /// How the text matches the item's ID or one of its fingerprints. Nil if it does not match.
-    func wayByID(to item: AccessItem, in state: TrustState) -> Match.Way? {
+    func wayByID(to item: StoredItem, in state: TrustState) -> Match.Way? {
         guard item.kind == .certificate else { return item.id == id || item.id == text ? .id : nil }
         return way(toCertificate: item.id, in: state)
             ?? item.firstFingerprint.flatMap { way(toCertificate: $0, in: state) }

@@ -57,7 +57,7 @@ package struct Match: Sendable {
     }
 
     /// Returns a test for the stored items that this match stands for.
-    func owns(in state: TrustState) -> (AccessItem) -> Bool {
+    func owns(in state: TrustState) -> (StoredItem) -> Bool {
         let identifier = Identifier(id)
         let earlier: [String] = earlierFingerprints(in: state)
         return { item in

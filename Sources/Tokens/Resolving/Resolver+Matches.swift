@@ -59,9 +59,9 @@ extension Resolver {
 
     /// The stored credentials that the text identifies by an ID or by a name.
     private func credentials(_ identifier: Identifier, kind: Match.Kind?) -> [Match] {
-        let items: [AccessItem] = candidates(for: identifier)
+        let items: [StoredItem] = candidates(for: identifier)
         // A renewed entry stands for its earlier certificates, even after it is deleted.
-        let certificates: [AccessItem] = items.filter {
+        let certificates: [StoredItem] = items.filter {
             $0.kind == .certificate && identifier.wayByID(to: $0, in: view.state) != nil
         }
         let hasEntry: Bool = certificates.contains { !$0.isDeleted }
@@ -69,7 +69,7 @@ extension Resolver {
             \.firstFingerprint)
         let tokenID: String? = Identifier.token(for: identifier.text, in: view.state)?.id
 
-        func way(to item: AccessItem) -> Match.Way? {
+        func way(to item: StoredItem) -> Match.Way? {
             if item.kind == .token, item.id == tokenID { return .id }
             if let way: Match.Way = identifier.wayByID(to: item, in: view.state) {
                 let isRepresentedByEntry = item.isDeleted && (hasEntry || supersededIDs.contains(item.id))
@@ -93,7 +93,7 @@ extension Resolver {
         return preferred + others
     }
 
-    private func isNamed(_ item: AccessItem, by identifier: Identifier, kind: Match.Kind?) -> Bool {
+    private func isNamed(_ item: StoredItem, by identifier: Identifier, kind: Match.Kind?) -> Bool {
         if item.kind == .token || item.kind == .joinToken { return item.name == identifier.text }
         // Other names identify their owner, unless the caller asks for one kind.
         return kind != nil && !item.isDeleted && identifier.isOwner(of: item, in: view.state)
@@ -103,7 +103,9 @@ extension Resolver {
     func authorities(_ identifier: Identifier) -> [Match] {
         var found: [Match] = items.filter { $0.kind == .authority }.compactMap { item in
             guard let way: Match.Way = identifier.way(toAuthority: item.id, named: item.name) else { return nil }
-            return Match(kind: .certificate, id: item.id, name: item.name, way: way, standing: item.standing)
+            return Match(
+                kind: .certificate, id: item.id, name: item.name, way: way,
+                standing: view.judged(item, at: now).standing)
         }
         let isOneCA: Bool = Set(found.map { view.keys.authorities.identity(of: $0.id) }).count == 1
         for position in found.indices { found[position].isJoint = isOneCA }

@@ -12,7 +12,7 @@ extension Resolver {
         // One token shows that the owner exists. If any token has not ended, it is one of those.
         let token: NamedTokenRecord? =
             tokens.first { !view.standing(of: $0, at: now).hasEnded } ?? tokens.first { _ in true }
-        var own: [AccessItem] = candidates(for: identifier).filter { identifier.isOwner(of: $0, in: view.state) }
+        var own: [StoredItem] = candidates(for: identifier).filter { identifier.isOwner(of: $0, in: view.state) }
         if let token { own.append(view.item(of: token)) }
 
         func match(_ standing: CredentialStanding) -> Match {

@@ -13,7 +13,7 @@ extension Resolver {
 
     /// The credentials whose secrets are among the strings. No string is treated as a name or an ID.
     package func secrets(among candidates: [String]) -> [Match] {
-        let itemsByHash: [[UInt8]: AccessItem] = itemsBySecretHash()
+        let itemsByHash: [[UInt8]: StoredItem] = itemsBySecretHash()
         let found: [Match] =
             candidates.flatMap { matches(ofSecret: $0, among: itemsByHash) }
             + matches(of: LeakedKeys(among: candidates))
@@ -22,8 +22,8 @@ extension Resolver {
     }
 
     /// The OAuth clients, enrollment tokens and join tokens that the caller may see.
-    private func itemsBySecretHash() -> [[UInt8]: AccessItem] {
-        var itemsByHash: [[UInt8]: AccessItem] = [:]
+    private func itemsBySecretHash() -> [[UInt8]: StoredItem] {
+        var itemsByHash: [[UInt8]: StoredItem] = [:]
         for item in items where !item.kind.isShared {
             let client: OAuthClientRecord? = view.state.oauthClients[item.id]
             let currentHashes: [[UInt8]?] = [
@@ -36,7 +36,7 @@ extension Resolver {
         return itemsByHash
     }
 
-    private func matches(ofSecret text: String, among itemsByHash: [[UInt8]: AccessItem]) -> [Match] {
+    private func matches(ofSecret text: String, among itemsByHash: [[UInt8]: StoredItem]) -> [Match] {
         if text.utf8.starts(with: "-----BEGIN".utf8), let certificate = try? Certificate(pem: text) {
             return resolve(certificate)
         }
@@ -44,7 +44,9 @@ extension Resolver {
         let hashes: [[UInt8]] = [
             ClientSecretHash.of(text), TokenSecretHash.ofEnrollment(text), TokenSecretHash.ofJoin(text),
         ]
-        var found: [Match] = hashes.compactMap { itemsByHash[$0] }.compactMap { Match($0, way: .secret) }
+        var found: [Match] = hashes.compactMap { itemsByHash[$0] }.compactMap {
+            Match(view.judged($0, at: now), way: .secret)
+        }
         if let token: Match = token(withSecret: text) { found.append(token) }
         return found
     }

@@ -26,7 +26,7 @@ extension Resolver {
         let tokens = view.state.tokensByCreation(newestFirst: true).prefix(Self.comparedTokensMax).lazy.filter {
             isVisible($0.subject) && [$0.subject, $0.name, $0.id].contains(where: isNear)
         }
-        let credentials: [AccessItem] =
+        let credentials: [StoredItem] =
             allItems.filter { !$0.kind.isShared && !$0.isDeleted } + tokens.prefix(Self.namesakesMax).map(view.item)
 
         var ownerNames: [String] = credentials.flatMap { [$0.owner] + Identifier.names(ofID: $0.id, in: view.state) }

@@ -9,7 +9,7 @@ package struct Resolver: Sendable {
     /// The caller's roles, or nil for a caller that may see everything.
     let roles: [RoleRecord]?
     /// Every item that the caller may see, except for stored tokens and certificates.
-    let items: [AccessItem]
+    let items: [StoredItem]
     private let certificates: CertificateItems
 
     /// The most stored tokens that one name matches.
@@ -19,19 +19,19 @@ package struct Resolver: Sendable {
         self.view = view
         self.now = now
         self.roles = roles
-        items = view.accessItems(at: now).filter { Self.isVisible($0, to: roles, in: view.state) }
+        items = view.accessItems.filter { Self.isVisible($0, to: roles, in: view.state) }
         certificates = CertificateItems(in: view, at: now)
     }
 
     /// Every item that the caller may see, except for stored tokens. This reads every certificate.
-    var allItems: [AccessItem] { certificates.all.filter(isVisible) + items }
+    var allItems: [StoredItem] { certificates.all.filter(isVisible) + items }
 
     /// The items that the caller may see and that the text can identify, except for stored tokens.
-    func candidates(for identifier: Identifier) -> [AccessItem] {
+    func candidates(for identifier: Identifier) -> [StoredItem] {
         certificates.items(certificates.candidates(for: identifier)).filter(isVisible) + items
     }
 
-    private func isVisible(_ item: AccessItem) -> Bool { Self.isVisible(item, to: roles, in: view.state) }
+    private func isVisible(_ item: StoredItem) -> Bool { Self.isVisible(item, to: roles, in: view.state) }
 
     /// Returns the matches that remain after the rules of precedence. Several matches mean that the user must choose,
     /// unless they are secrets or certificates that the text itself contains.
@@ -126,7 +126,7 @@ package struct Resolver: Sendable {
     }
 
     /// A role sees what it may revoke.
-    static func isVisible(_ item: AccessItem, to roles: [RoleRecord]?, in state: TrustState) -> Bool {
+    static func isVisible(_ item: StoredItem, to roles: [RoleRecord]?, in state: TrustState) -> Bool {
         guard let roles else { return true }
         return roles.contains { role in
             switch item.kind {
