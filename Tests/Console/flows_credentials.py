@@ -96,9 +96,10 @@ def authorities(desk, cluster):
     page.press("office")
     page.open_dialog("Import CRL")
     page.submit("Import", {"CRL": samples.empty_crl(cluster, "office")})
+    page.press("Done")
     page.sees("Current")
     page.open_dialog("Edit")
-    page.choose("When the CRL is overdue", "Accept")
+    page.choose("When the CRL is overdue or missing", "Accept")
     page.submit("Save")
     [entry] = stored()
     assert entry["restricted"] and entry["crl_overdue"] == "warn" and entry["crl"], entry

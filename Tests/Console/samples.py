@@ -50,7 +50,8 @@ def openssl(*arguments):
 def certificate(cluster, name, days=400, is_ca=False):
     """A self-signed certificate in PEM. It is also written to NAME.crt in the cluster's directory, next to NAME.key."""
     pem = openssl("req", "-x509", *NEW_KEY, "-keyout", cluster.folder / f"{name}.key", "-days", days, "-subj", f"/CN={name}",
-                  "-addext", f"basicConstraints=critical,CA:{'TRUE' if is_ca else 'FALSE'}")
+                  "-addext", f"basicConstraints=critical,CA:{'TRUE' if is_ca else 'FALSE'}",
+                  *(("-addext", "keyUsage=critical,keyCertSign,cRLSign") if is_ca else ()))
     (cluster.folder / f"{name}.crt").write_text(pem)
     return pem
 

@@ -1,17 +1,26 @@
 // The dialogs that manage trusted client CAs and their certificate revocation lists (CRLs).
 
 import { path, post, remove, request } from './api.js';
+import { withCommands } from './certificate-status.js';
 import { accessBody, accessChangeOptions, accessChanges, accessFields, accessOptions, accessWarning, typeField } from './client-access.js';
-import { openDialog, returnTo } from './dialog.js';
+import { closeDialog, openDialog, presentResult, returnTo } from './dialog.js';
+import { h } from './dom.js';
 import { openEditDialog } from './edit-dialog.js';
 import { forceField } from './fields.js';
 import { durationText, optional, seconds } from './input.js';
 import { cleared, cli } from './shell.js';
+import { notice } from './widgets.js';
+
+/** Shows whom the change affects. */
+function presentImpact(result) {
+  if (!result?.warnings?.length) return closeDialog();
+  presentResult('The change was made', notice('warn', 'Effects on clients', result.warnings.map(text => h('p', withCommands(text)))));
+}
 
 const crlFields = (authority = {}) => [
   { name: 'crlUrl', label: 'CRL URL', value: authority.crl_url, hint: 'Optional. The leader fetches the CRL from this http:// URL.' },
   {
-    name: 'crlOverdue', label: 'When the CRL is overdue', value: authority.crl_overdue,
+    name: 'crlOverdue', label: 'When the CRL is overdue or missing', value: authority.crl_overdue,
     options: [['refuse', 'Reject the CA’s certificates'], ['warn', 'Accept them and warn']],
   },
 ];
@@ -35,6 +44,7 @@ export const addAuthority = () => openDialog({
     name: values.name, certificate: values.certificate, type: values.type, ...accessBody(values),
     crl_url: optional(values.crlUrl), crl_overdue: values.crlOverdue,
   }, key),
+  then: presentImpact,
 });
 
 export const editAuthority = ({ fingerprint }) => openEditDialog(path`/authorities/${fingerprint}`, (authority, save) => ({
@@ -55,6 +65,7 @@ export const editAuthority = ({ fingerprint }) => openEditDialog(path`/authoriti
     name: changed.name, description: changed.description, ...accessChanges(changed),
     crl_url: changed.crlUrl, crl_overdue: changed.crlOverdue, crl_refresh_seconds: seconds(changed.crlRefresh),
   }, key),
+  then: presentImpact,
 }));
 
 export const importCrl = ({ fingerprint, name }) => openDialog({
@@ -65,6 +76,7 @@ export const importCrl = ({ fingerprint, name }) => openDialog({
   command: () => cli('authority import-crl', {}, fingerprint, 'FILE'),
   button: 'Import',
   submit: ({ crl }, key) => request(path`/authorities/${fingerprint}/crl`, { method: 'PUT', pem: `${crl}\n`, key }),
+  then: presentImpact,
 });
 
 export const fetchCrl = ({ fingerprint, name, crl_url: url }) => openDialog({
@@ -74,15 +86,21 @@ export const fetchCrl = ({ fingerprint, name, crl_url: url }) => openDialog({
   command: () => cli('authority fetch-crl', {}, fingerprint),
   button: 'Fetch',
   submit: (_, key) => post(path`/authorities/${fingerprint}/crl/fetch`, {}, key),
+  then: presentImpact,
 });
 
-export const removeAuthority = ({ fingerprint, name }) => openDialog({
+export const removeAuthority = ({ fingerprint, name, siblings }) => openDialog({
   title: `Remove CA ${name}?`,
   target: { Fingerprint: fingerprint },
-  description: 'Members will stop accepting the certificates that it issued, unless they are trusted individually. Its CRL is deleted too.',
+  description: siblings?.length
+    ? 'The CA stays trusted through its other certificate, which takes over the CRL and its URL.'
+    : 'Members will stop accepting the certificates that it issued, unless they are trusted individually.',
   fields: [forceField],
   command: ({ force }) => cli('authority remove', { force }, fingerprint),
   button: 'Remove', isDestructive: true,
   submit: ({ force }, key) => remove(path`/authorities/${fingerprint}` + (force ? '?force=true' : ''), key),
-  then: returnTo('#/authorities'),
+  then: result => {
+    returnTo('#/authorities')();
+    if (result.warnings?.length) addEventListener('hashchange', () => presentImpact(result), { once: true });
+  },
 });

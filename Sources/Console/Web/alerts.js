@@ -3,6 +3,7 @@
 import { renewalCommand } from './actions-certificates.js';
 import { removeMember } from './actions-members.js';
 import { get, path } from './api.js';
+import { withCommands } from './certificate-status.js';
 import { changeButton } from './dialog.js';
 import { h } from './dom.js';
 import { needsAttention } from './health.js';
@@ -26,7 +27,7 @@ export function findingAlerts(findings, members, health) {
       const peer = members.find(candidate => isUnreachable(candidate) && finding.check === `member ${candidate.name}`);
       if (peer) return unreachableAlert(peer);
       return notice(finding.outcome === 'failure' ? 'bad' : 'warn', `${capitalize(finding.check)}: ${finding.detail}`,
-        finding.advice && h('p', sentence(finding.advice)));
+        finding.advice && h('p', withCommands(sentence(finding.advice))));
     });
 }
 
@@ -37,20 +38,19 @@ const unreachableAlert = peer => notice('warn', `${peer.name} is unreachable`,
   copyable('systemctl start credence'),
   h('div.actions', changeButton(`Remove ${peer.name}`, () => removeMember(peer))));
 
-/** Selects the certificates and CAs that must be renewed soon, and reads the entries that their renewal commands need. */
+/** Selects the certificates that must be renewed soon, and reads the entries that their renewal commands need. */
 export function readExpiring(items) {
   const expiring = items.filter(item =>
-    !item.renews && ['certificate', 'authority'].includes(item.kind) && item.ends_at && msUntil(item.ends_at) < expiryAlertMs);
+    !item.renews && item.kind === 'certificate' && item.ends_at && msUntil(item.ends_at) < expiryAlertMs);
   return Promise.all(expiring.map(async (item, i) => ({
-    ...item, entry: item.kind === 'certificate' && i < expiryAlertsMax && await get(path`/certificates/${item.id}`).catch(() => null),
+    ...item, entry: i < expiryAlertsMax && await get(path`/certificates/${item.id}`).catch(() => null),
   })));
 }
 
 export function expiryAlerts(expiring) {
   const alerts = expiring.slice(0, expiryAlertsMax).map(item =>
     notice('warn', `${kindLabel(item.kind)} ${item.name || shortId(item.id)} expires ${relative(item.ends_at)}`,
-      h('p', `It is not renewed automatically. After ${dateTime(item.ends_at)} UTC, `,
-        item.kind === 'authority' ? 'the certificates that it issued are rejected.' : 'it is rejected.',
+      h('p', `It is not renewed automatically. After ${dateTime(item.ends_at)} UTC, it is rejected.`,
         item.entry && ' This command renews it with the same access:'),
       item.entry && copyable(renewalCommand(item.entry)),
       h('div.actions', h('a.button', { href: addressOfItem(item) }, 'Details'))));

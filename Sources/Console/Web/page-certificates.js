@@ -3,6 +3,7 @@
 import { revokeAccess } from './actions-access.js';
 import { addCertificate, createEnrollmentToken, editCertificate, issueCertificate, removeCertificate } from './actions-certificates.js';
 import { get, path, readExpiries } from './api.js';
+import { statusBadge } from './certificate-status.js';
 import { accessBadge } from './client-access.js';
 import { costlyRead } from './costly-read.js';
 import { changeButton, changeButtonIf } from './dialog.js';
@@ -18,7 +19,7 @@ import { emptyText } from './scan.js';
 import { searchForm } from './search-form.js';
 import { hasScope } from './session.js';
 import { count, msUntil, shortId } from './text.js';
-import { badge, detailsHeader, expiry, facts, pageHeader, panel, pemPanel, tags } from './widgets.js';
+import { detailsHeader, expiry, facts, pageHeader, panel, pemPanel, tags } from './widgets.js';
 
 /** A shorter list is easier to read than a chart of it. */
 const chartedMin = 20;
@@ -46,6 +47,7 @@ async function all(view) {
         Name: item => link(address('certificates', item.id), item.name || shortId(item.id)),
         Fingerprint: item => h('code.unbroken', shortId(item.id)),
         Access: item => accessBadge({ type: item.may, restricted: item.may !== 'admin' }),
+        Status: statusBadge,
         Expires: item => expiry(item.ends_at, !item.renews),
         'Last used': lastUse,
         Renewal: renewalBadge,
@@ -75,17 +77,15 @@ async function details(view) {
   const listed = await readListed(certificate, view.kept);
   const isClient = certificate.type !== 'server';
   const mayRemove = hasScope('admin') || certificate.restricted && rolesAllowing('certificates').some(role => role.name === certificate.role);
-  let status = badge('ok', 'Trusted');
-  if (revoked) status = badge('bad', 'Revoked');
-  else if (isClient && !listed) status = badge('neutral', 'Expired');
   return [
-    detailsHeader(view, name || shortId(fingerprint), status,
+    detailsHeader(view, name || shortId(fingerprint), isClient && statusBadge(certificate),
       isClient && changeButton('Edit', () => editCertificate(certificate)),
       isClient && changeButtonIf(may('revoke', name), 'Revoke access', () => revokeAccess(name || fingerprint)),
-      isClient && !revoked && changeButtonIf(may('revoke', name), 'Revoke certificate', () => revokeAccess(fingerprint, 'certificate'), 'danger'),
+      isClient && (!revoked || Boolean(certificate.status_detail)) && changeButtonIf(may('revoke', name), 'Revoke certificate', () => revokeAccess(fingerprint, 'certificate'), 'danger'),
       isClient && changeButtonIf(mayRemove, 'Remove', () => removeCertificate(certificate), 'danger')),
     panel(null, null, facts({
       Fingerprint: h('code', fingerprint),
+      'Rejected because': certificate.status_detail,
       Description: certificate.description,
       Access: accessBadge(certificate),
       Projects: certificate.restricted && tags(certificate.projects),

@@ -1,0 +1,43 @@
+// Displays the status that the member reports for a trust store entry or a trusted CA.
+
+import { h } from './dom.js';
+import { capitalize } from './text.js';
+import { badge, none, notice } from './widgets.js';
+
+/** @typedef {{ kind: string, outcome: string, detail: string, advice: string }} Problem */
+
+/** @type {Record<string, 'ok' | 'bad' | 'neutral'>} */
+const tones = { active: 'ok', blocked: 'bad', revoked: 'bad', expired: 'neutral' };
+
+/** @param {{ status?: string, problems?: Problem[] }} item Members before 0.7.0 report no status. */
+export function statusBadge({ status, problems = [] }) {
+  if (!status) {
+    return none('Unknown');
+  }
+  if (status === 'active' && problems.some(problem => problem.kind === 'expiring')) {
+    return badge('warn', 'Expiring');
+  }
+  return badge(tones[status] ?? 'neutral', capitalize(status));
+}
+
+/** @param {{ crl_status?: string, problems?: Problem[] }} authority */
+export function crlBadge({ crl_status: status, problems = [] }) {
+  if (!status || status === 'none') {
+    return none(status ? 'None' : 'Unknown');
+  }
+  if (status !== 'current') {
+    return badge('bad', capitalize(status));
+  }
+  const kinds = problems.map(problem => problem.kind);
+  if (kinds.includes('crl_fetch_failed')) {
+    return badge('warn', 'Fetch failed');
+  }
+  return kinds.includes('crl_due') ? badge('warn', 'Due soon') : badge('ok', 'Current');
+}
+
+/** @param {string} text has commands in backticks */
+export const withCommands = text => text.split('`').map((part, index) => (index % 2 ? h('code', part) : part));
+
+/** @param {Problem} problem */
+export const problemNotice = ({ outcome, detail, advice }) =>
+  notice(outcome === 'failure' ? 'bad' : 'warn', capitalize(detail), h('p', withCommands(advice)));

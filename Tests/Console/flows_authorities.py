@@ -1,0 +1,39 @@
+"""The status of trusted CAs and of their certificates."""
+
+import samples
+from flow import flow
+
+
+@flow("a CA without its CRL is shown as blocked, and so is its certificate")
+def blocked_authority(desk, cluster):
+    first = cluster.members[0]
+    authority = cluster.folder / "plant"
+    pem = samples.certificate(cluster, "plant", is_ca=True)
+    issuer = ("-CA", f"{authority}.crt", "-CAkey", f"{authority}.key", "-addext", "basicConstraints=CA:FALSE")
+    client = samples.openssl("req", "-x509", *samples.NEW_KEY, "-keyout", "/dev/null", "-subj", "/CN=valve", *issuer)
+    first.post("/1.0/certificates", {"name": "valve", "type": "client", "restricted": True, "certificate": client})
+    [entry] = samples.certificates_named(cluster, "valve")
+
+    page = desk.admin("authorities")
+    page.open_dialog("Add CA")
+    # The member's own port speaks TLS, so the fetch fails.
+    url = f"http://127.0.0.1:{first.port}/plant.crl"
+    page.submit("Add CA", {"Name": "plant", "CA certificate": pem, "CRL URL": url})
+    page.sees("its clients are rejected")
+    page.press("Done")
+    page.sees("Rejected now")
+
+    desk.go(page, f"certificates/{entry['fingerprint']}")
+    page.sees("Blocked")
+    page.sees("has not been fetched")
+
+    desk.go(page, "authorities")
+    page.press("plant")
+    page.sees("cannot fetch its CRL")
+    page.open_dialog("Import CRL")
+    page.submit("Import", {"CRL": samples.empty_crl(cluster, "plant")})
+    page.sees("accepted again")
+    page.press("Done")
+    page.sees("Fetch failed")
+    first.command("authority", "remove", "plant")
+    first.command("trust", "remove", "valve")
