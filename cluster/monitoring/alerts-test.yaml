@@ -30,6 +30,8 @@ tests:
       - { eval_time: 80m, alertname: CredenceClockWrong, exp_alerts: [] }
       - { eval_time: 80m, alertname: CredenceLogAhead, exp_alerts: [] }
       - { eval_time: 80m, alertname: CredenceMemberCertificateEnds, exp_alerts: [] }
+      - { eval_time: 80m, alertname: CredenceAuthorityRejectsClients, exp_alerts: [] }
+      - { eval_time: 80m, alertname: CredenceAuthorityExpires, exp_alerts: [] }
       - { eval_time: 80m, alertname: CredenceListDue, exp_alerts: [] }
       - { eval_time: 80m, alertname: CredenceListNotFetched, exp_alerts: [] }
       - { eval_time: 80m, alertname: CredenceIssuerNotFetched, exp_alerts: [] }
@@ -124,6 +126,51 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, member: b }
             exp_annotations: { summary: "The member certificate of b expires within 30 days and has not been renewed", alarm: a-members-certificate }
+  - name: CredenceAuthorityRejectsClients
+    interval: 1m
+    input_series:
+      - { series: "credence_authority_accepts_clients{instance=\"a\", name=\"b\"}", values: "0x20" }
+      - { series: "credence_authority_accepts_clients{instance=\"a\", name=\"c\"}", values: "1x20" }
+      - { series: "credence_authority_accepts_clients{instance=\"a\", name=\"d\"}", values: "0x20" }
+      - { series: "credence_authority_problem{instance=\"a\", name=\"d\", kind=\"revoked\"}", values: "1x20" }
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CredenceAuthorityRejectsClients
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: a, name: b }
+            exp_annotations: { summary: "The clients of the CA b are rejected", alarm: a-trusted-ca }
+  - name: CredenceAuthorityExpires
+    interval: 1m
+    input_series:
+      - { series: "credence_authority_problem{instance=\"a\", name=\"b\", kind=\"expiring\"}", values: "1x20" }
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CredenceAuthorityExpires
+        exp_alerts:
+          - exp_labels: { severity: warning, kind: expiring, instance: a, name: b }
+            exp_annotations: { summary: "The CA b, or a CA above it, expires soon", alarm: a-trusted-ca }
+  - name: CredenceListDue follows the status
+    interval: 1m
+    input_series:
+      - { series: "credence_authority_problem{instance=\"a\", name=\"b\", kind=\"crl_missing\"}", values: "1x20" }
+      - { series: "credence_authority_accepts_clients{instance=\"a\", name=\"daily\"}", values: "1x20" }
+      - { series: "credence_crl_next_update_timestamp_seconds{instance=\"a\", name=\"daily\"}", values: "80000x20" }
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CredenceListDue
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a, name: b }
+            exp_annotations: { summary: "The CRL of b is missing, overdue or due soon", alarm: an-authoritys-crl }
+  - name: CredenceListNotFetched follows the status
+    interval: 1m
+    input_series:
+      - { series: "credence_authority_problem{instance=\"a\", name=\"b\", kind=\"crl_fetch_failed\"}", values: "1x20" }
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CredenceListNotFetched
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a, name: b }
+            exp_annotations: { summary: "The CRL of b cannot be fetched", alarm: an-authoritys-crl }
   - name: CredenceListDue
     interval: 1m
     input_series:
@@ -133,7 +180,7 @@ tests:
         alertname: CredenceListDue
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, name: b }
-            exp_annotations: { summary: "The CRL of b has expired or expires within 24 hours", alarm: an-authoritys-crl }
+            exp_annotations: { summary: "The CRL of b is missing, overdue or due soon", alarm: an-authoritys-crl }
   - name: CredenceIssuerNotFetched
     interval: 1m
     input_series:

@@ -65,15 +65,32 @@ groups:
         annotations:
           summary: "The member certificate of {{ $labels.member }} expires within 30 days and has not been renewed"
           alarm: a-members-certificate
+      - alert: CredenceAuthorityRejectsClients
+        expr: credence_authority_accepts_clients == 0 unless ignoring (kind) credence_authority_problem{kind="revoked"}
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The clients of the CA {{ $labels.name }} are rejected"
+          alarm: a-trusted-ca
+      - alert: CredenceAuthorityExpires
+        expr: credence_authority_problem{kind="expiring"}
+        labels: { severity: warning }
+        annotations:
+          summary: "The CA {{ $labels.name }}, or a CA above it, expires soon"
+          alarm: a-trusted-ca
+      # The second line is for members before 0.7.0, which report no status.
       - alert: CredenceListDue
-        expr: credence_crl_next_update_timestamp_seconds - time() < 86400
+        expr: |
+          max without (kind) (credence_authority_problem{kind=~"crl_(due|overdue|missing)"})
+          or (credence_crl_next_update_timestamp_seconds - time() < 86400 unless credence_authority_accepts_clients)
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "The CRL of {{ $labels.name }} has expired or expires within 24 hours"
+          summary: "The CRL of {{ $labels.name }} is missing, overdue or due soon"
           alarm: an-authoritys-crl
       - alert: CredenceListNotFetched
-        expr: credence_crl_fetch_failures > 3
+        expr: max without (kind) (credence_authority_problem{kind="crl_fetch_failed"}) or credence_crl_fetch_failures > 3
+        for: 2m
         labels: { severity: warning }
         annotations:
           summary: "The CRL of {{ $labels.name }} cannot be fetched"
