@@ -13,8 +13,9 @@ extension TokenView {
     /// What rejects every client of a CA that has no trust store entry and sends no intermediates.
     func obstacle(forClientsOf issuer: String, at now: Int64) -> CertificateObstacle? {
         let results: [CertificateObstacle?] = usableChains(ofIssuer: issuer, at: now).map { obstacle(on: $0, at: now) }
-        return results.min { CertificateObstacle.rank($0) < CertificateObstacle.rank($1) }
-            ?? .flawed("a CA above it has expired")
+        if let best = results.min(by: { CertificateObstacle.rank($0) < CertificateObstacle.rank($1) }) { return best }
+        return validityObstacle(in: firstChoice(ofIssuer: issuer, at: now), at: now)
+            ?? .flawed("it has no trust anchor")
     }
 
     /// The chains on which a valid client of the CA is accepted.
@@ -28,23 +29,39 @@ extension TokenView {
     }
 
     private func obstacle(on chain: AuthorityChain, at now: Int64) -> CertificateObstacle? {
-        if let invalid = chain.certificates.first(where: { !$0.isUsable(at: now) }) {
-            return .notValid(fingerprint: invalid.fingerprint)
-        }
+        if let invalid = validityObstacle(in: chain.certificates, at: now) { return invalid }
         if let flaw: String = chain.flaw { return .flawed(flaw) }
         return obstacle(on: chain.path, at: now)
+    }
+
+    private func validityObstacle(in certificates: [Certificate], at now: Int64) -> CertificateObstacle? {
+        certificates.first { !$0.isUsable(at: now) }.map { .notValid(fingerprint: $0.fingerprint) }
     }
 
     /// The chains that `ClientPaths` tries for a client of this CA.
     private func usableChains(ofIssuer issuer: String, at now: Int64) -> [AuthorityChain] {
         let chains: [AuthorityChain] = keys.authorities.chains(ofIssuer: issuer)
         if state.supports(.alternativeChains) { return chains }
-        let first: AuthorityChain? = chains.min { left, right in
-            left.certificates.lexicographicallyPrecedes(right.certificates) {
-                searchOrder(of: $0, at: now) < searchOrder(of: $1, at: now)
+        let chosen: [Certificate] = firstChoice(ofIssuer: issuer, at: now)
+        return chains.filter { $0.certificates == chosen }
+    }
+
+    /// The CA certificates that OpenSSL chooses for a client of this CA.
+    private func firstChoice(ofIssuer issuer: String, at now: Int64) -> [Certificate] {
+        let set: AuthoritySet = keys.authorities
+        var chosen: [Certificate] = []
+        var nextIssuer: String? = issuer
+        while let current: String = nextIssuer {
+            let candidates = set.fingerprints(ofIssuer: current).compactMap(set.certificate).filter {
+                !chosen.contains($0)
             }
+            guard let best = candidates.min(by: { searchOrder(of: $0, at: now) < searchOrder(of: $1, at: now) }) else {
+                break
+            }
+            chosen.append(best)
+            nextIssuer = set.anchorFingerprints.contains(best.fingerprint) ? nil : set.link(above: best)?.issuer
         }
-        return [first].compactMap(\.self)
+        return chosen
     }
 
     /// OpenSSL prefers a trust anchor, then a certificate that is valid, and then the one that it was given first.
