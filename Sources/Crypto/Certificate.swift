@@ -191,6 +191,16 @@ internal import Notation
         return unsafe X509_verify(x509, key) == 1
     }
 
+    /// Whether the name and key of `issuer` signed it. Unlike `isIssued`, this ignores the authority key identifier,
+    /// which can name the serial number of an earlier certificate of that CA.
+    package func isSigned(by issuer: Certificate) -> Bool {
+        defer { OpenSSLErrorQueue.clear() }
+        guard unsafe X509_NAME_cmp(X509_get_issuer_name(x509), X509_get_subject_name(issuer.x509)) == 0,
+            let key = unsafe X509_get0_pubkey(issuer.x509)
+        else { return false }
+        return unsafe X509_verify(x509, key) == 1
+    }
+
     /// An X509 reference that is valid during `body`; `TLS` needs it.
     package func withHandle<Result>(_ body: (OpaquePointer) -> Result) -> Result {
         unsafe body(x509)

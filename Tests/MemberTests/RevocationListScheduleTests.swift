@@ -130,11 +130,12 @@ struct RevocationListScheduleTests {
     func book() {
         var book = RevocationListBook()
         var begins = [book.begin("a"), book.begin("a")]
-        book.end("a", error: nil, at: 5)
+        book.end("a")
+        book.record("a", error: nil, at: 5)
         begins.append(book.begin("a"))
         #expect(begins == [true, false, true], "one at a time")
-        book.end("a", error: "404", at: 7)
-        book.end("a", error: "404", at: 8)
+        book.record("a", error: "404", at: 7)
+        book.record("a", error: "404", at: 8)
         book.next("a", at: 20)
         #expect(book.attempts["a"] == RevocationListAttempt(attemptedAt: 8, succeededAt: 5, error: "404", failures: 2, nextAt: 20))
         book.unschedule()

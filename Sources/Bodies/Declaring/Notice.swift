@@ -20,6 +20,8 @@ package enum Notice {
         "The machine that redeems this token receives the cluster's keys, and can act as a cluster administrator."
     package static let roleCanReverseEdit: String =
         "The role of the key can reverse this change. To prevent that, take the key from the role with `credence token edit ID --role ''`, or revoke it."
+    package static let listOfSibling: String =
+        "The CRL is still fetched, because another certificate of this CA has a CRL URL."
     package static let rejectedCertificate: String =
         "Members reject this certificate. To see why, run `credence trust explain FILE`."
     package static let removedIssuedCertificate: String =

@@ -88,7 +88,7 @@ struct ApplyCommand: Verb {
                 )
             }
             results[index]["applied"] = true
-            showWarnings(in: result, of: change)
+            showWarnings(in: result, of: change, except: plan.notices)
             if let id = result["client_id"]?.stringValue, let secret = result["client_secret"]?.stringValue {
                 results[index]["id"] = .string(id)
                 results[index]["client_secret"] = .string(secret)
@@ -100,8 +100,8 @@ struct ApplyCommand: Verb {
         say("Applied \(count).")
     }
 
-    private func showWarnings(in response: JSON, of change: PlannedChange) {
-        for warning in response.warnings {
+    private func showWarnings(in response: JSON, of change: PlannedChange, except shown: [String]) {
+        for warning in response.warnings where !shown.contains(ConfigurationPlan.notice(predicting: warning)) {
             Terminal.error("Warning: \(change.entry?.label ?? "settings"): \(Table.printable(warning))")
         }
     }

@@ -76,7 +76,12 @@ extension ClusterConfiguration {
                 let unmarked = resources.filter { $0["role_id"] == nil }
                 rolesWithUnmarkedCertificates = Set(unmarked.compactMap { $0["role"]?.stringValue })
             case .authorities:
-                let withImportedCRL = resources.filter { $0["crl"] != .null && $0["crl_url"] == .null }
+                let sharingURL: [JSON] = resources.filter { $0["crl_url"] != .null }.flatMap {
+                    $0["siblings"]?.arrayValue ?? []
+                }
+                let withImportedCRL = resources.filter {
+                    $0["crl"] != .null && $0["crl_url"] == .null && !sharingURL.contains($0["fingerprint"] ?? .null)
+                }
                 authoritiesWithImportedCRL = withImportedCRL.compactMap { $0["name"]?.stringValue }
             case .roles, .issuers, .clients:
                 break

@@ -49,8 +49,7 @@ struct ConfigurationPlan {
                 report(line(of: change), "cannot \(change.title), because that could remove \(Self.ownAccess)")
             }
         case .done(let outcomes, _, let loss, let warnings):
-            // A notice has no final period.
-            notices += warnings.map { "after these changes: " + Table.printable(String($0.dropLast())) }
+            notices += warnings.map(Self.notice(predicting:))
             self.loss = loss
             for (position, change) in changes.enumerated() {
                 switch outcomes[position] {
@@ -65,6 +64,11 @@ struct ConfigurationPlan {
             changes = changes.enumerated().filter { outcomes[$0.offset] == nil }.map(\.element)
         }
         guard problems.isEmpty else { throw ConfigurationProblems(all: problems) }
+    }
+
+    /// A notice has no final period, unlike a member's warning.
+    static func notice(predicting warning: String) -> String {
+        "after these changes: " + Table.printable(String(warning.dropLast()))
     }
 
     private static let ownAccess: String =

@@ -2,7 +2,7 @@
 
 import { h } from './dom.js';
 import { capitalize } from './text.js';
-import { badge, none, notice } from './widgets.js';
+import { badge, none, notice, wrapAtSpaces } from './widgets.js';
 
 /** @typedef {{ kind: string, outcome: string, detail: string, advice: string }} Problem */
 
@@ -36,7 +36,8 @@ export function crlBadge({ crl_status: status, problems = [] }) {
 }
 
 /** @param {string} text has commands in backticks */
-export const withCommands = text => text.split('`').map((part, index) => (index % 2 ? h('code', part) : part));
+export const withCommands = text =>
+  text.split('`').map((part, index) => (index % 2 ? h('code', wrapAtSpaces(part)) : part));
 
 /** @param {Problem} problem */
 export const problemNotice = ({ outcome, detail, advice }) =>

@@ -53,7 +53,7 @@ export function copyButton(text, label = 'Copy') {
 }
 
 /** Keeps a line from breaking inside an option such as `--name`. */
-const wrapAtSpaces = text => text.split(/((?<= )--[a-z-]{1,24})/).map((part, i) => (i % 2 ? h('span.unbroken', part) : part));
+export const wrapAtSpaces = text => text.split(/((?<= )--[a-z-]{1,24})/).map((part, i) => (i % 2 ? h('span.unbroken', part) : part));
 
 /** Text to copy. Build commands with `cli` from shell.js. */
 export const copyable = text => h('div.copyable', h('code', wrapAtSpaces(text)), copyButton(text));

@@ -51,8 +51,9 @@ package struct AuthorityImpact {
     // MARK: CAs
 
     private mutating func addRemoval(of old: AuthorityStatus) {
-        let isStillTrusted: Bool = !after.authorities(ofIssuer: old.issuer).isEmpty
-        if isStillTrusted { return }
+        if let heir: AuthorityRecord = after.authorities(ofIssuer: old.issuer).first {
+            return addRenewal(from: old, to: heir)
+        }
         let hasParent: Bool = before.keys.authorities.certificates(from: old.record.fingerprint).count > 1
         var text: String = "its clients are rejected, unless they have a trust store entry"
         text += hasParent ? " or send a chain that another trusted CA accepts." : "."
@@ -61,6 +62,25 @@ package struct AuthorityImpact {
             text += isForgotten ? " Its CRL is deleted." : " Its CRL is no longer updated."
         }
         add(text, about: old.record, in: before)
+    }
+
+    private mutating func addRenewal(from old: AuthorityStatus, to heir: AuthorityRecord) {
+        if let url: String = heir.listURL, let oldURL: String = old.record.listURL {
+            let wasDeclared: Bool = before.state.authorities[heir.fingerprint]?.listURL == url
+            if url != oldURL {
+                add("its CRL is fetched from \(url), and no longer from \(oldURL).", about: heir, in: after)
+            } else if !wasDeclared {
+                add(
+                    "it takes over the CRL URL \(url). A file for `credence apply` must have it as crl_url.",
+                    about: heir, in: after)
+            }
+        }
+        let oldSerial: [UInt8]? = before.keys.authorities.certificate(old.record.fingerprint)?.serial
+        let hasNewSerial: Bool = after.keys.authorities.certificate(heir.fingerprint)?.serial != oldSerial
+        guard old.standing == .works, hasNewSerial else { return }
+        add(
+            "if client certificates name the removed certificate's serial number in their authority key identifier, they are rejected. Check one with `credence trust explain FILE`.",
+            about: heir, in: after)
     }
 
     private mutating func addChange(from old: AuthorityStatus?, to new: AuthorityStatus, isSubject: Bool) {

@@ -107,7 +107,7 @@ struct AuthorityReview {
             return nil
         }
         return AuthorityProblem(
-            kind: .fetchFailed, detail: "\(failure.member) cannot fetch its CRL from \(url): \(failure.error)",
+            kind: .fetchFailed, detail: "member \(failure.member) cannot fetch its CRL from \(url): \(failure.error)",
             advice: "If the URL is wrong, run \(words.command("edit", source, "--crl-url URL")).")
     }
 }

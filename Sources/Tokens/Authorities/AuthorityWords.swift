@@ -66,10 +66,14 @@ package struct AuthorityWords {
         switch obstacle {
         case .revoked(let fingerprint):
             let id: String = view.revocation(ofCertificate: fingerprint)?.id ?? "ID"
-            return "If that was a mistake, run `credence revoke undo \(id)`."
+            return "If that was a mistake, run `credence revoke undo \(id)`. Otherwise, remove the CA."
         case .listed(let link):
             guard link.isSubordinate else { return "Get a new certificate from the CA." }
-            return "Add a new certificate for that CA with `credence authority add FILE`, or remove the CA."
+            if let listed: String = fingerprint(of: link), hasUnusedAlternative(listed) {
+                return "Once every member runs version 0.7.0, that CA's other certificate admits its clients. "
+                    + "If its key is compromised, run `credence revoke \(listed.prefix(12))` now."
+            }
+            return "Add a new certificate for that CA with `credence authority add FILE`, or revoke and remove the CA."
         case .listOverdue(let issuer), .listMissing(let issuer):
             return adviceForList(ofIssuer: issuer) + adviceToAccept(clientsOf: issuer)
         case .notCovered(let issuer):
@@ -131,6 +135,15 @@ package struct AuthorityWords {
     private func fingerprint(of link: AuthoritySet.Link) -> String? {
         let set: AuthoritySet = view.keys.authorities
         return view.state.authorities.keys.filter { set.certificate($0).flatMap(set.link(above:)) == link }.min()
+    }
+
+    /// Whether the CA has another certificate that no CRL lists, and that does not count yet.
+    private func hasUnusedAlternative(_ fingerprint: String) -> Bool {
+        guard !view.state.supports(.alternativeChains) else { return false }
+        let set: AuthoritySet = view.keys.authorities
+        return set.siblings(of: fingerprint).compactMap(set.certificate).contains { sibling in
+            sibling.isUsable(at: now) && set.link(above: sibling).map(view.isListed) != true
+        }
     }
 
     private func hasUniqueName(_ record: AuthorityRecord) -> Bool {

@@ -19,6 +19,8 @@ package struct AuthorityRemoval: Sendable {
     package var heir: String?
     /// True if the heir lacks the CRL or its URL, and the cluster's feature level is too low to move them.
     package var losesList: Bool = false
+    /// Why the CA's clients are rejected, if the heir would accept them after the removal.
+    package var liftedRejection: String?
     /// The CA's name and key. Nil below `Feature.sharedRevocationLists`.
     var identity: String?
 
@@ -63,8 +65,30 @@ extension TokenView {
         if chain.contains(where: { restrictsIssuedCAs($0, at: now) }) {
             removal.freed = authorities.dependents(on: fingerprint).filter { revocation(ofCertificate: $0) == nil }
         }
-        addEntriesRejectedOnlyByCRL(ofAuthority: fingerprint, to: &removal, at: now)
+        let after: TokenView = applying([removal.change(removing: fingerprint)], at: now)
+        if removal.heir != nil {
+            let lifted: CertificateObstacle? = obstacle(liftedByRemoving: removed, resultingIn: after, at: now)
+            removal.liftedRejection = lifted.map(AuthorityWords(in: self, at: now).cause(of:))
+        }
+        addEntriesRejectedOnlyByCRL(comparingWith: after, to: &removal, at: now)
         return removal
+    }
+
+    /// The revocation or the overdue CRL of this certificate, if it would stop applying to the CA's other certificates.
+    private func obstacle(liftedByRemoving authority: Certificate, resultingIn after: TokenView, at now: Int64)
+        -> CertificateObstacle?
+    {
+        let issuer: String = authority.issuerIdentity
+        let revoked: [String] = keys.authorities.fingerprints(ofIssuer: issuer).filter {
+            revocation(ofCertificate: $0) != nil
+        }
+        if revoked == [authority.fingerprint] { return .revoked(fingerprint: authority.fingerprint) }
+
+        let overdue = CertificateObstacle.listOverdue(issuer: issuer)
+        guard state.revocationList(ofAuthority: authority.fingerprint) != nil,
+            obstacle(forClientsOf: issuer, at: now) == overdue
+        else { return nil }
+        return after.obstacle(forClientsOf: issuer, at: now) == nil ? overdue : nil
     }
 
     /// Whether the CA's other certificates have a CRL that is as recent as this one's, and a URL if this one has one.
@@ -86,10 +110,9 @@ extension TokenView {
     }
 
     private func addEntriesRejectedOnlyByCRL(
-        ofAuthority fingerprint: String, to removal: inout AuthorityRemoval, at now: Int64
+        comparingWith after: TokenView, to removal: inout AuthorityRemoval, at now: Int64
     ) {
         guard !state.revocationLists.isEmpty else { return }
-        let after: TokenView = applying([removal.change(removing: fingerprint)], at: now)
         for record in state.certificates.values where revocation(ofCertificate: record.fingerprint) == nil {
             switch listObstacle(ofEntry: record, at: now) {
             case .listed where !after.isRevoked(record, at: now):

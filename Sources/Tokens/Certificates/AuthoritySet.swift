@@ -19,6 +19,15 @@ package final class AuthoritySet: Sendable {
         let isSubordinate: Bool
         /// Where the certificate says that its issuer's list is.
         let points: [String]
+        /// True if no chain can use the link, because the certificate names a certificate of its issuer that is not
+        /// trusted. The issuer's CRL can still revoke it, but is not required.
+        private(set) var onlyRevokes: Bool = false
+
+        var onlyRevoking: Link {
+            var link: Link = self
+            link.onlyRevokes = true
+            return link
+        }
 
         init(_ certificate: Certificate, issuer: String) {
             self.issuer = issuer
@@ -43,6 +52,8 @@ package final class AuthoritySet: Sendable {
         let name: String
         /// What it was issued by, if that is an authority too; nil for one that was issued by itself or by a stranger.
         var link: Link?
+        /// Set instead of `link` if that link only revokes.
+        var revokingLink: Link?
         let isSelfIssued: Bool
         let conditions: Conditions
     }
@@ -92,6 +103,9 @@ package final class AuthoritySet: Sendable {
                 certificate: certificate, identity: identity, name: certificate.issuerName,
                 link: issuer.map { Link(certificate, issuer: $0.issuerIdentity) },
                 isSelfIssued: certificate.isIssued(by: certificate), conditions: own)
+            if issuer == nil, let signer = certificates.first(where: { certificate.isSigned(by: $0) && $0.issuerIdentity != identity }) {
+                authorities[certificate.fingerprint]?.revokingLink = Link(certificate, issuer: signer.issuerIdentity).onlyRevoking
+            }
         }
         let rings = Self.ringed(authorities)
         let tops = certificates.filter { authorities[$0.fingerprint]?.link == nil || rings.contains($0.fingerprint) }
@@ -148,11 +162,13 @@ package final class AuthoritySet: Sendable {
     /// The authority that signed a certificate, if any did.
     func link(of certificate: Certificate) -> Link? {
         let issuer = authorities.values.first { certificate.isIssued(by: $0.certificate) }
-        return issuer.map { Link(certificate, issuer: $0.identity) }
+        if let issuer { return Link(certificate, issuer: issuer.identity) }
+        let signer = authorities.values.first { certificate.isSigned(by: $0.certificate) }
+        return signer.map { Link(certificate, issuer: $0.identity).onlyRevoking }
     }
 
     /// Of an authority: one in a ring ends a path and has others above it nevertheless.
-    func link(above authority: Certificate) -> Link? { authorities[authority.fingerprint]?.link }
+    func link(above authority: Certificate) -> Link? { authorities[authority.fingerprint].flatMap { $0.link ?? $0.revokingLink } }
 
     /// `link`, and those of the authorities above it.
     func links(from link: Link) -> [Link] {
@@ -160,7 +176,9 @@ package final class AuthoritySet: Sendable {
         var position = 0
         while position < links.count {
             for authority in authorities.values where authority.identity == links[position].issuer {
-                if let above = authority.link, !links.contains(above) { links.append(above) }
+                guard var above: Link = authority.link ?? authority.revokingLink else { continue }
+                if links[position].onlyRevokes { above = above.onlyRevoking }
+                if !links.contains(above) { links.append(above) }
             }
             position += 1
         }

@@ -53,7 +53,8 @@ extension TokenView {
         var nextIssuer: String? = issuer
         while let current: String = nextIssuer {
             let candidates = set.fingerprints(ofIssuer: current).compactMap(set.certificate).filter {
-                !chosen.contains($0)
+                let hasIssuedPrevious: Bool = !set.hasSiblings || chosen.last?.isIssued(by: $0) != false
+                return hasIssuedPrevious && !chosen.contains($0)
             }
             guard let best = candidates.min(by: { searchOrder(of: $0, at: now) < searchOrder(of: $1, at: now) }) else {
                 break

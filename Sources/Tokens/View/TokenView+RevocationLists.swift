@@ -35,6 +35,7 @@ extension TokenView {
     }
 
     func isListed(_ link: AuthoritySet.Link) -> Bool {
+        if link.onlyRevokes, !state.supports(.sharedRevocationLists) { return false }
         let fingerprints: [String] = keys.authorities.fingerprints(ofIssuer: link.issuer)
         return state.revocationLists.values.contains { list in
             guard list.isInForce, list.retainedFor == link.issuer || fingerprints.contains(list.authority) else { return false }
@@ -57,7 +58,7 @@ extension TokenView {
     func listObstacle(on links: [AuthoritySet.Link], admittedBy authority: String?, at now: Int64) -> CertificateObstacle? {
         guard checksRevocationLists else { return nil }
         if let listed: AuthoritySet.Link = links.first(where: isListed) { return .listed(listed) }
-        for link in links {
+        for link in links where !link.onlyRevokes {
             guard let gap: CertificateObstacle = gap(at: link, at: now) else { continue }
             let records: [AuthorityRecord] = authorities(ofIssuer: link.issuer)
             let admitting: AuthorityRecord? = authority.flatMap { state.authorities[$0] }
@@ -66,7 +67,7 @@ extension TokenView {
             guard refuses else { continue }
             if case .listOverdue = gap { return gap }
             if case .listMissing = gap, records.contains(where: \.requiresList) { return gap }
-            let needsEveryList: Bool = admitting != nil && links.contains { !activeLists(ofIssuer: $0.issuer).isEmpty }
+            let needsEveryList: Bool = admitting != nil && links.contains { !$0.onlyRevokes && !activeLists(ofIssuer: $0.issuer).isEmpty }
             if needsEveryList { return gap }
         }
         return nil

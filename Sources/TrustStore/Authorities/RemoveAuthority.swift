@@ -78,6 +78,7 @@ package struct RemoveAuthority: AppliedChange, ConditionalChange {
         // This also cancels an upload, whose scope has not been compared with this CRL's.
         step.forgetLists { $0.authority == successor }
         list.authority = successor
+        list.isInherited = true
         step.put(list)
     }
 }

@@ -65,8 +65,8 @@ package struct RevocationListContents: Sendable, Equatable, Record {
     /// Whether this CRL applies to every certificate to which `other` applies (RFC 5280 §5.2.5).
     package func covers(_ other: RevocationListContents) -> Bool {
         if isForUsersOnly, !other.isForUsersOnly { return false }
-        // The URLs of one CRL are alternative names of the same distribution point.
-        return points.isEmpty || points.contains(where: other.points.contains)
+        if points.isEmpty { return true }
+        return !other.points.isEmpty && other.points.allSatisfy(points.contains)
     }
 
     /// Whether `other`, a CRL of the same CA, is no longer needed. A renewed CA may have restarted its numbering.

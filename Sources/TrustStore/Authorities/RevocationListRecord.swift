@@ -18,6 +18,8 @@ package struct RevocationListRecord: Sendable, Equatable {
     /// The CA's name and key, if the CRL was retained when its CA was removed. A retained CRL keeps its certificates
     /// revoked. It is never overdue, and does not count as the CA's CRL.
     package var retainedFor: String?
+    /// True if it was stored under another certificate of its CA, which has been removed.
+    var isInherited: Bool = false
 
     package var id: String { Self.id(index) }
 
@@ -37,5 +39,6 @@ extension RevocationListRecord: TableRow {
         visit("changed_at", &changedAt)
         visit("created_by", &createdBy)
         visit("retained_for", &retainedFor)
+        visit("is_inherited", &isInherited, absent: false)
     }
 }

@@ -41,6 +41,8 @@ extension Step {
     func checkIsNotOlder(_ contents: RevocationListContents, thanListOf authority: String) throws(CommandRefusal) {
         guard let active = state.revocationList(ofAuthority: authority) else { return }
         if contents.mayFollow(active.contents) { return }
+        // A CA may restart its numbering with a new certificate.
+        if active.isInherited, contents.supersedes(active.contents) { return }
         throw CommandRefusal(
             .revocationListOlder,
             "the CRL is older than the one held: number \(contents.number ?? "none") (hexadecimal) and thisUpdate \(contents.thisUpdateAt), "

@@ -100,7 +100,14 @@ struct AuthorityJudge {
         }
         switch announcement {
         case .warnings(let warnings):
-            let subjects = warnings.filter { $0.contains(" rejected") }.map { $0.prefix { $0 != ":" } }
+            // A warning about some of a CA's clients counts only for those.
+            var unrelated = ["serial number"]
+            if way != .tls || client.sent == nil { unrelated.append("intermediate CAs") }
+            if client.partition == nil { unrelated.append("another distribution point") }
+            let relevant = warnings.filter { text in
+                text.contains(" rejected") && !unrelated.contains { text.contains($0) }
+            }
+            let subjects = relevant.map { $0.prefix { $0 != ":" } }
             return subjects.contains { subject in names.contains { subject.contains($0) } }
         case .plans(let plans):
             let lines = plans.flatMap { $0.stops.map(\.summary) + $0.warnings }

@@ -5,6 +5,8 @@ import Notation
 struct ModelSigner {
     let name: String
     let key: PrivateKey
+    /// Set if the authority key identifier names the serial number of a self-signed certificate.
+    var namedSerial: UInt8?
 
     init(_ name: String, seed: UInt64 = 0) throws {
         self.name = name
@@ -48,7 +50,10 @@ struct ModelSigner {
     }
 
     private var keyID: [UInt8] { Array(key.publicKey.spki.suffix(20)) }
-    private var authorityKeyID: [UInt8] { field(35, sequence(element(0x80, keyID))) }
+    private var authorityKeyID: [UInt8] {
+        let certificate = namedSerial.map { element(0xA1, element(0xA4, distinguishedName)) + element(0x82, [$0]) }
+        return field(35, sequence(element(0x80, keyID), certificate ?? []))
+    }
 
     private var distinguishedName: [UInt8] {
         sequence(element(0x31, sequence(element(0x06, [0x55, 4, 3]), element(0x0C, Array(name.utf8)))))

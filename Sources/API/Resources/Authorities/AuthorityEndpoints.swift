@@ -43,7 +43,9 @@ enum AuthorityEndpoints {
             return try await AuthorityChange.perform(on: authority.fingerprint, exchange) { change in
                 try await change.commit(settings, setsURL: body.crlURL?.unlessEmpty != nil)
                 let view: TokenView = exchange.newestView.tokens
-                let answer = Answer.sync(view.state.authorities[authority.fingerprint].map { lookup.describe($0, in: view).json } ?? .object([:]))
+                let updated: AuthorityDescription? = view.state.authorities[authority.fingerprint].map { lookup.describe($0, in: view) }
+                let isStillFetched: Bool = body.crlURL == "" && updated?.status.source != nil
+                let answer = Answer.sync(updated?.json ?? .object([:])).noting(Notice.listOfSibling, if: isStillFetched)
                 let setsAccess: Bool = body.restricted != nil || body.projects != nil
                 return setsAccess ? answer.notingAccess(ofAuthority: authority.fingerprint, exchange) : answer
             }

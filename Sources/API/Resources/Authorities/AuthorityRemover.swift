@@ -49,6 +49,12 @@ struct AuthorityRemover {
                 "until every member runs version 0.7.0, this CA's CRL cannot move to its other certificate, \(words.label(of: heir)). "
                     + "First run \(command), or finish the upgrade, \(forceAdvice)")
         }
+        if let cause: String = removal.liftedRejection {
+            throw .conflict(
+                "this CA's clients are rejected, because \(cause). After the removal, the CA's other certificate would accept them. "
+                    + "To keep them out, remove the other certificate first. To let them in, follow the advice of credence doctor, \(forceAdvice)"
+            )
+        }
         if let successor = describeFirst(removal.successors) {
             guard removal.heir == nil else {
                 throw .conflict(
