@@ -1,5 +1,6 @@
 import HashTreeCollections
 import Raft
+import Tokens
 import TrustStore
 
 /// Derives the changes that repeat, in a restored state, the revocations and removals from after the backup.
@@ -38,6 +39,7 @@ struct LaterRevocations {
         changes += roleAndImportedKeyRemovals()
         changes += signingKeyRetirements(now: now)
         changes += laterBroadRevocations.map(\.alone).flatMap(Self.revocations)
+        changes += renewedAuthorityRevocations
         if !backup.supports(.reversibleRevocations) { changes = changes.map(Self.withoutUndo) }
         for record in latest.suspensions(after: nil) where backup.suspension(of: record.subject) != record {
             changes.append(SuspendSubject(record.subject, reason: record.hold.reason))
@@ -46,8 +48,12 @@ struct LaterRevocations {
 
     /// The changes that took away access which the backup grants, and which are not repeated.
     var omittedRestrictions: [LoggedChange] {
-        omissions.filter { $0.command.removesAccess(from: backup, to: latest) }
-            .map { LoggedChange($0.command, at: $0.index) }
+        let losesList: Bool = authorityRenewals.contains { latest.revocationList(ofAuthority: $0.later) != nil }
+        let restrictions: [Omission] = omissions.filter { omission in
+            if losesList, omission.command.change is CommitRevocationList { return true }
+            return omission.command.removesAccess(from: backup, to: latest)
+        }
+        return restrictions.map { LoggedChange($0.command, at: $0.index) }
     }
 
     // MARK: - Applying the export
@@ -87,6 +93,22 @@ struct LaterRevocations {
     }
 
     // MARK: - Comparing the two states
+
+    /// Pairs each CA certificate that the restore keeps with the later certificates of the same CA, which it loses.
+    private var authorityRenewals: [(kept: String, later: String)] {
+        let set = AuthoritySet(Array(latest.authorities.values))
+        return backup.authorities.keys.sorted().flatMap { kept in
+            set.siblings(of: kept).filter { backup.authorities[$0] == nil }.map { (kept, $0) }
+        }
+    }
+
+    /// Revoking one certificate of a CA revokes the CA, but only while that certificate is trusted.
+    private var renewedAuthorityRevocations: [any Change] {
+        authorityRenewals.compactMap { kept, later in
+            guard let record = latest.broadRevocations[RevocationTarget.name(ofCertificate: later)] else { return nil }
+            return Revoke(.certificate(fingerprint: kept), reason: record.reason)
+        }
+    }
 
     /// Returns the fingerprints in the backup whose owners have renewed, and could still renew at the end of the
     /// export. These clients regain access without an operator.
