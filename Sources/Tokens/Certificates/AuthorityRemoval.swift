@@ -62,7 +62,8 @@ extension TokenView {
             let endsList: Bool = removal.heir == nil && state.revocationList(ofAuthority: fingerprint) != nil
             removal.successors = authorities.successors(of: fingerprint, includingEqual: endsList)
         }
-        if chain.contains(where: { restrictsIssuedCAs($0, at: now) }) {
+        let siblings: [Certificate] = authorities.siblings(of: fingerprint).compactMap(authorities.certificate)
+        if (chain + siblings).contains(where: { restrictsIssuedCAs($0, at: now) }) {
             removal.freed = authorities.dependents(on: fingerprint).filter { revocation(ofCertificate: $0) == nil }
         }
         let after: TokenView = applying([removal.change(removing: fingerprint)], at: now)

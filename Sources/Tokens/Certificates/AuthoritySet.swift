@@ -219,8 +219,13 @@ package final class AuthoritySet: Sendable {
 
     /// The fingerprints of authorities that this one alone issued, as far as is known here: without it they end a path themselves.
     func dependents(on fingerprint: String) -> [String] {
-        guard let own = authorities[fingerprint], fingerprints(ofIssuer: own.identity) == [fingerprint] else { return [] }
-        return authorities.values.filter { $0.link?.issuer == own.identity }.map(\.certificate.fingerprint).sorted()
+        guard let own = authorities[fingerprint] else { return [] }
+        let remaining: [Certificate] = siblings(of: fingerprint).compactMap(certificate)
+        let dependents: [Authority] = authorities.values.filter { other in
+            if other.revokingLink?.issuer == own.identity { return remaining.isEmpty }
+            return other.link?.issuer == own.identity && !remaining.contains(where: other.certificate.isIssued(by:))
+        }
+        return dependents.map(\.certificate.fingerprint).sorted()
     }
 
     private static func isStricter(_ one: Authority, _ other: Authority) -> Bool {

@@ -7,7 +7,11 @@ extension TokenView {
     /// The fingerprint of a certificate on the path that an administrator revoked.
     func revokedCertificate(on path: VouchedPath) -> String? {
         guard !state.broadRevocations.isEmpty else { return nil }
-        return path.fingerprints.first { state.broadRevocations[RevocationTarget.name(ofCertificate: $0)] != nil }
+        var fingerprints: [String] = path.fingerprints
+        for link in path.links where link.onlyRevokes && state.supports(.sharedRevocationLists) {
+            fingerprints += keys.authorities.fingerprints(ofIssuer: link.issuer)
+        }
+        return fingerprints.first { state.broadRevocations[RevocationTarget.name(ofCertificate: $0)] != nil }
     }
 
     /// What rejects every client of a CA that has no trust store entry and sends no intermediates.

@@ -105,7 +105,11 @@ struct AuthorityStatusTests {
         cluster.remove(old)
         #expect(cluster.warnings(since: before).joined().contains("serial number"))
         #expect([entry, client].map { cluster.view.refusal(of: $0, at: start) } == [nil, nil])
+        var revoked = cluster
+        _ = revoked.revoke(new.fingerprint)
+        #expect(revoked.view.refusal(of: client, at: start) == .certificateRevoked)
         try cluster.importList(root.list(number: 1, validity: start...start + Self.day, revoked: [3, 4]), of: new)
+        #expect(cluster.view.removal(ofAuthority: new.fingerprint, at: start).freed.count == 1)
         #expect(
             [entry, client].map { cluster.view.refusal(of: $0, at: start) } == [
                 .certificateRevoked, .certificateRevoked,
