@@ -18,6 +18,7 @@ enum PlanReport {
             $0.blocked = Int64(gain.blockedCount)
             $0.administrators = list(gain.administrators)
             $0.administratorsCount = Int64(gain.administratorCount)
+            $0.impact = Body<AuthorityImpactFields> { $0.warnings = gain.warnings.unlessEmpty }
         }
     }
 

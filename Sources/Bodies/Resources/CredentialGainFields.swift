@@ -8,6 +8,7 @@ package struct CredentialGainFields: Fields {
     package let administrators = Field(
         "administrators", .objects(PlanEntryFields.self), "The first of those that have the admin scope.")
     package let administratorsCount = Field("administrators_count", .integer)
+    package let impact = Included<AuthorityImpactFields>()
 
     package init() {}
 }

@@ -35,11 +35,10 @@ extension AuthorityCommand {
                     .init("STATUS", \.status), .init("CRL", \.crlStatus), .init("ACCEPTED UNTIL", \.acceptedUntil).shortened(to: .date),
                 ])
             guard connection.format == .table else { return }
-            for authority in authorities {
-                for problem in authority.problems ?? [] {
-                    Terminal.error(Table.printable("WARNING: CA \"\(authority.name)\": \(problem.detail)."))
-                }
+            let warnings: [String] = authorities.flatMap { authority in
+                (authority.problems ?? []).map { "WARNING: CA \"\(authority.name)\": \($0.detail)." }
             }
+            for warning in Set(warnings).sorted() { Terminal.error(Table.printable(warning)) }
         }
     }
 

@@ -72,7 +72,8 @@ struct RevocationUndo: ParsableArguments {
         let counts: String = PlanText.counts(keys: gain.apiKeys, tokens: gain.tokens, certificates: gain.certificates)
         var text: String = "This undo brings back \(counts). "
         if gain.blocked > 0 { text += "Of these, \(gain.blocked) stay disabled, suspended or expired. " }
-        return [text + "Unnamed tokens are not counted."] + PlanText.administrators(in: gain)
+        let warnings: [String] = (gain.impact.warnings ?? []).map { "WARNING: \(Table.printable($0))" }
+        return [text + "Unnamed tokens are not counted."] + warnings + PlanText.administrators(in: gain)
     }
 
     private static func target(of revocation: Body<RevocationFields>?) -> String {

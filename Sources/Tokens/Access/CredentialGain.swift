@@ -15,6 +15,8 @@ package struct CredentialGain: Sendable {
     package private(set) var administratorCount: Int = 0
     /// Each has the command that revokes it separately.
     package private(set) var administrators: [PlanEntry] = []
+    /// About the clients of trusted CAs, which are not stored.
+    package private(set) var warnings: [String] = []
 
     package init(undoing id: String, from before: TokenView, to after: TokenView, at now: Int64) {
         let certificates: [TrustedCertificateRecord] = Self.certificates(unrevokedFrom: before, to: after)
@@ -30,6 +32,10 @@ package struct CredentialGain: Sendable {
             guard add(after.judged(after.item(of: record), at: now), isAdministrator: isAdministrator) else { continue }
             if record.apiKey == nil { tokenCount += 1 } else { apiKeyCount += 1 }
         }
+        let restoresAuthority: Bool = after.state.authorities.keys.contains {
+            before.revocation(ofCertificate: $0) != nil && after.revocation(ofCertificate: $0) == nil
+        }
+        if restoresAuthority { warnings = AuthorityImpact(from: before, to: after, at: now).warnings }
         administrators.sort { ($0.summary, $0.id) < ($1.summary, $1.id) }
     }
 

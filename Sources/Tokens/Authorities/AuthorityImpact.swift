@@ -87,10 +87,15 @@ package struct AuthorityImpact {
         if old?.acceptsClients == true, !new.acceptsClients { stopped.append(new.record) }
         var texts: [String] = []
         if old?.acceptsClients == false, new.acceptsClients { texts.append("its clients are accepted again.") }
-        let hasNewObstacle: Bool = old?.obstacle != new.obstacle
+        if old == nil, new.acceptsClients, hasRevokedNamesake(new.record) {
+            texts.append(
+                "a CA with the same subject was revoked and removed. If this one has the same key, its clients are accepted again."
+            )
+        }
+        let hasChanged: Bool = old?.obstacle != new.obstacle || old?.record != new.record
         for problem in new.problems {
             let isKnown: Bool = old?.problems.contains { $0.kind == problem.kind } ?? false
-            if isSubject || hasNewObstacle || !isKnown { texts.append("\(problem.detail). \(problem.advice)") }
+            if isSubject || hasChanged || !isKnown { texts.append("\(problem.detail). \(problem.advice)") }
         }
         if old?.source != nil, new.source == nil { texts.append("its CRL is no longer fetched.") }
         if old?.list != nil, new.list == nil {
@@ -101,6 +106,13 @@ package struct AuthorityImpact {
             texts += limits(ofIssuer: new.issuer, in: after).filter { !oldLimits.contains($0) }
         }
         for text in texts { add(text, about: new.record, in: after) }
+    }
+
+    private func hasRevokedNamesake(_ record: AuthorityRecord) -> Bool {
+        guard let name: String = after.keys.authorities.certificate(record.fingerprint)?.issuerName else {
+            return false
+        }
+        return after.state.broadRevocations[RevocationTarget.name(ofFormerAuthority: name)] != nil
     }
 
     /// Describes the clients that are rejected or unchecked, although the CA's other clients are accepted.

@@ -68,7 +68,9 @@ package struct AuthorityWords {
             let id: String = view.revocation(ofCertificate: fingerprint)?.id ?? "ID"
             return "If that was a mistake, run `credence revoke undo \(id)`. Otherwise, remove the CA."
         case .listed(let link):
-            guard link.isSubordinate else { return "Get a new certificate from the CA." }
+            guard link.isSubordinate else {
+                return "Get a new certificate, unless the CA has only put this one on hold."
+            }
             if let listed: String = fingerprint(of: link), hasUnusedAlternative(listed) {
                 return "Once every member runs version 0.7.0, that CA's other certificate admits its clients. "
                     + "If its key is compromised, run `credence revoke \(listed.prefix(12))` now."

@@ -19,16 +19,26 @@ struct AuthorityRevocation {
         let holder: Match = revocation.holder
         if holder.kind == .certificate, let record: AuthorityRecord = view.state.authorities[holder.id] {
             addClients(of: record, in: view, at: now)
-        } else if holder.certificate?.isAuthority == true, view.state.certificates[holder.id] == nil {
-            warnings.append(
-                "This is a CA certificate, but not a trusted one. The revocation affects only clients whose chain needs exactly this certificate."
-            )
+        } else if let certificate = holder.certificate, certificate.isAuthority,
+            view.state.certificates[holder.id] == nil
+        {
+            warnings = [Self.warning(aboutUntrusted: certificate, in: view, at: now)]
         } else if holder.way == .name {
             let namesakes: [String] = view.state.authorities.values.filter { $0.name == holder.name }.map(\.fingerprint)
             warnings = namesakes.sorted().map {
                 "A trusted CA has the same name, and is not affected. To revoke it, run `\(Remedy.revoke($0).command)`."
             }
         }
+    }
+
+    private static func warning(aboutUntrusted certificate: Certificate, in view: TokenView, at now: Int64) -> String {
+        guard let trusted: AuthorityRecord = view.authorities(ofIssuer: certificate.issuerIdentity).first else {
+            return
+                "This is a CA certificate, but not a trusted one. The revocation affects only clients whose chain needs exactly this certificate."
+        }
+        let label: String = AuthorityWords(in: view, at: now).label(of: trusted)
+        return "The trusted CA \(label) has the same name and key, and its clients are not affected. "
+            + "To reject them, run `\(Remedy.revoke(trusted.fingerprint).command)`."
     }
 
     private mutating func addClients(of record: AuthorityRecord, in view: TokenView, at now: Int64) {
@@ -52,7 +62,22 @@ struct AuthorityRevocation {
                 "The revocation also applies to this CA's other certificates. To retire only this one, run \(words.command("remove", record)) instead."
             )
         }
+        addCrossSigned(below: record, in: after, at: now)
         addEntries(below: record, in: after, at: now)
+    }
+
+    private mutating func addCrossSigned(below record: AuthorityRecord, in view: TokenView, at now: Int64) {
+        for other in view.state.authorities.values.sorted(by: { $0.fingerprint < $1.fingerprint }) {
+            let above: [Certificate] = view.keys.authorities.certificates(from: other.fingerprint)
+            let isBelow: Bool = above.contains { $0.fingerprint == record.fingerprint }
+            guard isBelow, AuthorityStatus(of: other, in: view, at: now).acceptsClients else { continue }
+            let label: String = AuthorityWords(in: view, at: now).label(of: other)
+            stillWorks.append(
+                PlanEntry(
+                    kind: Self.clientsKind, id: other.fingerprint,
+                    summary: "The clients of the CA \(label), which has another valid chain",
+                    remedy: .revoke(other.fingerprint)))
+        }
     }
 
     /// An entry is trusted for itself, so the revocation of its CA does not reach it.
@@ -70,7 +95,7 @@ struct AuthorityRevocation {
         let items: [AccessItem] = CertificateItems(in: view, at: now).items(Set(issued.map(\.fingerprint))).map {
             view.judged($0, at: now)
         }
-        stillWorks = items.filter(\.standing.isCurrent).sorted { ($0.name, $0.id) < ($1.name, $1.id) }.map {
+        stillWorks += items.filter(\.standing.isCurrent).sorted { ($0.name, $0.id) < ($1.name, $1.id) }.map {
             PlanEntry($0, note: ", which has its own trust store entry")
         }
     }

@@ -31,6 +31,7 @@ package struct UndoRemainder {
             addRevokedItems(of: .known(.certificate, id: fingerprint))
             addRevocationOfDescendants(of: fingerprint)
             addEarlierRevocation(ofOwnerOf: fingerprint, after: undone)
+            addRejection(ofAuthority: fingerprint)
         case .key, .everything, .issuer, .session, .formerAuthority: break
         }
     }
@@ -49,6 +50,15 @@ package struct UndoRemainder {
     private static func advice(undoID: String?) -> String {
         guard let undoID else { return "It is permanent." }
         return "To undo it too, run `credence revoke undo \(undoID)`."
+    }
+
+    private mutating func addRejection(ofAuthority fingerprint: String) {
+        guard let issuer: String = view.keys.authorities.identity(of: fingerprint),
+            let obstacle: CertificateObstacle = view.obstacle(forClientsOf: issuer, at: now)
+        else { return }
+        let words = AuthorityWords(in: view, at: now)
+        warnings.append(
+            "The CA's clients stay rejected, because \(words.cause(of: obstacle)). \(words.advice(for: obstacle))")
     }
 
     private mutating func addPermanentLoss(_ loss: String?) {

@@ -35,7 +35,7 @@ struct AuthorityDescription {
             $0.crlURL = record.listURL
             $0.crlRefreshSeconds = record.listRefreshSeconds ?? AuthorityRecord.listRefreshSecondsDefault
             $0.crlFetch = fetch
-            $0.revoked = CertificateStatus(status.standing) == .revoked
+            $0.revoked = status.standing == .revoked
             $0.status = CertificateStatus(status.standing).rawValue
             $0.expiresAt = status.expiresAt
             $0.acceptsClients = status.acceptsClients
