@@ -268,7 +268,7 @@ enum Fixtures {
         ChangeSettings(SettingsChange([.trackUse: false, .useReportSeconds: 60])),
         signInChange,
     ] + renewals + ClientAudiencesTests.changes + RenewalSerialTests.changes + APIKeyCommandTests.changes + RestoredStateTests.changes + APIKeyCommandTests.edits + AdmissionTests.changes + RevocationListDifferenceTests.changes + ClientTokenFormatTests.changes
-        + APIKeyCommandTests.conditions + ReversibleRevocationTests.changes + KeyReclamationTests.changes
+        + APIKeyCommandTests.conditions + ReversibleRevocationTests.changes + KeyReclamationTests.changes + SharedRevocationListTests.changes
 
     /// Each of these is granted, if they are applied in order and 20 seconds apart.
     static var renewals: [any Change] {

@@ -221,7 +221,7 @@ struct ReplayTests {
         // A difference needs the ID of an earlier CRL, which random commands do not name.
         var refreshing = Log.founded()
         refreshing.apply(RaiseFeatureLevel(TrustState.featureLevel))
-        for change in RevocationListDifferenceTests.refreshes(afterEntry: Int(refreshing.index))
+        for change in RevocationListDifferenceTests.refreshes(afterEntry: Int(refreshing.index)) + [Fixtures.authority("b"), SharedRevocationListTests.failedFetch]
         where refreshing.apply(change).refusal == nil {
             granted.insert(change.kind)
         }

@@ -1,0 +1,168 @@
+import JOSE
+import Subprocess
+import Testing
+
+extension ClusterTests {
+    @Suite("Commands that change a CA")
+    struct AuthorityLifeTests {
+        private static let functions = #"""
+            certify() { # NAME ISSUER [OPTION...]
+                local name=$1 issuer=(); [ "$1" = "$2" ] || issuer=(-CA "$2.crt" -CAkey "$2.key"); shift 2
+                [ -e "$name.key" ] || openssl genpkey -algorithm ed25519 -out "$name.key"
+                openssl req -x509 -key "$name.key" -subj "/CN=$name" -days 400 -out "$name.crt" "${issuer[@]}" "$@"
+            }
+            authority() { certify "$@" -addext keyUsage=critical,keyCertSign,cRLSign; }
+            client() { certify "$@" -addext basicConstraints=CA:FALSE; }
+            crl() { # CA [REVOKED]. PART selects a partition.
+                local ca=(openssl ca -config ca.cnf -cert "$1.crt" -keyfile "$1.key")
+                : > index; [ -e number ] || echo 01 > number
+                printf '%s\n' '[ca]' default_ca=own '[own]' database=index crlnumber=number default_md=default \
+                    '[part]' "issuingDistributionPoint=critical,fullname:URI:http://ca.example/${PART-}" > ca.cnf
+                [ -z "${2-}" ] || "${ca[@]}" -revoke "$2.crt"
+                "${ca[@]}" -gencrl -crldays 7 ${PART:+-crlexts part} -out "$1${PART-}.crl"
+            }
+
+            """#
+
+        private struct Company {
+            let shell: ClusterShell
+            let members: [Member]
+
+            init(_ cluster: TestCluster) async throws {
+                shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
+                members = await cluster.members
+                try await run(
+                    "authority top top; authority office top; client laptop office; client stolen office; crl office stolen"
+                )
+            }
+
+            func run(_ script: String, exitCode: Int32 = 0, says texts: String...) async throws {
+                let command = try await shell.attempt(functions + script)
+                try #require(command.exitCode == exitCode, "\(script)\n\(command.transcript)")
+                for text in texts { #expect(command.transcript.contains(text), "\(script)\n\(command.transcript)") }
+            }
+
+            func expectAccepted(_ names: Set<String>) async throws {
+                try await shell.run(ClusterShell.settle)
+                for member in members {
+                    for name in ["laptop", "stolen"] {
+                        let files = [
+                            "--cert", "\(shell.directory)/\(name).crt", "--key", "\(shell.directory)/\(name).key",
+                        ]
+                        let isAccepted =
+                            try await member.call("GET", "/1.0", options: files).metadata["auth"] == "trusted"
+                        #expect(isAccepted == names.contains(name), "\(name) on \(member.name)")
+                    }
+                }
+            }
+        }
+
+        @Test("a dry run names the clients that a change rejects, and changes nothing")
+        func dryRuns() async throws {
+            try await withCluster { cluster in
+                let company = try await Company(cluster)
+                try await company.run(
+                    """
+                    credence authority add top.crt --dry-run
+                    credence authority add top.crt; credence authority add office.crt; credence trust add-certificate stolen.crt
+                    """)
+                try await company.run(
+                    "credence authority import-crl office office.crl --dry-run", says: "authority import-crl top FILE",
+                    "authority edit top --crl-overdue warn", #"entry "stolen" is rejected"#)
+                try await company.run("credence authority remove office --dry-run", says: "its clients are rejected")
+                try await company.run(
+                    "credence revoke top --dry-run --format table", says: #"clients of the CA "office""#, #""stolen""#)
+                try await company.run("credence revoke ca.crt", exitCode: 1, says: "rotate-authority")
+                try await company.expectAccepted(["laptop", "stolen"])
+
+                try await company.run("PART=1 crl office stolen; PART=2 crl office; cat office[12].crl > both.crl")
+                try await company.run(
+                    "credence authority import-crl office both.crl", exitCode: 1, says: "several partitions")
+                try await company.run("credence authority import-crl office office1.crl")
+                try await company.run(
+                    "credence authority import-crl office office2.crl", exitCode: 1, says: "would undo 1 revocation")
+                try await company.expectAccepted([])
+                try await company.run(
+                    "credence doctor --brief --format csv", exitCode: 1, says: #""trusted CA office",failure"#)
+                try await company.run("credence authority edit top --crl-overdue warn", says: "accepted again")
+                try await company.expectAccepted(["laptop"])
+                try await company.run(
+                    "credence revoke top; credence authority list --format csv", says: ",revoked,none,",
+                    ",revoked,current,")
+                try await company.expectAccepted([])
+                try await company.run(
+                    "credence revoke undo $(credence revoke list --format json | jq -r '.[] | select(.certificate).id') --dry-run",
+                    says: #"CA "office": its clients are accepted again"#)
+            }
+        }
+
+        @Test("a restore keeps what was revoked through a CA certificate that the backup lacks")
+        func restore() async throws {
+            try await withCluster { cluster in
+                let company = try await Company(cluster)
+                let port = try await FreePorts.take()
+                func restore(as name: String) -> String {
+                    """
+                    credence audit export \(name).audit
+                    credence snapshot restore backup --audit-export \(name).audit --data \(name) --name \(name) \\
+                        --listen 127.0.0.1:\(port) --encrypt-keystore false --yes
+                    """
+                }
+                try await company.run(
+                    """
+                    credence authority add office.crt; credence snapshot save backup --key-in-clear
+                    authority office top -days 900; credence authority add office.crt --name renewed; credence revoke renewed
+                    """)
+                try await company.run(restore(as: "first"), says: "2 revoke")
+                try await company.run("credence authority import-crl renewed office.crl")
+                try await company.run(restore(as: "second"), exitCode: 1, says: "took access away")
+            }
+        }
+
+        @Test("a CRL URL is tried immediately, fails on every member, and survives a renewal")
+        func fetching() async throws {
+            try await withCluster { cluster in
+                let company = try await Company(cluster)
+                let port = try await FreePorts.take()
+                let server = try await Server.start(
+                    ["-m", "http.server", "--bind", "127.0.0.1", "--directory", company.shell.directory, "\(port)"],
+                    log: "\(cluster.directory)/www.log", binary: "python3")
+                do {
+                    try await checkFetching(company, from: "http://127.0.0.1:\(port)")
+                } catch {
+                    Issue.record(error)
+                }
+                try await server.end(by: .kill)
+            }
+        }
+
+        private func checkFetching(_ company: Company, from base: String) async throws {
+            try await company.run("curl --silent --noproxy '*' --retry 30 --retry-delay 1 --retry-connrefused \(base)")
+            try await company.run(
+                "credence authority add office.crt --crl-url \(base)/typo.crl", says: "status 404",
+                "clients are rejected")
+            try await company.run(
+                "credence authority edit office --crl-url \(base)/office.crl --dry-run", says: "accepted again")
+            try await company.expectAccepted([])
+            for member in company.members {
+                #expect(try await member.callLocally("GET", "/1.0/doctor").body.contains("status 404"))
+                #expect(try await member.callLocally("GET", "/metrics").body.contains(#"kind="crl_fetch_failed"} 1"#))
+            }
+            try await company.run(
+                "credence authority edit office --crl-url \(base)/office.crl", says: "lists 1 certificate")
+            try await company.expectAccepted(["laptop"])
+
+            let old = try await company.shell.fingerprint("office")
+            try await company.run(
+                """
+                authority office top -days 900; credence authority add office.crt
+                credence authority import-crl office office.crl
+                credence authority remove \(old); credence authority list --format csv
+                """, says: "\(base)/office.crl", ",active,current,")
+            try await company.expectAccepted(["laptop"])
+            try await company.run(
+                "credence authority remove office; credence authority add office.crt", says: "earlier revocations")
+            try await company.expectAccepted(["laptop"])
+        }
+    }
+}
