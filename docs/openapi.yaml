@@ -7635,6 +7635,15 @@ paths:
         effect: "It takes no access away."
       parameters:
         -
+          name: dry_run
+          in: query
+          description: "Set to true to get the response and its warnings without changing anything."
+          schema:
+            type: string
+            x-extensible-enum:
+              - "true"
+              - "false"
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
@@ -7682,12 +7691,12 @@ paths:
                   type:
                     - string
                     - "null"
-                  description: "How to treat the CA's certificates when its CRL is past nextUpdate, or is missing while another CA in the chain has one: refuse (default) or warn."
+                  description: "How to treat the CA's certificates when its CRL is past nextUpdate, or is missing although the CA has a crl_url or another CA in the chain has a CRL: refuse (default) or warn."
                 crl_url:
                   type:
                     - string
                     - "null"
-                  description: "URL (http://HOST[:PORT]/PATH) from which the leader fetches the CRL, in DER or PEM. If empty (default), you import the CRL manually."
+                  description: "URL (http://HOST[:PORT]/PATH) from which the leader fetches the CRL, in DER or PEM. The request tries it immediately. If empty (default), you import the CRL manually."
                 crl_refresh_seconds:
                   type:
                     - integer
@@ -7840,6 +7849,15 @@ paths:
           schema:
             type: string
         -
+          name: dry_run
+          in: query
+          description: "Set to true to get the response and its warnings without changing anything."
+          schema:
+            type: string
+            x-extensible-enum:
+              - "true"
+              - "false"
+        -
           name: wait
           in: query
           description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
@@ -7892,7 +7910,7 @@ paths:
                   type:
                     - string
                     - "null"
-                  description: "URL (http://HOST[:PORT]/PATH) from which the leader fetches the CRL, in DER or PEM. If empty (default), you import the CRL manually."
+                  description: "URL (http://HOST[:PORT]/PATH) from which the leader fetches the CRL, in DER or PEM. The request tries it immediately. If empty (default), you import the CRL manually."
                 crl_refresh_seconds:
                   type:
                     - integer
@@ -7969,7 +7987,7 @@ paths:
       operationId: deleteAuthority
       tags:
         - authorities
-      summary: "Remove a trusted CA and its CRL. Every member stops trusting it within max_staleness, and certificates that the CRL revoked stay revoked. The request fails if any client would gain access: because another CA would trust it with more rights or without a CRL, because this CA constrains another CA, or because this CA's CRL is overdue"
+      summary: "Remove a certificate of a trusted CA. Every member stops trusting it within max_staleness. Another certificate of the same CA takes over the CRL and its URL, and certificates that the CRL revoked stay revoked. The request fails if any client would gain access: because another CA would trust it with more rights or without a CRL, because this CA constrains another CA, or because this CA's CRL is overdue"
       x-credence-scope: admin
       security:
         -
@@ -7985,6 +8003,15 @@ paths:
           name: force
           in: query
           description: "Set to true to remove the CA even if clients would gain access."
+          schema:
+            type: string
+            x-extensible-enum:
+              - "true"
+              - "false"
+        -
+          name: dry_run
+          in: query
+          description: "Set to true to get the response and its warnings without changing anything."
           schema:
             type: string
             x-extensible-enum:
@@ -8079,6 +8106,15 @@ paths:
           required: true
           schema:
             type: string
+        -
+          name: dry_run
+          in: query
+          description: "Set to true to get the response and its warnings without changing anything."
+          schema:
+            type: string
+            x-extensible-enum:
+              - "true"
+              - "false"
         -
           name: wait
           in: query
@@ -8178,6 +8214,15 @@ paths:
           required: true
           schema:
             type: string
+        -
+          name: dry_run
+          in: query
+          description: "Set to true to get the response and its warnings without changing anything."
+          schema:
+            type: string
+            x-extensible-enum:
+              - "true"
+              - "false"
         -
           name: wait
           in: query
@@ -15510,7 +15555,78 @@ components:
           items:
             "$ref": "#/components/schemas/MemberEffect"
           description: "Present if the response to a change waited for the members."
+        status:
+          type: string
+          x-extensible-enum:
+            - active
+            - blocked
+            - expired
+            - revoked
+          description: "The status of this certificate. Another one of the same CA may still admit clients."
+        expires_at:
+          type: string
+          format: date-time
+          description: "The expiry time of this certificate."
+        accepts_clients:
+          type: boolean
+          description: "Whether members accept the CA's valid clients that have no trust store entry."
+        accepted_until:
+          type: string
+          format: date-time
+          description: "When that ends, unless a CRL or a CA certificate is renewed."
+        crl_status:
+          type: string
+          x-extensible-enum:
+            - none
+            - missing
+            - current
+            - overdue
+          description: "The CA's revocations are fully enforced only while this is current."
+        siblings:
+          type: array
+          items:
+            type: string
+          description: "Fingerprints of the other trusted certificates with the same name and key. They share the CRL."
+        problems:
+          type: array
+          items:
+            "$ref": "#/components/schemas/AuthorityProblem"
+          description: "The most important one comes first."
+        warnings:
+          type: array
+          items:
+            type: string
+          description: "After a change to a trusted CA or a CRL: whom it affects."
       description: "A trusted client CA."
+    AuthorityProblem:
+      type: object
+      required:
+        - kind
+        - outcome
+        - detail
+        - advice
+      properties:
+        kind:
+          type: string
+          x-extensible-enum:
+            - clients_rejected
+            - revoked
+            - expiring
+            - crl_missing
+            - crl_overdue
+            - crl_due
+            - crl_fetch_failed
+        outcome:
+          type: string
+          x-extensible-enum:
+            - warning
+            - failure
+          description: "The outcome in the doctor's report."
+        detail:
+          type: string
+        advice:
+          type: string
+      description: "Something about a trusted CA that needs attention."
     AuthorityResponse:
       type: object
       required:
@@ -15546,6 +15662,12 @@ components:
       properties:
         warning:
           type: string
+          description: "All warnings in one string."
+        warnings:
+          type: array
+          items:
+            type: string
+          description: "After a change to a trusted CA or a CRL: whom it affects."
       description: "A problem with a CA that was added anyway."
     AuthorizationServerMetadata:
       type: object
@@ -15728,6 +15850,11 @@ components:
           items:
             "$ref": "#/components/schemas/MemberEffect"
           description: "Present if the response to a change waited for the members."
+        warnings:
+          type: array
+          items:
+            type: string
+          description: "After a change to a trusted CA or a CRL: whom it affects."
       description: "A certificate revocation list."
     CRLFetchStatus:
       type: object
@@ -15905,6 +16032,17 @@ components:
             - string
             - "null"
           description: "The UTC day on which the credential was created or tracking began, whichever is later. Null if the cluster does not track use."
+        status:
+          type: string
+          x-extensible-enum:
+            - active
+            - blocked
+            - expired
+            - revoked
+          description: "Members accept the certificate only while it is active. Absent for the certificate of a member."
+        status_detail:
+          type: string
+          description: "The cause, if a CRL or the lack of one rejects the certificate."
       description: "A trusted client certificate, or the certificate of a member."
     CertificateResponse:
       type: object
@@ -16396,6 +16534,11 @@ components:
         administrators_count:
           type: integer
           format: int64
+        warnings:
+          type: array
+          items:
+            type: string
+          description: "After a change to a trusted CA or a CRL: whom it affects."
       description: "The stored credentials that the undo of a revocation would bring back."
     CredentialLoss:
       type: object
@@ -16621,6 +16764,11 @@ components:
           items:
             "$ref": "#/components/schemas/MemberEffect"
           description: "Present if the response to a change waited for the members."
+        warnings:
+          type: array
+          items:
+            type: string
+          description: "After a change to a trusted CA or a CRL: whom it affects."
       description: "The result of a change that returns no record."
     EmptyResponse:
       type: object
@@ -16788,6 +16936,14 @@ components:
         subject:
           type: string
           description: "Only for tokens."
+        status:
+          type: string
+          x-extensible-enum:
+            - active
+            - blocked
+            - expired
+            - revoked
+          description: "Only for client certificates and trusted CAs."
       description: "A trusted item and its expiry time."
     ExpiryPage:
       type: object
@@ -19120,6 +19276,11 @@ components:
           "$ref": "#/components/schemas/CredentialLoss"
         restores:
           "$ref": "#/components/schemas/CredentialGain"
+        warnings:
+          type: array
+          items:
+            type: string
+          description: "After a change to a trusted CA or a CRL: whom it affects."
       description: "What a sequence of requests would do."
     RehearsalFailure:
       type: object
