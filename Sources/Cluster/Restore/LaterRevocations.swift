@@ -48,9 +48,10 @@ struct LaterRevocations {
 
     /// The changes that took away access which the backup grants, and which are not repeated.
     var omittedRestrictions: [LoggedChange] {
-        let losesList: Bool = authorityRenewals.contains { latest.revocationList(ofAuthority: $0.later) != nil }
+        // Losing a renewed certificate also loses the CRL that was imported or fetched under it.
+        let holders: [String] = authorityRenewals.map(\.later).filter { latest.revocationList(ofAuthority: $0) != nil }
         let restrictions: [Omission] = omissions.filter { omission in
-            if losesList, omission.command.change is CommitRevocationList { return true }
+            if let added = omission.command.change as? NewAuthority, holders.contains(added.fingerprint) { return true }
             return omission.command.removesAccess(from: backup, to: latest)
         }
         return restrictions.map { LoggedChange($0.command, at: $0.index) }
