@@ -15611,6 +15611,7 @@ components:
           x-extensible-enum:
             - clients_rejected
             - revoked
+            - defective
             - expiring
             - crl_missing
             - crl_overdue

@@ -66,7 +66,7 @@ groups:
           summary: "The member certificate of {{ $labels.member }} expires within 30 days and has not been renewed"
           alarm: a-members-certificate
       - alert: CredenceAuthorityRejectsClients
-        expr: credence_authority_accepts_clients == 0 unless ignoring (kind) credence_authority_problem{kind="revoked"}
+        expr: credence_authority_accepts_clients == 0 unless ignoring (kind) credence_authority_problem{kind=~"revoked|defective"}
         for: 1m
         labels: { severity: critical }
         annotations:

@@ -33,6 +33,7 @@ struct AuthorityReview {
             case _ where status.standing == .revoked: .revoked
             case .listOverdue(status.issuer): .listOverdue
             case .listMissing(status.issuer): .listMissing
+            case .flawed: .defective
             default: .clientsRejected
             }
         return AuthorityProblem(

@@ -85,6 +85,8 @@ package struct AuthorityProblem: Sendable, Equatable {
         case clientsRejected = "clients_rejected"
         /// An administrator or the parent CA revoked this certificate.
         case revoked
+        /// Its chain is defective. That is no failure, because a CA can be trusted only for its CRL.
+        case defective
         case expiring
         case listMissing = "crl_missing"
         case listOverdue = "crl_overdue"
