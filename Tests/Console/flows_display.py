@@ -96,6 +96,8 @@ def charts(desk, cluster):
     page.sees("Token verifications")
     for path in ("metrics", "metrics?of=day"):
         desk.go(page, path)
+        # The daily view is empty until the member has a full minute of data.
+        page.sees("Token verifications", seconds=150)
         axes = page.run("""[...document.querySelectorAll('figure.chart')].map(chart =>
             ['.axis-title.y', '.y-axis span', '.x-axis span'].map(part => [...chart.querySelectorAll(part)].map(label => label.innerText)))""")
         assert len(axes) == 6, axes
