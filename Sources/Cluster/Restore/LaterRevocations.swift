@@ -1,3 +1,4 @@
+import Crypto
 import HashTreeCollections
 import Raft
 import Tokens
@@ -48,10 +49,8 @@ struct LaterRevocations {
 
     /// The changes that took away access which the backup grants, and which are not repeated.
     var omittedRestrictions: [LoggedChange] {
-        // Losing a renewed certificate also loses the CRL that was imported or fetched under it.
-        let holders: [String] = authorityRenewals.map(\.later).filter { latest.revocationList(ofAuthority: $0) != nil }
         let restrictions: [Omission] = omissions.filter { omission in
-            if let added = omission.command.change as? NewAuthority, holders.contains(added.fingerprint) { return true }
+            if let added = omission.command.change as? NewAuthority, bringsListToKeptAuthority(added) { return true }
             return omission.command.removesAccess(from: backup, to: latest)
         }
         return restrictions.map { LoggedChange($0.command, at: $0.index) }
@@ -101,6 +100,18 @@ struct LaterRevocations {
         return backup.authorities.keys.sorted().flatMap { kept in
             set.siblings(of: kept).filter { backup.authorities[$0] == nil }.map { (kept, $0) }
         }
+    }
+
+    /// Whether a CA that the restore keeps would lose its CRL, or a new CRL URL, with this renewed certificate.
+    private func bringsListToKeptAuthority(_ added: NewAuthority) -> Bool {
+        func identity(_ der: [UInt8]) -> String? { (try? Certificate(der: der))?.issuerIdentity }
+        guard let issuer: String = identity(added.certificate) else { return false }
+        let kept: [AuthorityRecord] = backup.authorities.values.filter {
+            latest.authorities[$0.fingerprint] != nil && identity($0.certificate) == issuer
+        }
+        guard !kept.isEmpty, backup.authorities[added.fingerprint] == nil else { return false }
+        let hasNewURL: Bool = added.listURL != nil && !kept.contains { $0.listURL == added.listURL }
+        return hasNewURL || latest.revocationList(ofAuthority: added.fingerprint) != nil
     }
 
     /// Revoking one certificate of a CA revokes the CA, but only while that certificate is trusted.
