@@ -18,7 +18,7 @@ struct AuthorityReview {
     let now: Int64
 
     var problems: [AuthorityProblem] {
-        var problems: [AuthorityProblem] = [rejection, revocationByParent, expiry].compactMap(\.self)
+        var problems: [AuthorityProblem] = [rejection, defect, revocationByParent, expiry].compactMap(\.self)
         if let list, !problems.contains(where: { $0.kind == list.kind }) { problems.append(list) }
         if let fetch { problems.append(fetch) }
         return problems
@@ -39,6 +39,18 @@ struct AuthorityReview {
         return AuthorityProblem(
             kind: kind, detail: "its clients are rejected, because \(words.cause(of: obstacle))",
             advice: words.advice(for: obstacle))
+    }
+
+    /// A defect of this certificate, if it is not what decides about the CA's clients.
+    private var defect: AuthorityProblem? {
+        if case .flawed = status.obstacle { return nil }
+        let chains: [AuthorityChain] = view.keys.authorities.chains(ofIssuer: status.issuer).filter {
+            $0.certificates[0].fingerprint == status.record.fingerprint
+        }
+        guard let flaw: String = chains.first?.flaw, chains.allSatisfy({ $0.flaw != nil }) else { return nil }
+        return AuthorityProblem(
+            kind: .defective, detail: "this certificate admits no clients, because \(words.cause(of: .flawed(flaw)))",
+            advice: words.advice(for: .flawed(flaw)))
     }
 
     private var revocationByParent: AuthorityProblem? {

@@ -16,7 +16,10 @@ extension TokenView {
 
     /// What rejects every client of a CA that has no trust store entry and sends no intermediates.
     func obstacle(forClientsOf issuer: String, at now: Int64) -> CertificateObstacle? {
-        let results: [CertificateObstacle?] = usableChains(ofIssuer: issuer, at: now).map { obstacle(on: $0, at: now) }
+        let chains: [AuthorityChain] = usableChains(ofIssuer: issuer, at: now)
+        // A defective chain never admitted a client, so it must not hide why a sound one has stopped.
+        let sound: [AuthorityChain] = chains.filter { $0.flaw == nil }
+        let results: [CertificateObstacle?] = (sound.isEmpty ? chains : sound).map { obstacle(on: $0, at: now) }
         if let best = results.min(by: { CertificateObstacle.rank($0) < CertificateObstacle.rank($1) }) { return best }
         return validityObstacle(in: firstChoice(ofIssuer: issuer, at: now), at: now)
             ?? .flawed("it has no trust anchor")
