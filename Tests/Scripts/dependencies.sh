@@ -43,7 +43,7 @@ prepare_more_python() {
 # What conda-forge has and Debian 12 does not; where nobody, who runs the proxies, can read it.
 prepare_conda_programs() {
     command -v micromamba >/dev/null 2>&1 && chmod a+x "$scratch" &&
-        micromamba create --quiet --yes --prefix "$scratch/programs" --channel conda-forge traefik kubernetes-server kubernetes-helm docker-compose actionlint &&
+        micromamba create --quiet --yes --prefix "$scratch/programs" --channel conda-forge traefik kubernetes-server kubernetes-helm docker-compose actionlint vault &&
         export CREDENCE_PROGRAMS="$scratch/programs/bin"
 }
 
@@ -79,6 +79,7 @@ prepare_ci_programs() {
     install_program haproxy haproxy || true
     install_program caddy caddy || true
     install_missing apache2-bin libapache2-mod-auth-openidc || true
+    install_missing easy-rsa golang-cfssl || true
     prepare_conda_programs || true
     prepare_linters || true
     install_program etcd-server etcd || true

@@ -1,0 +1,134 @@
+"""Conditional requests, redirects, TLS, and the sources of revocations that are not supported."""
+
+from cryptography import x509
+from cryptography.hazmat.primitives.serialization import Encoding
+from cryptography.x509 import ocsp
+from generated import REVOKED, GeneratedCA, issuing_point
+from scenario import GeneratedScenario
+
+
+class ConditionalRequests(GeneratedScenario):
+    def test_change_is_noticed_after_not_modified(self) -> None:
+        # Two CAs share the wait for the schedule.
+        dated_ca = GeneratedCA(self.directory, "Dated CA")
+        tablet = dated_ca.client("tablet")
+        tagged = self.web.publish("/tagged", self.ca.crl(1, {}), {"ETag": '"1"'})
+        dated = self.web.publish("/dated", dated_ca.crl(1, {}), {"Last-Modified": "Mon, 01 Jan 2024 00:00:00 GMT"})
+        self.trust(self.ca.file, "--crl-url", tagged, "--crl-refresh", "10s")
+        self.authority("add", dated_ca.file, "--restricted", "--crl-url", dated, "--crl-refresh", "10s")
+
+        self.wait_until("a request has If-None-Match", lambda: ("/tagged", 304) in self.web.log)
+        self.wait_until("a request has If-Modified-Since", lambda: ("/dated", 304) in self.web.log)
+        self.expect_accepted(self.laptop, tablet)
+        for record in self.authorities(self.cluster.leader).values():
+            self.assertIsNone(record["crl_fetch"]["error"])
+
+        next_day = {"Last-Modified": "Tue, 02 Jan 2024 00:00:00 GMT"}
+        self.web.publish("/tagged", self.ca.crl(2, {self.laptop: REVOKED}), {"ETag": '"2"'})
+        self.web.publish("/dated", dated_ca.crl(2, {tablet: REVOKED}), next_day)
+        self.wait_for_revocation(self.laptop)
+        self.wait_for_revocation(tablet)
+        self.expect_revoked(self.laptop, tablet)
+        self.expect_accepted(self.phone)
+
+
+class WithCurrentCRL(GeneratedScenario):
+    """The current CRL revokes the laptop. The next one would also revoke the phone."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.trust(self.ca.file)
+        self.import_crl(self.ca.crl(1, {self.laptop: REVOKED}))
+        self.next_crl = self.ca.crl(2, {self.laptop: REVOKED, self.phone: REVOKED})
+
+    def expect_failed_fetch(self, url: str, cause: str) -> None:
+        self.assertRegex(self.edit("--crl-url", url), cause)
+        self.assertRegex(self.fetch_crl(exit_code=1), cause)
+        self.expect_revoked(self.laptop)
+        self.expect_accepted(self.phone)
+
+
+class Redirects(WithCurrentCRL):
+    def test_three_are_followed_but_not_four(self) -> None:
+        target = self.web_server(self.system_ca.server()).publish("/crl", self.next_crl)
+        self.web.redirect("/pki/1", target, 308)
+        self.web.redirect("/pki/2", "1", 307)
+        self.web.redirect("/3", "/pki/2", 302)
+        self.expect_failed_fetch(self.web.redirect("/4", "/3"), "redirect")
+
+        self.edit("--crl-url", self.web.url("/3"))
+        self.expect_revoked(self.phone)
+
+    def test_loop_fails(self) -> None:
+        self.expect_failed_fetch(self.web.redirect("/crl", self.web.url("/crl")), "redirect")
+
+    def test_ldap_is_not_followed(self) -> None:
+        self.expect_failed_fetch(self.web.redirect("/crl", f"ldap://127.0.0.1:{self.web.server_port}/CN=ca"), "LDAP")
+
+    def test_url_with_credentials_is_not_followed(self) -> None:
+        other = self.web_server()
+        target = other.publish("/crl", self.next_crl).replace("://", "://reader:hunter2@")
+        self.expect_failed_fetch(self.web.redirect("/crl", target), "redirect")
+        self.assertEqual(other.log, [])
+        self.assertNotIn("hunter2", self.fetch_crl(exit_code=1))
+
+
+class TLS(WithCurrentCRL):
+    def test_untrusted_server_fails_until_its_ca_is_named(self) -> None:
+        web_ca = GeneratedCA(self.directory, "Web CA")
+        web = self.web_server(web_ca.server())
+        self.expect_failed_fetch(web.publish("/crl", self.next_crl), "certificate")
+        self.assertEqual(web.log, [])
+
+        self.edit("--crl-ca", web_ca.file)
+        self.fetch_crl()
+        self.expect_revoked(self.phone)
+
+    def test_server_with_another_name_fails(self) -> None:
+        web = self.web_server(self.system_ca.server(x509.DNSName("other.example")))
+        self.expect_failed_fetch(web.publish("/crl", self.next_crl), "certificate")
+        self.assertEqual(web.log, [])
+
+
+class Unsupported(GeneratedScenario):
+    def expect_add_fails(self, url: str, cause: str) -> None:
+        self.assertRegex(self.trust(self.ca.file, "--crl-url", url, exit_code=1), cause)
+        self.assertNotIn(self.name, self.authorities(self.cluster.leader))
+
+    def expect_edit_fails(self, url: str, cause: str) -> None:
+        self.trust(self.ca.file)
+        self.import_crl(self.ca.crl(1, {self.laptop: REVOKED}, issuing_point(self.web.url("/1.crl"))))
+        before = self.record()
+        self.assertRegex(self.edit("--crl-url", url, "--description", "changed", exit_code=1), cause)
+        self.assertEqual(self.record(), before)
+        self.expect_revoked(self.laptop)
+        self.expect_accepted(self.phone)
+
+    def expect_import_fails(self, content: bytes, cause: str) -> None:
+        before = self.record()
+        self.assertRegex(self.import_crl(content, exit_code=1), cause)
+        self.assertEqual(self.record(), before)
+
+    def test_ldap_changes_nothing(self) -> None:
+        url = f"ldap://127.0.0.1:{self.web.server_port}/CN=ca?certificateRevocationList"
+        self.expect_add_fails(url, "LDAP")
+        self.expect_edit_fails(url, "LDAP")
+
+    def test_ocsp_changes_nothing(self) -> None:
+        response = ocsp.OCSPResponseBuilder.build_unsuccessful(ocsp.OCSPResponseStatus.MALFORMED_REQUEST)
+        body = response.public_bytes(Encoding.DER)
+        url = self.web.publish("/ocsp", body, {"Content-Type": "application/ocsp-response"})
+        self.expect_add_fails(url, "OCSP")
+        self.expect_edit_fails(url, "OCSP")
+
+    def test_indirect_crl_changes_nothing(self) -> None:
+        crl = self.ca.crl(2, {self.phone: REVOKED}, issuing_point(self.web.url("/1.crl"), indirect=True))
+        url = self.web.publish("/1.crl", crl)
+        self.expect_add_fails(url, "(?i)indirect")
+        self.expect_edit_fails(url, "(?i)indirect")
+        self.expect_import_fails(crl, "(?i)indirect")
+
+    def test_second_partition_changes_nothing(self) -> None:
+        crl = self.ca.crl(2, {self.phone: REVOKED}, issuing_point(self.web.url("/2.crl")))
+        self.expect_edit_fails(self.web.publish("/2.crl", crl), "(?i)partition")
+        self.expect_import_fails(crl, "(?i)partition")

@@ -1,0 +1,190 @@
+"""Revokes a client at the real easy-rsa, cfssl and Vault. Their output reaches Credence unchanged."""
+
+import json
+import os
+import secrets
+import shutil
+import subprocess
+import urllib.request
+
+from generated import Identity
+from members import accepts, free_ports
+from scenario import SECONDS_TO_WAIT, Scenario
+
+
+class RealCA(Scenario):
+    program: str
+
+    def setUp(self) -> None:
+        super().setUp()
+        if not shutil.which(self.program):
+            self.skipTest(f"a test of a real CA: {self.program} is not installed")
+        self.environment = dict(os.environ)
+
+    def call(self, *command: str, stdin: bytes = b"") -> bytes:
+        done = subprocess.run(
+            command, input=stdin, cwd=self.directory, env=self.environment, capture_output=True, timeout=SECONDS_TO_WAIT
+        )
+        self.assertEqual(done.returncode, 0, f"{command}: {done.stderr!r}")
+        return done.stdout
+
+    def start_server(self, port: int, *command: str) -> None:
+        log = self.directory / "server.log"
+        with log.open("wb") as output:
+            process = subprocess.Popen(command, cwd=self.directory, env=self.environment, stdout=output, stderr=output)
+        self.addCleanup(process.wait)
+        self.addCleanup(process.kill)
+
+        def is_listening() -> bool:
+            self.assertIsNone(process.poll(), log.read_text())
+            return accepts(port)
+
+        self.wait_until(f"{self.program} listens", is_listening)
+
+
+class EasyRSA(RealCA):
+    program = "easyrsa"
+
+    def easyrsa(self, *arguments: str) -> None:
+        self.call("easyrsa", "--batch", *arguments)
+
+    def issue(self, name: str) -> Identity:
+        self.easyrsa("build-client-full", name, "nopass")
+        # easy-rsa moves these files when it revokes the certificate.
+        shutil.copy(self.directory / f"pki/issued/{name}.crt", self.directory)
+        shutil.copy(self.directory / f"pki/private/{name}.key", self.directory)
+        return Identity(self.directory / f"{name}.crt", self.directory / f"{name}.key")
+
+    def crl(self) -> bytes:
+        self.easyrsa("gen-crl")
+        return (self.directory / "pki/crl.pem").read_bytes()
+
+    def test_imported_crl_revokes(self) -> None:
+        self.easyrsa("init-pki")
+        self.easyrsa("build-ca", "nopass")
+        laptop = self.issue("laptop")
+        phone = self.issue("phone")
+        self.trust(self.directory / "pki/ca.crt")
+        self.import_crl(self.crl())
+        self.expect_accepted(laptop, phone)
+
+        self.easyrsa("revoke", "laptop")
+        self.import_crl(self.crl())
+        self.expect_revoked(laptop)
+        self.expect_accepted(phone)
+
+
+class CFSSL(RealCA):
+    program = "cfssl"
+    SIGNER = ("-ca=ca.pem", "-ca-key=ca-key.pem")
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.ca = self.generate("ca", "-initca")
+        self.laptop = self.generate("laptop", *self.SIGNER)
+        self.phone = self.generate("phone", *self.SIGNER)
+
+    def generate(self, name: str, *options: str) -> Identity:
+        request = json.loads(self.call("cfssl", "print-defaults", "csr"))
+        request["CN"] = name
+        output = self.call("cfssl", "gencert", *options, "-", stdin=json.dumps(request).encode())
+        self.call("cfssljson", "-bare", name, stdin=output)
+        return Identity(self.directory / f"{name}.pem", self.directory / f"{name}-key.pem")
+
+    def crl_from_command(self, *revoked: Identity) -> bytes:
+        serials = "".join(f"{client.serial}\n" for client in revoked)
+        return self.call("cfssl", "gencrl", "-", "ca.pem", "ca-key.pem", stdin=serials.encode())
+
+    def crl_from_api(self, port: int, *revoked: Identity) -> bytes:
+        """Debian's version has no `GET crl`, so Credence cannot fetch from it directly."""
+        request = {
+            "certificate": self.ca.certificate.read_text(),
+            "issuingKey": self.ca.key.read_text(),
+            "serialNumber": [str(client.serial) for client in revoked],
+        }
+        url = f"http://127.0.0.1:{port}/api/v1/cfssl/gencrl"
+        with urllib.request.urlopen(url, json.dumps(request).encode(), SECONDS_TO_WAIT) as response:
+            return response.read()
+
+    def test_bare_base64_is_fetched_and_imported(self) -> None:
+        self.trust(self.ca.certificate, "--crl-url", self.web_server().publish("/crl", self.crl_from_command()))
+        self.expect_accepted(self.laptop, self.phone)
+
+        self.import_crl(self.crl_from_command(self.laptop))
+        self.expect_revoked(self.laptop)
+        self.expect_accepted(self.phone)
+
+    def test_api_response_is_imported_and_fetched(self) -> None:
+        [port] = free_ports(1)
+        self.start_server(port, "cfssl", "serve", "-address=127.0.0.1", f"-port={port}", *self.SIGNER)
+        self.trust(self.ca.certificate)
+        self.import_crl(self.crl_from_api(port))
+        self.expect_accepted(self.laptop, self.phone)
+
+        response = self.crl_from_api(port, self.laptop)
+        self.edit("--crl-url", self.web_server().publish("/crl", response, {"Content-Type": "application/json"}))
+        self.expect_revoked(self.laptop)
+        self.expect_accepted(self.phone)
+
+
+class Vault(RealCA):
+    program = "vault"
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.start_vault()
+        self.call("vault", "secrets", "enable", "pki")
+        root = self.vault_write("pki/root/generate/internal", "common_name=Vault CA")
+        self.ca_file = self.write("ca.crt", root["certificate"].encode())
+        self.vault_write("pki/roles/client", "allow_any_name=true")
+        self.laptop = self.issue("laptop")
+        self.phone = self.issue("phone")
+
+    def start_vault(self) -> None:
+        # Vault also listens on the next port.
+        ports = free_ports(200)
+        port = next(port for port in ports if port + 1 in ports)
+        token = secrets.token_hex()
+        self.crl_url = f"https://127.0.0.1:{port}/v1/pki/crl"
+        self.server_ca = self.directory / "vault-ca.pem"
+        self.environment |= {
+            "VAULT_DEV_LISTEN_ADDRESS": f"127.0.0.1:{port}",
+            "VAULT_DEV_ROOT_TOKEN_ID": token,
+            "VAULT_ADDR": f"https://127.0.0.1:{port}",
+            "VAULT_TOKEN": token,
+        }
+        self.start_server(port, "vault", "server", "-dev-tls", "-dev-tls-cert-dir=.", "-dev-no-store-token")
+        self.environment["VAULT_CACERT"] = str(self.server_ca)
+        self.wait_until("Vault is unsealed", lambda: "Root Token:" in (self.directory / "server.log").read_text())
+
+    def vault_write(self, path: str, *fields: str) -> dict[str, str]:
+        return json.loads(self.call("vault", "write", "-format=json", path, *fields))["data"]
+
+    def issue(self, name: str) -> Identity:
+        issued = self.vault_write("pki/issue/client", f"common_name={name}", "ttl=24h")
+        certificate = self.write(f"{name}.crt", issued["certificate"].encode())
+        return Identity(certificate, self.write(f"{name}.key", issued["private_key"].encode()))
+
+    def test_scheduled_fetch_over_tls_revokes(self) -> None:
+        self.trust(self.ca_file, "--crl-url", self.crl_url, "--crl-ca", self.server_ca, "--crl-refresh", "10s")
+        self.expect_accepted(self.laptop, self.phone)
+        self.expect_status("current")
+
+        self.vault_write("pki/revoke", "certificate=@laptop.crt")
+        self.wait_for_revocation(self.laptop)
+        self.expect_revoked(self.laptop)
+        self.expect_accepted(self.phone)
+
+    def test_delta_revokes_with_automatic_rebuilds(self) -> None:
+        self.vault_write("pki/config/urls", f"delta_crl_distribution_points={self.crl_url}/delta")
+        self.vault_write("pki/config/crl", "auto_rebuild=true", "enable_delta=true")
+        self.trust(self.ca_file, "--crl-url", self.crl_url, "--crl-ca", self.server_ca)
+        self.expect_accepted(self.laptop, self.phone)
+
+        self.vault_write("pki/revoke", "certificate=@laptop.crt")
+        self.call("vault", "read", "pki/crl/rotate-delta")
+        self.fetch_crl()
+        self.expect_revoked(self.laptop)
+        self.expect_accepted(self.phone)
+        self.expect_status("current")
+        self.assertIsNotNone(self.record()["crl"]["delta"])
