@@ -59,6 +59,16 @@ private struct Leader {
         return round.changes
     }
 
+    /// Runs a round, and returns whether it starts the job that builds the cluster's CRL. The job then ends at once.
+    mutating func buildsClusterList(after duration: Duration) throws -> Bool {
+        _ = try names(after: duration)
+        guard jobs.contains("cluster list") else { return false }
+        _ = duties.end(DutyJob(name: "cluster list") { _ in { _, _ in [] } }, { _, _ in [] }, now: now)
+        let signer = ClusterListSigner(state: state, custody: founding.identity.custody, time: time)
+        if case .change(let change) = signer.next() { try apply(change) }
+        return true
+    }
+
     /// Runs a round, applies the proposed changes and returns their names.
     mutating func names(after duration: Duration) throws -> [String] {
         let changes = round(after: duration)
@@ -70,6 +80,32 @@ private struct Leader {
 @Suite("The leader's background duties")
 struct DutyTests {
     private static let day: Duration = .seconds(86_400)
+
+    @Test(
+        "the cluster's CRL is built for the first certificate, a revocation and a sweep, but not for another certificate"
+    )
+    func clusterList() throws {
+        var leader = try Leader()
+        func issue(_ digit: UInt8) throws -> String {
+            let entry = NewCertificate(
+                fingerprint: String(repeating: "\(digit)", count: 64), certificate: [1], type: .client,
+                name: "c\(digit)")
+            try leader.apply(IssueCertificate(entry: entry, serial: [digit], expiresAt: leader.time + 600))
+            return entry.fingerprint
+        }
+        func builds() throws -> Int { try (0..<3).count { _ in try leader.buildsClusterList(after: .seconds(3)) } }
+        let first = try issue(1)
+        #expect(try builds() > 0)
+        _ = try issue(2)
+        #expect(try builds() == 0)
+        try leader.apply(Revoke(.certificate(fingerprint: first), reason: nil))
+        #expect(try builds() > 0 && leader.state.clusterList?.count == 1)
+        _ = try leader.buildsClusterList(after: .seconds(IssuedCertificateRecord.keptSeconds))
+        _ = try builds()
+        #expect(leader.state.clusterList?.count == 1)
+        _ = try leader.buildsClusterList(after: .seconds(700))
+        #expect(try builds() > 0 && leader.state.clusterList?.count == 0)
+    }
 
     @Test("the leader searches for revoked keys only when the table is crowded", .long)
     func revokedKeys() throws {

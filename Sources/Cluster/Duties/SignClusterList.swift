@@ -13,7 +13,7 @@ struct SignClusterList: Duty {
     static let seconds: Int64 = 7 * 86_400
 
     private static let inputs: Set<StateCollection> = [
-        .broadRevocations, .issuedCertificates, .members, .cluster, .clusterList, .clusterListEntries,
+        .broadRevocations, .members, .cluster, .clusterList, .clusterListEntries,
     ]
 
     /// What the list says may have changed since this leader looked.
@@ -21,9 +21,12 @@ struct SignClusterList: Duty {
     /// After an attempt to sign it that came to nothing.
     private var hold = HoldBack()
     private var featureLevel: Int64 = 0
+    /// The fingerprint of an expired certificate whose record awaits the next sweep.
+    private var forgettable: String?
 
     mutating func perform(_ round: inout Round) {
         if !round.changed.isDisjoint(with: Self.inputs) { mayDiffer = true }
+        followIssuedCertificates(in: round)
         // A higher level lifts the limit on the size.
         if round.state.featureLevel != featureLevel { hold = HoldBack() }
         featureLevel = round.state.featureLevel
@@ -38,6 +41,14 @@ struct SignClusterList: Duty {
             }
         }
         if isSent { mayDiffer = false }
+    }
+
+    /// Issuing a certificate does not change an existing CRL. Deleting the record of an expired one can.
+    private mutating func followIssuedCertificates(in round: Round) {
+        let needsFirstList: Bool = round.state.clusterList == nil && round.changed.contains(.issuedCertificates)
+        let wasSwept: Bool = forgettable.map { round.state.issuedCertificates[$0] == nil } ?? false
+        if needsFirstList || wasSwept { mayDiffer = true }
+        forgettable = round.state.forgettableCertificates(at: round.logTime).makeIterator().next()?.fingerprint
     }
 
     /// - Parameter outcome: Nil if no thread was free.

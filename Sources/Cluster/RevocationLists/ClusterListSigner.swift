@@ -12,6 +12,9 @@ struct ClusterListSigner: Sendable {
         case failed(reason: String)
     }
 
+    /// A consumer whose clock is slow would reject a CRL that is dated now.
+    static let backdatedSeconds: Int64 = 300
+
     let state: TrustState
     let custody: KeyCustody
     /// Unix seconds.
@@ -79,9 +82,15 @@ struct ClusterListSigner: Sendable {
         return ReviseClusterList(removed: removed, added: added, list: try ClusterListBytes.split(list, entries))
     }
 
+    /// Backdating must not put a CRL before its predecessor, which an earlier version may have just signed.
+    private var thisUpdateAt: Int64 {
+        let previous: Int64 = min(state.clusterList?.thisUpdateAt ?? 0, time)
+        return max(time - Self.backdatedSeconds, previous)
+    }
+
     private func signed(_ entries: [ClusterListEntry], _ cluster: ClusterRecord) throws -> ClusterListRecord {
         let draft = RevocationListDraft(
-            number: (state.clusterList?.number ?? 0) + 1, thisUpdateAt: time,
+            number: (state.clusterList?.number ?? 0) + 1, thisUpdateAt: thisUpdateAt,
             nextUpdateAt: time + SignClusterList.seconds,
             entries: entries.map { RevocationListDraft.Entry(serial: $0.serial, revokedAt: $0.revokedAt) })
         func sign(as authority: [UInt8], _ sealedKey: [UInt8]) throws -> [UInt8] {
