@@ -51,8 +51,6 @@ extension TrustAnchors {
         return nil
     }
 
-    /// Unlike client verification, this omits X509_V_FLAG_X509_STRICT, because many corporate CAs lack an extension
-    /// that it requires.
     private func configure(_ context: OpaquePointer, server host: String, at now: Int64) -> Bool {
         guard !host.isEmpty, !host.utf8.contains(0), let parameters = unsafe X509_STORE_CTX_get0_param(context) else {
             return false

@@ -107,6 +107,14 @@ package enum Feature: Sendable {
     case revocationListFetchFailures
     /// If a CA has several trusted certificates, one acceptable chain is enough for a client.
     case alternativeChains
+    /// Client chains are verified without OpenSSL's strict flag, and with their policy constraints.
+    case standardChains
+    /// A CRL URL may use HTTPS or contain spaces.
+    case secureRevocationListURLs
+    /// A stored CRL includes its delta CRL.
+    case deltaRevocationLists
+    /// A CRL keeps the stored serial numbers of its predecessor, and stores only what has changed.
+    case revocationListAmendments
 
     package var level: Int64 {
         switch self {
@@ -125,7 +133,8 @@ package enum Feature: Sendable {
             .routedFrames, .diskProbes, .stalledDiskReports, .manyBroadRevocations, .keyReclamation, .packedUseReports,
             .clientTokenFormats:
             6
-        case .sharedRevocationLists, .requiredRevocationLists, .revocationListFetchFailures, .alternativeChains:
+        case .sharedRevocationLists, .requiredRevocationLists, .revocationListFetchFailures, .alternativeChains,
+            .standardChains, .secureRevocationListURLs, .deltaRevocationLists, .revocationListAmendments:
             7
         }
     }

@@ -22,6 +22,8 @@ struct AuthorityTableTests {
         var lists: [(list: String, of: String)] = []
         var days: Int64 = 0
         var isAccepted: Bool
+        /// Set if the verdict changes at that feature level.
+        var atLevel7: Bool?
     }
 
     @Test("over all cases, with and without revocation", .slow)
@@ -50,7 +52,11 @@ struct AuthorityTableTests {
             Case(name: "the CA is none", leaf: "under-no-ca", sent: ["no-ca", "middle"], isAccepted: false),
             Case(name: "the CA does not say that it is one", leaf: "under-silent", sent: ["silent", "middle"], isAccepted: false),
             Case(name: "the CA is for servers only", leaf: "under-server-ca", sent: ["server-ca", "middle"], isAccepted: false),
-            Case(name: "strictly: the CA's basic constraints are not critical", leaf: "under-lax", sent: ["lax", "middle"], isAccepted: false),
+            Case(name: "strictly: the CA's basic constraints are not critical", leaf: "under-lax", sent: ["lax", "middle"], isAccepted: false, atLevel7: true),
+            Case(name: "the CA has no key usage and no key identifiers", leaf: "under-bare", sent: ["bare"], isAccepted: false, atLevel7: true),
+            Case(name: "the required policy", leaf: "with-policy", sent: ["policed"], isAccepted: true),
+            Case(name: "another policy than the required one", leaf: "other-policy", sent: ["policed"], isAccepted: true, atLevel7: false),
+            Case(name: "no policy although one is required", leaf: "no-policy", sent: ["policed"], isAccepted: true, atLevel7: false),
             Case(name: "path length exceeded", leaf: "too-deep", sent: ["deep", "narrow"], isAccepted: false),
             Case(name: "a name that the CA may not give", leaf: "outside", sent: ["named"], isAccepted: false),
             Case(name: "a name that the CA may give", leaf: "inside", sent: ["named"], isAccepted: true),
@@ -70,15 +76,18 @@ struct AuthorityTableTests {
         let made = Int64(Date().timeIntervalSince1970)
         for one in cases {
             let now = made + one.days * Self.day
-            let theirs = try await shop.accepts(one.leaf, sent: one.sent, root: one.root, lists: one.lists.map(\.list), at: now)
-            let ours = try accepts(one, shop, at: now)
-            #expect(ours == theirs, "\(one.name): ours \(ours), openssl \(theirs)")
-            #expect(ours == one.isAccepted, "\(one.name)")
+            for (level, expected) in [(6, one.isAccepted), (7, one.atLevel7 ?? one.isAccepted)] as [(Int64, Bool)] {
+                let theirs = try await shop.accepts(one.leaf, sent: one.sent, root: one.root, lists: one.lists.map(\.list), isStrict: level < 7, at: now)
+                let ours = try accepts(one, shop, level: level, at: now)
+                #expect(ours == theirs, "\(one.name) at level \(level): ours \(ours), openssl \(theirs)")
+                #expect(ours == expected, "\(one.name) at level \(level)")
+            }
         }
     }
 
-    private func accepts(_ one: Case, _ shop: Shop, at now: Int64) throws -> Bool {
+    private func accepts(_ one: Case, _ shop: Shop, level: Int64, at now: Int64) throws -> Bool {
         var world = AuthorityWorld(now: now)
+        world.apply(RaiseFeatureLevel(level))
         world.trust(try shop.certificate(one.root))
         // Whoever has a list is an authority here.
         if !one.lists.isEmpty { for name in one.sent { world.trust(try shop.certificate(name)) } }
@@ -102,9 +111,26 @@ struct AuthorityTableTests {
             ("silent", ["basicConstraints=critical,CA:TRUE"], "key usage"), ("lax", ["basicConstraints=CA:TRUE", Shop.authority[1]], "asic Constraints"),
         ] as [(String, [String], String?)] {
             try await shop.issue(name, by: "root", days: 1000, extensions: extensions)
-            let found = try shop.certificate(name).flawAsAuthority(at: Int64(Date().timeIntervalSince1970))
+            let found = try shop.certificate(name).flawAsAuthority(under: .strict, at: Int64(Date().timeIntervalSince1970))
             #expect(flaw.map { found?.contains($0) ?? false } ?? (found == nil), "\(name): \(found ?? "no flaw")")
         }
+    }
+
+    private static let noKeyIDs = ["subjectKeyIdentifier=none", "authorityKeyIdentifier=none"]
+
+    @Test("without the strict rules, a CA still needs CA:TRUE and the right purpose")
+    func standardRules() async throws {
+        let shop = try Shop()
+        try await shop.root("root")
+        let bare = ["basicConstraints=CA:TRUE"] + Self.noKeyIDs
+        try await shop.issue("bare", by: "root", extensions: bare)
+        try await shop.issue("server", by: "root", extensions: bare + ["extendedKeyUsage=serverAuth"])
+        try await shop.root("silent", extensions: ["keyUsage=keyCertSign"])
+        try await shop.issue("leaf", by: "silent", extensions: Shop.client)
+        let now = Int64(Date().timeIntervalSince1970)
+        #expect(try shop.certificate("bare").flawAsAuthority(under: .standard, at: now) == nil)
+        #expect(try shop.certificate("server").flawAsAuthority(under: .standard, at: now)?.contains("purpose") == true)
+        #expect(try !accepts(Case(name: "no CA:TRUE", sent: [], root: "silent", isAccepted: false), shop, level: 7, at: now))
     }
 
     private func prepare(_ shop: Shop) async throws {
@@ -140,6 +166,12 @@ struct AuthorityTableTests {
             try await authority(name, "middle", extensions)
             try await leaf("under-\(name)", name)
         }
+        try await authority("bare", "root", ["basicConstraints=CA:TRUE"] + Self.noKeyIDs)
+        try await leaf("under-bare", "bare", Shop.client + Self.noKeyIDs)
+        try await authority("policed", "root", Shop.authority + ["certificatePolicies=2.999.1", "policyConstraints=critical,requireExplicitPolicy:0"])
+        try await leaf("with-policy", "policed", Shop.client + ["certificatePolicies=2.999.1"])
+        try await leaf("other-policy", "policed", Shop.client + ["certificatePolicies=2.999.2"])
+        try await leaf("no-policy", "policed")
         try await authority("narrow", "root", ["basicConstraints=critical,CA:TRUE,pathlen:0", Shop.authority[1]])
         try await authority("deep", "narrow")
         try await leaf("too-deep", "deep")

@@ -83,7 +83,9 @@ struct StateApplier {
         if collections.contains(.certificates) {
             keys.follow(certificates: Set(changes.lazy.filter { $0.collection == .certificates }.map(\.key)), in: state)
         }
-        if collections.contains(.authorities) { keys.follow(authoritiesIn: state) }
+        if collections.contains(.authorities) || !keys.authorities.hasRules(of: state) {
+            keys.follow(authoritiesIn: state)
+        }
         if collections.contains(.issuers) { keys.follow(issuersIn: state) }
     }
 

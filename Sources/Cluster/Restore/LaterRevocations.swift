@@ -96,7 +96,7 @@ struct LaterRevocations {
 
     /// Pairs each CA certificate that the restore keeps with the later certificates of the same CA, which it loses.
     private var authorityRenewals: [(kept: String, later: String)] {
-        let set = AuthoritySet(Array(latest.authorities.values))
+        let set = AuthoritySet(of: latest)
         return backup.authorities.keys.sorted().flatMap { kept in
             set.siblings(of: kept).filter { backup.authorities[$0] == nil }.map { (kept, $0) }
         }

@@ -82,6 +82,9 @@ package struct AuthorityWords {
             return "Import a complete CRL." + adviceToAccept(clientsOf: issuer)
         case .notValid:
             return "Add its renewed certificate with `credence authority add FILE`, or remove the CA."
+        case .flawed where !view.state.supports(.standardChains):
+            return
+                "Upgrade every member to version 0.7.0, which accepts more CAs, or reissue the CA certificate according to RFC 5280."
         case .flawed:
             return "Reissue the CA certificate according to RFC 5280, and add it with `credence authority add FILE`."
         }

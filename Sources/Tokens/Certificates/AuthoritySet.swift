@@ -77,6 +77,7 @@ package final class AuthoritySet: Sendable {
     /// By fingerprint.
     private let authorities: [String: Authority]
     private let anchors: TrustAnchors?
+    let rules: ChainRules
     /// The fingerprints of the certificates at which a path ends.
     let anchorFingerprints: Set<String>
     /// Whether any CA has `AuthorityRecord.requiresList`.
@@ -86,10 +87,12 @@ package final class AuthoritySet: Sendable {
     /// Filled on first use, because the set is created on the cluster loop.
     private let chainsByIdentity = Mutex<[String: [AuthorityChain]]>([:])
 
-    static let empty = AuthoritySet([])
+    static let empty = AuthoritySet(of: TrustState())
 
     /// A record whose bytes are not the certificate they are stored as vouches for nobody.
-    package init(_ records: [AuthorityRecord]) {
+    package init(of state: TrustState) {
+        let records = Array(state.authorities.values)
+        rules = Self.rules(of: state)
         let certificates = records.compactMap { record in
             (try? Certificate(der: record.certificate)).flatMap { $0.fingerprint == record.fingerprint ? $0 : nil }
         }.sorted { $0.fingerprint < $1.fingerprint }
@@ -115,8 +118,13 @@ package final class AuthoritySet: Sendable {
         requiresList = records.contains(where: \.requiresList)
         let latestFirst: [Certificate] = certificates.sorted { $0.notAfterAt > $1.notAfterAt }
         fingerprintsByIdentity = Dictionary(grouping: latestFirst, by: \.issuerIdentity).mapValues { $0.map(\.fingerprint) }
-        anchors = tops.isEmpty ? nil : try? TrustAnchors(anchors: tops, helpers: others)
+        anchors = tops.isEmpty ? nil : try? TrustAnchors(anchors: tops, helpers: others, rules: rules)
     }
+
+    private static func rules(of state: TrustState) -> ChainRules { state.supports(.standardChains) ? .standard : .strict }
+
+    /// False if a new feature level has changed how chains are verified. The set must then be created again.
+    package func hasRules(of state: TrustState) -> Bool { rules == Self.rules(of: state) }
 
     /// The fingerprints of those from which no way up ends: cross-certified ones, none of which was issued by itself or by a stranger.
     private static func ringed(_ authorities: [String: Authority]) -> Set<String> {

@@ -100,7 +100,7 @@ package struct KeyRing: Sendable {
 
     /// Brings the authorities up to a new state.
     package mutating func follow(authoritiesIn state: TrustState) {
-        authorities = AuthoritySet(state.authorities.values.map(\.self))
+        authorities = AuthoritySet(of: state)
     }
 
     /// The ring with the signing and imported keys of a new state. Keys whose material did not change are taken over, so that nothing is
