@@ -145,15 +145,7 @@ internal import Notation
     /// The URLs where its issuer's revocation list for it is published (RFC 5280 §4.2.1.13).
     package var revocationListPoints: [String] {
         defer { OpenSSLErrorQueue.clear() }
-        guard let found = unsafe X509_get_ext_d2i(x509, NID_crl_distribution_points, nil, nil) else { return [] }
-        let points = OpaquePointer(found)
-        defer { unsafe CRL_DIST_POINTS_free(points) }
-        var names: [String] = []
-        for index in 0..<min(unsafe cossl_points_count(points), CInt(CertificateNames.countMax)) {
-            guard let point = unsafe cossl_points_at(points, index), let place = unsafe cossl_point_names(point.pointee.distpoint) else { continue }
-            names += unsafe CertificateNames(reading: place).uriNames
-        }
-        return names
+        return unsafe DistributionPoints.urls(consuming: X509_get_ext_d2i(x509, NID_crl_distribution_points, nil, nil))
     }
 
     /// Whether its key may sign revocation lists: keyUsage says so, or is not there.

@@ -4,6 +4,7 @@ struct DERReader {
     enum Tag: UInt8 {
         case integer = 0x02
         case bitString = 0x03
+        case enumerated = 0x0A
         case utcTime = 0x17
         case generalizedTime = 0x18
         case sequence = 0x30

@@ -13,7 +13,8 @@ package enum RevocationListError: Error, Equatable, Sendable {
     case missingNextUpdate
     case badTimes
     case badNumber
-    case delta
+    /// The data is the response of an OCSP responder.
+    case ocsp
     /// It is about what others issued too.
     case indirect
     case authoritiesOnly
@@ -29,7 +30,7 @@ extension RevocationListError: CustomStringConvertible {
         switch self {
         case .malformed: "the data contains no CRL in DER or PEM format"
         case .tooLarge: "the CRL is larger than the limit of \(RevocationList.derBytesMax) bytes"
-        case .wrongIssuer: "the CRL's issuer does not match the CA's subject"
+        case .wrongIssuer: "the CRL's issuer does not match the CA's subject; indirect CRLs are not supported, so use the CRL that this CA issued itself"
         case .mayNotSign: "the CA certificate does not allow signing CRLs (keyUsage cRLSign)"
         case .weakSignature(let digest):
             "the CRL is signed with the unsupported hash \(digest); configure the CA to sign CRLs with SHA-256 or stronger"
@@ -37,7 +38,7 @@ extension RevocationListError: CustomStringConvertible {
         case .missingNextUpdate: "the CRL has no nextUpdate time"
         case .badTimes: "the CRL's thisUpdate and nextUpdate times are invalid or in the wrong order"
         case .badNumber: "the CRL number is not a positive integer of at most 20 octets"
-        case .delta: "delta CRLs are not supported; use a complete CRL"
+        case .ocsp: "OCSP is not supported; use the CA's CRL, whose URL is in the CRL Distribution Points of its certificates"
         case .indirect: "indirect CRLs are not supported; use a CRL that the CA issued itself"
         case .authoritiesOnly: "the CRL covers only CA certificates; use the CA's CRL for client certificates"
         case .partial: "the CRL covers only some revocation reasons or only attribute certificates; use a complete CRL"
@@ -48,7 +49,7 @@ extension RevocationListError: CustomStringConvertible {
     }
 }
 
-/// A complete certificate revocation list (RFC 5280 §5) whose signature has been checked.
+/// A complete or delta certificate revocation list (RFC 5280 §5) whose signature has been checked.
 package struct RevocationList: Sendable {
     /// Somewhat more than a million entries take; of the text, when it is PEM.
     package static let derBytesMax = 64 << 20
@@ -64,35 +65,14 @@ package struct RevocationList: Sendable {
     package let isForUsersOnly: Bool
     /// URLs where it is published, if it names any: its issuer may keep others elsewhere.
     package let points: [String]
-    /// The other valid CRLs of the same CA in the same file.
-    package private(set) var others: [RevocationList] = []
+    /// Set for a delta CRL: the lowest number of a CRL to which it applies. A delta CRL always has a `number`.
+    package let baseNumber: String?
+    /// The entries of a delta CRL that are marked removeFromCRL. They are not in `serials`.
+    package let removedSerials: SerialSet
+    /// The URLs in the extension freshestCRL. Nil without that extension.
+    package let deltaPoints: [String]?
 
-    /// - Parameter bytes: DER, or PEM with the lists of one or several issuers, as nginx wants them. Of several of this one the
-    ///   newest that is good counts.
-    package init(_ bytes: [UInt8], issuer: Certificate) throws(RevocationListError) {
-        let lists = try Self.lists(in: bytes)
-        guard lists.count > 1 else {
-            try self.init(der: lists[0], issuer: issuer)
-            return
-        }
-        var valid: [RevocationList] = []
-        var failure = RevocationListError.wrongIssuer
-        for der in lists {
-            do throws(RevocationListError) {
-                valid.append(try RevocationList(der: der, issuer: issuer))
-            } catch {
-                if error != .wrongIssuer { failure = error }
-            }
-        }
-        guard let newest = valid.max(by: { $0.order < $1.order }) else { throw failure }
-        self = newest
-        others = valid.filter { $0.hash != newest.hash }
-    }
-
-    /// Orders CRLs by their time, and then by their number.
-    private var order: (Int64, Int, String) { (thisUpdateAt, number?.utf8.count ?? 0, number ?? "") }
-
-    private init(der: [UInt8], issuer: Certificate) throws(RevocationListError) {
+    package init(der: [UInt8], issuer: Certificate) throws(RevocationListError) {
         defer { OpenSSLErrorQueue.clear() }
         guard let unverified = UnverifiedRevocationList(der) else { throw .malformed }
         try unverified.check(issuer)
@@ -103,20 +83,22 @@ package struct RevocationList: Sendable {
         // A CA whose certificate says that there is none below it issues to users only.
         isForUsersOnly = scope.isForUsersOnly && !issuer.issuesToUsersOnly
         points = scope.points
-        number = try unsafe Self.number(of: crl)
+        number = try unsafe Self.number(NID_crl_number, of: crl)
+        baseNumber = try unsafe Self.number(NID_delta_crl, of: crl)
+        deltaPoints = unsafe Self.deltaPoints(of: crl)
+        if baseNumber != nil, number == nil { throw .badNumber }
         (thisUpdateAt, nextUpdateAt) = try unsafe Self.times(of: crl)
-        serials = try unsafe Self.serials(of: crl)
+        let entries = try unsafe Self.serials(of: crl)
+        serials = entries.revoked
+        removedSerials = entries.removed
+        if baseNumber == nil, removedSerials.count > 0 { throw .removal }
         hash = SHA256.hash(der)
     }
 
-    private static func lists(in bytes: [UInt8]) throws(RevocationListError) -> [[UInt8]] {
-        guard bytes.count <= derBytesMax else { throw .tooLarge }
-        // SEQUENCE, with which no text begins.
-        if bytes.first == 0x30 { return [bytes] }
-        let blocks = try? PEM.decode(bytes, bytesMax: derBytesMax)
-        let lists = blocks?.filter { $0.label == "X509 CRL" }.map(\.bytes) ?? []
-        guard !lists.isEmpty else { throw .malformed }
-        return lists
+    /// RFC 5280 §5.2.6. An extension that cannot be read still announces delta CRLs.
+    private static func deltaPoints(of crl: OpaquePointer) -> [String]? {
+        guard unsafe X509_CRL_get_ext_by_NID(crl, NID_freshest_crl, -1) >= 0 else { return nil }
+        return unsafe DistributionPoints.urls(consuming: X509_CRL_get_ext_d2i(crl, NID_freshest_crl, nil, nil))
     }
 
     private struct Scope {
@@ -130,8 +112,7 @@ package struct RevocationList: Sendable {
         for index in 0..<max(0, unsafe X509_CRL_get_ext_count(crl)) {
             guard let found = unsafe X509_CRL_get_ext(crl, index) else { throw .malformed }
             switch unsafe OBJ_obj2nid(X509_EXTENSION_get_object(found)) {
-            case NID_crl_number, NID_authority_key_identifier: continue
-            case NID_delta_crl: throw .delta
+            case NID_crl_number, NID_authority_key_identifier, NID_delta_crl: continue
             case NID_issuing_distribution_point: scope = try unsafe Self.scope(ofPoint: found)
             default: try unsafe refuseIfCritical(found)
             }
@@ -169,9 +150,9 @@ package struct RevocationList: Sendable {
         throw .unknownCriticalExtension(oid: text)
     }
 
-    private static func number(of crl: OpaquePointer) throws(RevocationListError) -> String? {
+    private static func number(_ extensionID: CInt, of crl: OpaquePointer) throws(RevocationListError) -> String? {
         var critical: CInt = 0
-        guard let found = unsafe X509_CRL_get_ext_d2i(crl, NID_crl_number, &critical, nil) else {
+        guard let found = unsafe X509_CRL_get_ext_d2i(crl, extensionID, &critical, nil) else {
             // -1: not there. Anything else is one that cannot be read, or is there twice.
             guard critical == -1 else { throw .badNumber }
             return nil
@@ -192,18 +173,22 @@ package struct RevocationList: Sendable {
         return (thisAt, nextAt)
     }
 
-    private static func serials(of crl: OpaquePointer) throws(RevocationListError) -> SerialSet {
+    private static func serials(of crl: OpaquePointer) throws(RevocationListError) -> (revoked: SerialSet, removed: SerialSet) {
         let entries = unsafe X509_CRL_get_REVOKED(crl)
-        var builder = SerialSet.Builder()
+        var revoked = SerialSet.Builder()
+        var removed = SerialSet.Builder()
         for index in 0..<max(0, unsafe cossl_revoked_count(entries)) {
             guard let entry = unsafe cossl_revoked_at(entries, index) else { throw .malformed }
-            try unsafe checkExtensions(ofEntry: entry)
-            guard builder.add(unsafe SerialNumber.octets(X509_REVOKED_get0_serialNumber(entry))) else { throw .badSerial }
+            let serial: [UInt8] = unsafe SerialNumber.octets(X509_REVOKED_get0_serialNumber(entry))
+            let isAdded: Bool = try unsafe isRemoval(entry) ? removed.add(serial) : revoked.add(serial)
+            guard isAdded else { throw .badSerial }
         }
-        return builder.finish()
+        return (revoked.finish(), removed.finish())
     }
 
-    private static func checkExtensions(ofEntry entry: OpaquePointer) throws(RevocationListError) {
+    /// Also rejects the entry extensions that are not supported.
+    private static func isRemoval(_ entry: OpaquePointer) throws(RevocationListError) -> Bool {
+        var isRemoval: Bool = false
         for index in 0..<max(0, unsafe X509_REVOKED_get_ext_count(entry)) {
             guard let found = unsafe X509_REVOKED_get_ext(entry, index) else { throw .malformed }
             switch unsafe OBJ_obj2nid(X509_EXTENSION_get_object(found)) {
@@ -212,9 +197,10 @@ package struct RevocationList: Sendable {
                 // ENUMERATED of one octet (RFC 5280 §5.3.1); 8 is removeFromCRL.
                 guard let value = unsafe X509_EXTENSION_get_data(found) else { throw .malformed }
                 let octets = unsafe Array(UnsafeBufferPointer(start: ASN1_STRING_get0_data(value), count: Int(ASN1_STRING_length(value))))
-                if octets == [0x0A, 1, 8] { throw .removal }
+                if octets == [0x0A, 1, 8] { isRemoval = true }
             default: try unsafe refuseIfCritical(found)
             }
         }
+        return isRemoval
     }
 }

@@ -27,6 +27,12 @@ extension TrustAnchors {
         return anchors
     }
 
+    /// - Parameter authorities: Certificates in DER format, or nil for the CAs of the system.
+    package static func forServers(trusting authorities: [[UInt8]]?) throws(CryptoError) -> TrustAnchors {
+        guard let authorities else { return try ofSystem() }
+        return try TrustAnchors(anchors: try authorities.map { (der) throws(CryptoError) in try Certificate(der: der) })
+    }
+
     /// Returns nil if the chain is valid for `host` at `now`. A trust anchor may be the server's own certificate.
     ///
     /// - Parameters:

@@ -79,8 +79,11 @@ package struct TrustStateLoader {
         guard let type = Registry.rows[collection.rawValue] else { return "" }
         let record = try type.init(json: json)
         // Looked up by place: a part of a number at the end would be read beyond it.
-        if let serials = record as? RevokedSerialsRecord {
-            do throws(CommandRefusal) { try serials.checkWhole() } catch { throw JSONFieldError(field: "serials", "must contain only complete serial numbers") }
+        do throws(CommandRefusal) {
+            try (record as? RevokedSerialsRecord)?.checkWhole()
+            try (record as? RevokedSerialsAmendment)?.toggled.checkWhole()
+        } catch {
+            throw JSONFieldError(field: "serials", "must contain only complete serial numbers")
         }
         record.put(into: &state)
         if collection == .meta { hasMeta = true }

@@ -88,7 +88,7 @@ struct AuthorityTests {
             let cleared = try await served.operate("PATCH", pki.path, ["crl_url": "", "crl_refresh_seconds": 0])
             #expect(cleared["crl_url"] == .null && cleared["crl_refresh_seconds"] == 3_600 && cleared["crl_fetch"] == .null && cleared["name"] == "n")
             for (body, message) in [
-                (["crl_url": "https://ca.example/"], "must start with http://"), (["crl_url": "http://"], "must have a valid host"),
+                (["crl_url": "ldap:///CN=office"], "must not use LDAP"), (["crl_ca": "text"], "PEM format"), (["crl_url": "http://"], "must have a valid host"),
                 (["crl_refresh_seconds": 9], "10 to 604800"), (["crl_refresh_seconds": 604_801], "604800"), (["type": "metrics"], "\"type\""), (["name": ""], "\"name\""),
             ] as [(JSON, String)] {
                 let answer = try await served.send("PATCH", pki.path, body, over: ServedMember.root)

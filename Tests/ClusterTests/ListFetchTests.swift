@@ -15,7 +15,7 @@ extension ClusterTests {
                         threading.Event().wait()
                     if self.path == "/redirect":
                         self.send_response(302)
-                        self.send_header("Location", "/below.crl")
+                        self.send_header("Location", "/redirect")
                         self.end_headers()
                         return
                     if self.path == "/endless":
@@ -150,7 +150,7 @@ extension ClusterTests {
             let nobody = try await FreePorts.take()
             for (url, words) in [
                 ("\(base)/forged.crl", "not signed with the CA's key"), ("\(base)/old.crl", "older than the current one"), ("\(base)/missing.crl", "returned status 404"),
-                ("\(base)/redirect", "redirects are not followed"), ("\(base)/endless", "larger than 67108864 bytes"),
+                ("\(base)/redirect", "redirects more than 3 times"), ("\(base)/endless", "larger than 67108864 bytes"),
                 ("http://127.0.0.1:\(nobody)/", "cannot reach the server"), ("\(base)/hang", "within 30 s"),
             ] {
                 let edited = try await asked.operate("authority", "edit", below, "--crl-url", url)
@@ -167,8 +167,8 @@ extension ClusterTests {
             #expect(metrics.contains(#"credence_crl_fetches_total{result="failed"}"#) && metrics.contains("credence_crl_fetch_failures{"))
             #expect(Files.text(leader.log).contains("failed to fetch a CRL"))
             for member in others { #expect(try await Self.numbers(member) == "3") }
-            let secure = try await asked.operate("authority", "edit", below, "--crl-url", "https://127.0.0.1/")
-            #expect(secure.exitCode == 1 && secure.errorOutput.contains("must start with http://"), "\(secure.transcript)")
+            let unsupported = try await asked.operate("authority", "edit", below, "--crl-url", "ftp://127.0.0.1/")
+            #expect(unsupported.exitCode == 1 && unsupported.errorOutput.contains("http:// or https://"), "\(unsupported.transcript)")
             try await Self.publish(directory, number: "04", entries: "2", isRevoked: false)
             _ = try await asked.operate("authority", "edit", below, "--crl-url", "\(base)/below.crl")
             let good = try await asked.operate("authority", "fetch-crl", below, "--format", "json")

@@ -36,6 +36,9 @@ extension ClusterTests {
                 }
             }
 
+            /// More than one log entry holds, so that the stored CRL is rewritten.
+            mutating func addMany() { add(7_000) }
+
             /// Changes the CRL at random, and signs it.
             mutating func sign() async throws {
                 let removedCount = [0, 1, 200].randomElement(using: &random) ?? 0
@@ -59,8 +62,11 @@ extension ClusterTests {
                 try await member.callLocally("GET", "/1.0/crls").body.contains(hash) ? true : nil
             }
             let query = """
-                SELECT value FROM revoked_serials WHERE substr(key, 1, 16) IN
-                    (SELECT key FROM revocation_lists WHERE value LIKE '%"is_in_force":true%')
+                WITH active AS (SELECT coalesce(json_extract(value, '$.amends'), key) FROM revocation_lists
+                    WHERE value LIKE '%"is_in_force":true%')
+                SELECT value FROM revoked_serials WHERE substr(key, 1, 16) IN active
+                UNION ALL
+                SELECT json_extract(value, '$.toggled') FROM revoked_serial_amendments WHERE substr(key, 1, 16) IN active
                 """
             try Files.write(query, to: "\(shell.directory)/query")
             // A backup is the member's own state.db between two lines of text and a hash.
@@ -76,7 +82,7 @@ extension ClusterTests {
                 let length = Int(try #require(chunk["length"]?.integerValue))
                 let bytes = try #require(chunk["serials"]?.stringValue.flatMap(Base64URL.decode))
                 for start in stride(from: 0, to: bytes.count, by: length) {
-                    found.insert(Hex.encode(Array(bytes[start..<start + length])))
+                    found.formSymmetricDifference([Hex.encode(Array(bytes[start..<start + length]))])
                 }
             }
             return found
@@ -91,7 +97,8 @@ extension ClusterTests {
                 try await authority.sign()
                 try await shell.run(authority.importCommand(on: members[0]))
                 try await shell.run("credence snapshot save backup --key-in-clear")
-                for _ in 0..<3 {
+                for round in 0..<3 {
+                    if round == 1 { authority.addMany() }
                     // The first member keeps running, so that its audit log has no gap.
                     let victim = members[.random(in: 1...2, using: &authority.random)]
                     try await authority.sign()
@@ -115,6 +122,7 @@ extension ClusterTests {
 
                 try await shell.run("credence audit export export --since-backup backup")
                 try await shell.run("credence audit list --kind revise_revoked_serials | grep changed=")
+                try await shell.run("credence audit list --kind commit_revocation_list | grep changed=")
                 for member in members { try await cluster.kill(member) }
                 let restored = Member(name: "r1", port: members[0].port, directory: cluster.directory)
                 try await shell.run(

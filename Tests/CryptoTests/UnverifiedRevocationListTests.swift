@@ -41,7 +41,7 @@ struct UnverifiedRevocationListTests {
 
     private func refusal(_ der: [UInt8]) -> RevocationListError? {
         do throws(RevocationListError) {
-            _ = try RevocationList(der, issuer: authority)
+            _ = try RevocationListFile(der, issuer: authority)
             return nil
         } catch { return error }
     }

@@ -75,6 +75,12 @@ def der():
     return [base64.b64decode(block + b"==") for block in blocks] + released(r"\.crl$")
 
 
+def crls():
+    lists = released(r"\.crl$")
+    encoded = [base64.b64encode(crl) for crl in lists]
+    return lists + encoded + [b'{"success":true,"result":"' + text + b'"}' for text in encoded]
+
+
 def tokens():
     return [token.strip() for token in released(r"^tokens\.")]
 
@@ -208,6 +214,7 @@ TARGETS = {
     "forwarded-certificate": (["APITests/*Forward*"], forwarded),
     "pem": (["CryptoTests/*PEM*", "IntakeTests/*File*"], pem),
     "der": (["CryptoTests/*"], der),
+    "crl": (["IntakeTests/RevocationList*"], crls),
     "json": (["JOSETests/JSON*"], token_lines),
     "jws": (["JOSETests/JWS*", "JOSETests/JWT*"], lambda: tokens() + token_lines()),
     "jwk": (["JOSETests/*JWK*", "IntakeTests/Pub*"], keys),

@@ -85,7 +85,7 @@ private struct Authority {
         get throws {
             let issuer = try Certificate(der: #require(state.cluster).caCertificate)
             return Set(
-                try RevocationList(bytes.der, issuer: issuer).serials.groups.flatMap { group in
+                try RevocationList(der: bytes.der, issuer: issuer).serials.groups.flatMap { group in
                     stride(from: 0, to: group.bytes.count, by: group.length).map {
                         Array(group.bytes[$0..<$0 + group.length])
                     }
@@ -96,6 +96,23 @@ private struct Authority {
 
 @Suite("Signing the CRL of the cluster CA")
 struct ClusterListSignerTests {
+    @Test("a CRL is backdated, but never to before its predecessor")
+    func backdated() throws {
+        var authority = try Authority(level: 5)
+        try authority.revoke(0..<1)
+        try authority.publish()
+        var list = try #require(authority.state.clusterList)
+        #expect(list.thisUpdateAt == authority.time - 300)
+        // Earlier versions did not backdate.
+        list.number += 1
+        list.thisUpdateAt = authority.time
+        try authority.apply(list)
+        authority.time += 10
+        try authority.revoke(1..<2)
+        try authority.publish()
+        #expect(try authority.listed.count == 2 && authority.state.clusterList?.thisUpdateAt == list.thisUpdateAt)
+    }
+
     @Test("a CRL that outgrew a mixed cluster is reported, and becomes complete at level 6 without losing an entry")
     func outgrown() throws {
         var authority = try Authority(level: 5)
@@ -163,7 +180,7 @@ struct ClusterListSignerTests {
         try authority.apply(#require(try rotation.begin(overlapSeconds: 86_400)))
         try authority.publish()
         #expect(try authority.listed.count == 10)
-        #expect(try RevocationList(#require(authority.bytes.formerDER), issuer: former).serials.count == 10)
+        #expect(try RevocationList(der: #require(authority.bytes.formerDER), issuer: former).serials.count == 10)
     }
 
     @Test("entries that differ from the signed ones are not served")

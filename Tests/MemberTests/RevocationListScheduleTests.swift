@@ -5,17 +5,17 @@ import Testing
 
 @Suite("When CRLs are fetched")
 struct RevocationListScheduleTests {
-    private typealias Schedule = RevocationListSchedule
+    private typealias Schedule = FetchSchedule<String>
 
     private let start = MonotonicInstant(nanoseconds: 1_000_000_000_000)
     private func after(_ seconds: Int64) -> MonotonicInstant { start + .seconds(seconds) }
     private func source(_ url: String = "http://ca.example/a.crl", every seconds: Int64 = 3_600) -> Schedule.Source {
-        Schedule.Source(url: url, refreshSeconds: seconds)
+        Schedule.Source(name: "a", version: url, refreshSeconds: seconds)
     }
 
-    private func schedule(_ sources: [String: Schedule.Source]) -> Schedule {
+    private func schedule() -> Schedule {
         var schedule = Schedule()
-        schedule.follow(sources, now: start) { 0 }
+        schedule.follow([source()], now: start)
         return schedule
     }
 
@@ -26,104 +26,61 @@ struct RevocationListScheduleTests {
             (3_600, 1_000_000, 0.999, .milliseconds(59_940)), (10, 1_000_000, 0.5, .seconds(5)),
         ]
         for (refresh, left, chance, expected) in cases {
-            #expect(Schedule.waitOfNewLeader(refresh: refresh, nextUpdateIn: left, chance: chance) == expected, "\(refresh) \(String(describing: left)) \(chance)")
+            #expect(FetchRevocationLists.delayOfNewLeader(refreshSeconds: refresh, secondsUntilExpiry: left, chance: chance) == expected, "\(refresh) \(String(describing: left)) \(chance)")
         }
-        var schedule = Schedule()
-        let sources = ["a": source("http://a/"), "b": source("http://b/"), "c": source("http://c/")]
-        schedule.follow(sources, left: ["a": 1_000_000, "b": 60], now: start) { 0.5 }
-        #expect(schedule.dueAt("a") == after(30) && schedule.dueAt("b") == start && schedule.dueAt("c") == start)
-        // Later on a changed source is due at once, whatever list there is.
-        schedule.follow(["a": source("http://new/")], left: ["a": 1_000_000], now: after(1)) { 0.5 }
-        #expect(schedule.dueAt("a") == after(1))
-        schedule.clear()
-        #expect(!schedule.hasBegun)
-        schedule.follow(sources, left: ["a": 1_000_000], now: after(2)) { 0.25 }
-        #expect(schedule.dueAt("a") == after(17), "the next time that it leads")
-    }
-
-    @Test("a leader that found no sources asks at once for the first that is named")
-    func firstSource() {
-        var schedule = Schedule()
-        schedule.follow([:], now: start) { 0.5 }
-        schedule.follow(["a": source()], left: ["a": 1_000_000], now: after(5)) { 0.5 }
-        #expect(schedule.dueAt("a") == after(5))
     }
 
     @Test("a new source is due at once, and after a success when its interval is over, at most a tenth early")
     func regular() {
-        var schedule = schedule(["a": source()])
-        #expect(schedule.begin(now: start) == ["a"])
-        #expect(schedule.begin(now: after(9_999)) == [], "one at a time")
-        schedule.ended("a", source(), .done(nextUpdateInSeconds: 1_000_000), now: start, chance: 0)
-        #expect(schedule.dueAt("a") == after(3_600))
-        #expect(schedule.begin(now: after(3_599)) == [])
-        #expect(schedule.begin(now: after(3_600)) == ["a"])
-        schedule.ended("a", source(), .done(nextUpdateInSeconds: 1_000_000), now: start, chance: 1)
+        var schedule = schedule()
+        #expect(schedule.beginNames(now: start) == ["a"])
+        #expect(schedule.beginNames(now: after(9_999)) == [], "one at a time")
+        schedule.ended(source(), succeeded: true, expiries: [1_000_000], now: start, chance: 0)
+        #expect(schedule.beginNames(now: after(3_599)) == [])
+        #expect(schedule.beginNames(now: after(3_600)) == ["a"])
+        schedule.ended(source(), succeeded: true, expiries: [1_000_000], now: start, chance: 1)
         #expect(schedule.dueAt("a") == after(3_240))
     }
 
-    @Test("the nearer the nextUpdate, the sooner, but never more often than once a minute or the interval asks for")
-    func near() {
-        let cases: [(refresh: Int64, left: Int64, expected: Int64)] = [
-            (3_600, 7_200, 3_600), (3_600, 7_198, 3_599), (3_600, 600, 300), (3_600, 100, 60), (3_600, 0, 60), (10, 1, 10), (604_800, 200_000, 100_000),
-        ]
-        for (refresh, left, expected) in cases {
-            #expect(Schedule.secondsAfterSuccess(refresh: refresh, nextUpdateIn: left) == expected, "\(refresh) \(left)")
+    @Test("a CRL that appears only at nextUpdate, or later, is found promptly with few requests", arguments: [true, false])
+    func noOverlap(succeedsBefore: Bool) throws {
+        let dueAt: Int64 = 4 * 3_600
+        for (lateness, delayMax) in [(0, 0), (1, 2), (15, 2), (100, 10), (3_600, 60)] as [(Int64, Int64)] {
+            var schedule = schedule()
+            var time: Int64 = 0
+            var requestsBefore = 0
+            while time < dueAt + lateness {
+                if time < dueAt { requestsBefore += 1 }
+                schedule.ended(source(), succeeded: succeedsBefore && time < dueAt, expiries: [1_000_000, dueAt - time], now: after(time), chance: 0)
+                time = (try #require(schedule.dueAt("a")) - start).components.seconds
+            }
+            #expect(time - dueAt - lateness <= delayMax && requestsBefore < 25)
         }
     }
 
     @Test("failures are tried again after ten seconds, twice as long each time, and no later than the interval")
     func backoff() {
-        var schedule = schedule(["a": source()])
-        var now = start
+        var schedule = schedule()
         for expected in [10, 20, 40, 80, 160, 320, 640, 1_280, 2_560, 3_600, 3_600] as [Int64] {
-            #expect(schedule.begin(now: now) == ["a"])
-            schedule.ended("a", source(), .failed, now: now, chance: 0)
-            #expect(schedule.dueAt("a") == now + .seconds(expected))
-            now = now + .seconds(expected)
+            schedule.ended(source(), succeeded: false, now: start, chance: 0)
+            #expect(schedule.dueAt("a") == after(expected))
         }
-        #expect(schedule.failures(of: "a") == 11)
-        #expect(Schedule.secondsAfterFailure(1_000_000, refresh: 604_800) == 604_800)
-        _ = schedule.begin(now: now)
-        schedule.ended("a", source(), .failed, now: now, chance: 1)
-        #expect(schedule.dueAt("a") == now + .seconds(1_800), "up to a half earlier")
-        _ = schedule.begin(now: now + .seconds(1_800))
-        schedule.ended("a", source(), .done(nextUpdateInSeconds: 1_000_000), now: now, chance: 0)
-        #expect(schedule.failures(of: "a") == 0)
-    }
-
-    @Test("one at a time, the longest due first")
-    func concurrency() {
-        let sources = Dictionary(uniqueKeysWithValues: ["a", "b", "c"].map { ($0, source("http://\($0)/")) })
-        var schedule = schedule(sources)
-        #expect(schedule.begin(now: start) == ["a"])
-        #expect(schedule.begin(now: start) == [])
-        schedule.ended("a", sources["a"]!, .failed, now: start, chance: 0)
-        #expect(schedule.begin(now: after(100)) == ["b"], "due before the first is again")
-        schedule.ended("b", sources["b"]!, .failed, now: after(100), chance: 0)
-        #expect(schedule.begin(now: after(101)) == ["c"])
-        schedule.ended("c", sources["c"]!, .failed, now: after(101), chance: 0)
-        #expect(schedule.begin(now: after(110)) == ["a"])
+        #expect(FetchTiming.delay(refreshSeconds: 604_800, failures: 1_000_000, chance: 0) == .seconds(604_800))
     }
 
     @Test("a changed source is due at once, whatever the former one came to; one that is gone is forgotten")
     func changed() {
-        var schedule = schedule(["a": source()])
+        var schedule = schedule()
         _ = schedule.begin(now: start)
-        schedule.follow(["a": source("http://new/")], now: after(1)) { 0 }
-        schedule.ended("a", source(), .failed, now: after(2), chance: 0)
-        #expect(schedule.dueAt("a") == after(1) && schedule.failures(of: "a") == 0)
-        #expect(schedule.begin(now: after(2)) == ["a"])
-        schedule.ended("a", source("http://new/"), .failed, now: after(2), chance: 0)
-        schedule.follow(["a": source("http://new/")], now: after(3)) { 0 }
-        #expect(schedule.failures(of: "a") == 1, "what has not changed goes on")
-        schedule.follow(["a": source("http://new/", every: 60)], now: after(4)) { 0 }
-        #expect(schedule.dueAt("a") == after(4))
-        schedule.follow([:], now: after(5)) { 0 }
-        #expect(schedule.begin(now: after(99_999)) == [])
-        #expect(schedule.isEmpty)
-        schedule.ended("a", source(), .failed, now: after(6), chance: 0)
-        #expect(schedule.isEmpty)
+        schedule.follow([source("http://new/")], now: after(1))
+        schedule.ended(source(), succeeded: false, now: after(2), chance: 0)
+        #expect(schedule.beginNames(now: after(2)) == ["a"])
+        schedule.ended(source("http://new/"), succeeded: false, now: after(2), chance: 0)
+        schedule.follow([source("http://new/")], now: after(3))
+        #expect(schedule.dueAt("a") == after(12), "what has not changed goes on")
+        schedule.follow([], now: after(5))
+        schedule.ended(source(), succeeded: false, now: after(6), chance: 0)
+        #expect(schedule.beginNames(now: after(99_999)) == [])
     }
 
     @Test("the book of attempts tells the last one, how many failed in a row, and forgets what is not fetched any more")

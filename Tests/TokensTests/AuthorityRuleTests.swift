@@ -409,7 +409,7 @@ struct RevocationListRefusalTests {
         try await shop.revocationList("unsigned", by: "no-crl")
         #expect(refusal(try shop.read("unsigned.crl"), noCRL) == .mayNotSign)
         for (name, line, expected) in [
-            ("delta", "2.5.29.27=critical,DER:020101", RevocationListError.delta), ("indirect", "issuingDistributionPoint=critical,indirectCRL:TRUE", .indirect),
+            ("delta", "2.5.29.27=critical,DER:020101", nil), ("bad-delta", "2.5.29.27=critical,DER:0500", RevocationListError.badNumber), ("indirect", "issuingDistributionPoint=critical,indirectCRL:TRUE", .indirect),
             ("users", "issuingDistributionPoint=critical,onlyuser:TRUE", nil), ("cas", "issuingDistributionPoint=critical,onlyCA:TRUE", .authoritiesOnly),
             ("reasons", "issuingDistributionPoint=critical,onlysomereasons:keyCompromise", .partial),
             ("odd", "1.3.6.1.4.1.99999.1=critical,ASN1:NULL", .unknownCriticalExtension(oid: "1.3.6.1.4.1.99999.1")),
@@ -424,6 +424,7 @@ struct RevocationListRefusalTests {
             #expect(refusal(changed, ca) != nil)
         }
         #expect(refusal(der + [0], ca) == .malformed)
+        #expect(refusal([0x30, 3, 0x0A, 1, 1], ca) == .ocsp)
         #expect(refusal([], ca) == .malformed)
         #expect(refusal(try shop.read("ca.pem"), ca) == .malformed)
         #expect(refusal(Array(der.dropLast(1)), ca) == .malformed)
@@ -441,7 +442,7 @@ struct RevocationListRefusalTests {
         func file(_ names: [String]) throws -> [UInt8] { try names.flatMap { try shop.read("\($0).crl") } }
         #expect(try RevocationList(file(["theirs", "first", "delta"]), issuer: ca).serials.count == 1)
         #expect(try RevocationList(file(["theirs", "first"]), issuer: other).serials.count == 0)
-        #expect(throws: RevocationListError.delta) { try RevocationList(file(["theirs", "delta"]), issuer: ca) }
+        #expect(try RevocationListFile(file(["theirs", "delta"]), issuer: ca).completeLists.isEmpty)
         #expect(throws: RevocationListError.wrongIssuer) { try RevocationList(file(["theirs", "theirs"]), issuer: ca) }
     }
 

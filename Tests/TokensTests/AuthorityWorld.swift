@@ -84,3 +84,11 @@ struct AuthorityWorld {
         } catch { return error }
     }
 }
+
+extension RevocationList {
+    /// The newest complete CRL in a file, or else its newest delta CRL.
+    init(_ bytes: [UInt8], issuer: Certificate) throws(RevocationListError) {
+        let file = try RevocationListFile(bytes, issuer: issuer)
+        self = (file.completeLists + file.deltas)[0]
+    }
+}

@@ -81,7 +81,7 @@ struct TrustHistory {
 
     /// Imports a CRL as a member does.
     mutating func hold(_ bytes: [UInt8], of authority: Certificate) throws {
-        let list = try RevocationList(bytes, issuer: authority)
+        let list = try RevocationListFile(bytes, issuer: authority).completeLists[0]
         let contents = RevocationListContents(
             number: list.number, thisUpdateAt: list.thisUpdateAt, nextUpdateAt: list.nextUpdateAt, hash: list.hash,
             count: Int64(list.serials.count))

@@ -76,20 +76,32 @@ struct AuthorityCommandTests {
         #expect(log.apply(ChangeAuthority(fingerprint: a, listURL: "https://ca.example/a.crl")).refusal == .invalid)
     }
 
-    @Test("the address of a CRL is http, names a host, and holds nothing that a request line could not")
+    @Test("the address of a CRL is http or https, names a host, and holds nothing that a request line could not")
     func addresses() throws {
-        let url = try #require(RevocationListURL("http://ca.example:8080/a%20b/ca.crl?x=1"))
-        #expect(url.host == "ca.example" && url.port == 8_080 && url.target == "/a%20b/ca.crl?x=1")
-        for (text, host, target) in [("http://h", "h", "/"), ("http://h?x", "h", "/?x"), ("http://[::1]/", "::1", "/"), ("http://[::1]:80", "::1", "/")] {
-            let url = RevocationListURL(text)
-            #expect(url?.host == host && url?.port == 80 && url?.target == target, "\(text)")
+        for text in ["http://ca.example:8080/a%20b/ca.crl?x=1", "http://h", "http://h?x", "http://[::1]/", "http://[::1]:80", "https://h/"] {
+            #expect(RevocationListURL(text)?.text == text)
         }
+        #expect(RevocationListURL("http://h/Office CA(1)+.crl")?.text == "http://h/Office%20CA(1)+.crl")
         for text in [
             "", "h", "ftp://h/", "http://", "http:///x", "http://h:0/", "http://h:65536/", "http://h:/", "http://u@h/", "http://u:p@h/", "http://::1/",
-            "http://h/a b", "http://h/a\r\nHost: x", "http://h/#x", "http://h/\u{e9}", "http://h\u{0}/", "http://[fe80::1%eth0]/", "http://[/",
-            "https://h/", "HTTPS://h/", "HTTP://h/", "http://h/" + String(repeating: "a", count: 1_024),
+            "http://h/a ", "http://a b/", "http://h/a\r\nHost: x", "http://h/#x", "http://h/\u{e9}", "http://h\u{0}/", "http://[fe80::1%eth0]/", "http://[/",
+            "https://u:p@h/", "HTTPS://h/", "HTTP://h/", "http://h/" + String(repeating: "a", count: 1_024),
         ] { #expect(RevocationListURL(text) == nil, "\(text)") }
-        #expect(RevocationListURL.flaw(in: "https://h/")?.contains("signature") == true)
+        #expect(RevocationListURL.flaw(in: "ldap:///CN=office")?.contains("LDAP") == true)
+    }
+
+    @Test("a URL that earlier versions reject needs feature level 7", arguments: ["https://h/", "http://h/a b"])
+    func newerAddresses(url: String) {
+        var log = Log.founded()
+        log.apply(RaiseFeatureLevel(6))
+        log.apply(Fixtures.authority("a"))
+        var added = Fixtures.authority("b")
+        added.listURL = url
+        let changes: [any Change] = [added, ChangeAuthority(fingerprint: a, listURL: url)]
+        for change in changes { #expect(change.featureLevel == 7 && log.apply(change).refusal == .invalid) }
+        log.apply(RaiseFeatureLevel(7))
+        for change in changes { #expect(log.apply(change).refusal == nil) }
+        #expect(ChangeAuthority(fingerprint: a, listURL: "http://h/").featureLevel == 1)
     }
 
     @Test("the bound of authorities holds at one more")

@@ -149,6 +149,23 @@ struct RestoredStateTests {
         #expect(found.omittedRestrictions.map(\.index) == [6])
     }
 
+    @Test(
+        "a restore reports the CRL URL that it would lose with a CA's renewed certificate",
+        arguments: [nil, "http://h/"])
+    func renewedAuthority(url: String?) throws {
+        let founding = try Founding(
+            id: Fixtures.memberID(1), name: "m1", advertise: ["10.0.0.1:8443"], now: Fixtures.startSeconds)
+        let certificate = founding.command.caCertificate
+        let old = NewAuthority(fingerprint: Fixtures.fingerprint("a"), certificate: certificate, name: "old")
+        let new = NewAuthority(
+            fingerprint: Fixtures.fingerprint("b"), certificate: certificate, name: "new", listURL: url)
+        let history = History(Self.start + [old, new])
+        var later = LaterEntries(after: 3, chain: history.chains[3])
+        try history.export(into: &later)
+        let found = try LaterRevocations(later, after: history.logs[3].state, now: Fixtures.startSeconds)
+        #expect(found.omittedRestrictions.map(\.index) == (url == nil ? [] : [4]))
+    }
+
     @Test("a limit outside the export, a gap and an oversized export are refused")
     func refusals() throws {
         let history = History(Self.start + APIKeyCommandTests.changes)

@@ -22,6 +22,22 @@ struct RevocationListDifferenceTests {
         ]
     }
 
+    /// The fields of feature level 7, for the golden file.
+    static var amendingChanges: [any Change] {
+        var contents = Fixtures.list("2")
+        contents.deltaPoints = ["http://ca.example/b+.crl"]
+        contents.delta = RevocationListDelta(
+            number: "3", thisUpdateAt: 5, nextUpdateAt: 6, hash: Fixtures.secretHash(5))
+        var commit = CommitRevocationList(id: "0000000000000003")
+        commit.base = "0000000000000002"
+        commit.toggled = [ToggledSerials(length: 1, bytes: [2, 3])]
+        var secure = ChangeAuthority(fingerprint: authority, listURL: "https://ca.example/b.crl")
+        secure.listServerAuthorities = [[1]]
+        var note = SharedRevocationListTests.failedFetch
+        note.deltaError = "the server returned status 403"
+        return [BeginRevocationList(authority: authority, contents: contents), commit, secure, note]
+    }
+
     /// Changes that a log at level 6 accepts after this many entries.
     static func refreshes(afterEntry count: Int) -> [any Change] {
         let authority = Fixtures.authority("9")
@@ -50,15 +66,15 @@ struct RevocationListDifferenceTests {
     }
 
     private func active(in state: TrustState) -> [PackedSerials] {
-        let serials = state.revocationList(ofAuthority: Self.authority).flatMap { state.revokedSerials[$0.id] }
-        return (1...20).compactMap { serials?.serials(ofLength: $0) }.filter { $0.count > 0 }
+        state.revocationList(ofAuthority: Self.authority).map { state.serials(of: $0).groups } ?? []
     }
 
     /// Begins an upload, and returns the changes that complete it.
     private func begin(_ groups: [PackedSerials], in log: inout Log) throws -> [any Change] {
         let contents = Fixtures.list(nil, count: Int64(groups.map(\.count).reduce(0, +)))
         let id = try #require(log.apply(BeginRevocationList(authority: Self.authority, contents: contents)).result?.id)
-        return RevocationListParts.plan(groups, asList: id, in: log.state) + [CommitRevocationList(id: id)]
+        let entries = RevocationListParts.plan(groups, asList: id, in: log.state)
+        return entries.parts + [entries.commit]
     }
 
     /// Returns the size of the changes in the log.
@@ -86,10 +102,11 @@ struct RevocationListDifferenceTests {
 
     @Test(
         "after random changes and abandoned uploads, the active CRL is exactly the last whole one", .slow,
-        arguments: 0..<20)
-    func randomChanges(seed: UInt64) throws {
+        arguments: 0..<20, [6, 7])
+    func randomChanges(seed: UInt64, level: Int64) throws {
         var random = SplitMix64(seed: seed)
-        var log = log()
+        var log = log(atLevel: level)
+        var everListed: Set<[UInt8]> = []
         var serials: Set<[UInt8]> = []
         var revisionCount = 0
         for _ in 0..<25 {
@@ -102,7 +119,8 @@ struct RevocationListDifferenceTests {
                 serials.insert((0..<length).map { _ in UInt8.random(in: 0...40, using: &random) })
             }
             let changes = try begin(groups(serials), in: &log)
-            revisionCount += changes.count { $0 is ReviseRevokedSerials }
+            revisionCount += changes.count { level == 6 ? $0 is ReviseRevokedSerials : $0.featureLevel == 7 }
+            #expect(changes.allSatisfy { $0.isKnown(at: level) })
             let isAbandoned = Int.random(in: 0..<4, using: &random) == 0
             for change in isAbandoned ? changes.prefix(.random(in: 0..<changes.count, using: &random)) : changes[...] {
                 #expect(active(in: log.state) == committed, "an upload has no effect before its last entry")
@@ -110,16 +128,60 @@ struct RevocationListDifferenceTests {
             }
             #expect(active(in: log.state) == (isAbandoned ? committed : groups(serials)))
             #expect(try log.reloaded() == log.state)
+            everListed.formUnion(serials)
+            if !isAbandoned, let list = log.state.revocationList(ofAuthority: Self.authority) {
+                #expect(everListed.filter(log.state.serials(of: list).contains) == serials)
+            }
         }
         #expect(revisionCount > 0)
+        log.apply(RemoveAuthority(fingerprint: Self.authority))
+        #expect(try log.reloaded().revokedSerials.isEmpty)
     }
 
     @Test("one new serial number takes little of the log, even if the CRL needs several revisions")
     func oneAddition() throws {
         var log = log()
-        let count = ReviseRevokedSerials.copiedMax + 10
+        let count = RevocationListParts.copiedPerEntry + 10
         #expect(try upload([numbers(1...count, length: 3)], to: &log) > 3 * count)
         #expect(try upload([numbers(0...count, length: 3)], to: &log) < 2_048)
+    }
+
+    @Test("one new serial number changes a few small rows")
+    func amendment() throws {
+        var log = log(atLevel: 7)
+        try upload([numbers(1...10_000, length: 20)], to: &log)
+        let rows = try begin([numbers(0...10_000, length: 20)], in: &log).flatMap { log.apply($0).changes }
+        #expect(rows.count < 8 && rows.compactMap(\.value).joined().count < 1_024)
+        #expect(active(in: log.state) == [numbers(0...10_000, length: 20)])
+    }
+
+    @Test("a CRL is rewritten when its amendments are too many or too large", .slow, arguments: [false, true])
+    func compaction(isLarge: Bool) throws {
+        var log = log(atLevel: 7)
+        let step = isLarge ? 4_900 : 1
+        let first = isLarge ? 100 : 1
+        let fitting = isLarge ? RevocationListParts.amendmentBytesMax / (20 * step) : RevocationListParts.amendmentsMax
+        for round in 0...fitting + 1 {
+            try upload([numbers(0..<first + round * step, length: isLarge ? 20 : 3)], to: &log)
+            #expect(log.rows[RevokedSerialsAmendment.collection]?.count ?? 0 == (round > fitting ? 0 : round))
+        }
+    }
+
+    @Test("an amendment of another base, with another result or out of order is rejected")
+    func invalidAmendments() throws {
+        var log = log(atLevel: 7)
+        try upload([numbers(1...100, length: 3)], to: &log)
+        let valid = try #require(try begin([numbers(0...100, length: 3)], in: &log).first as? CommitRevocationList)
+        var invalid = [CommitRevocationList](repeating: valid, count: 6)
+        invalid[0].base = valid.id
+        invalid[1].toggled[0].bytes = [0, 0, 1]
+        invalid[2].toggled[0].bytes = [1, 0, 2, 1, 0, 1, 0, 0, 1]
+        invalid[3].toggled[0].bytes = [0, 0]
+        invalid[4].toggled[0].length = 0
+        invalid[5].base = nil
+        for change in invalid { #expect(log.apply(change).refusal == .invalid) }
+        #expect(active(in: log.state) == [numbers(1...100, length: 3)])
+        #expect(log.apply(valid).refusal == nil)
     }
 
     @Test("a difference that exceeds one log entry is divided")

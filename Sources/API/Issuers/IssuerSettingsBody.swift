@@ -18,13 +18,7 @@ struct IssuerSettingsBody {
     init(_ fields: Body<IssuerSettingsFields>, audiences: [String]?) throws(Problem) {
         self.fields = fields
         self.audiences = audiences
-        do throws(CertificateFile.Flaw) {
-            authorities = try fields.ca.map { (text) throws(CertificateFile.Flaw) in
-                text.isEmpty ? [] : try CertificateFile(sent: text).certificates.map(\.der)
-            }
-        } catch {
-            throw fields.problem(\.ca, "must be a CA certificate in PEM format: \(error)")
-        }
+        authorities = try fields.serverAuthorities(\.ca)
         do throws(PublicKeyFile.Flaw) { keys = try fields.keys.map(Self.keyList) } catch {
             throw fields.problem(\.keys, "cannot be used: \(error)")
         }

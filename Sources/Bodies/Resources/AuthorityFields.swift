@@ -35,6 +35,7 @@ package struct AuthorityFields: Fields {
         "Fingerprints of the other trusted certificates with the same name and key. They share the CRL.")
     package let problems = OptionalField(
         "problems", .objects(AuthorityProblemFields.self), "The most important one comes first.")
+    package let crlCA = AuthorityChangeFields.crlCA
     package let impact = Included<AuthorityImpactFields>()
 
     package init() {}
@@ -74,6 +75,7 @@ package struct NewAuthorityFields: Fields {
         absent: "refuse")
     package let crlURL = AuthorityChangeFields.crlURL
     package let crlRefreshSeconds = AuthorityChangeFields.crlRefresh(from: AuthorityRecord.listRefreshRange.lowerBound)
+    package let crlCA = AuthorityChangeFields.crlCA
 
     package init() {}
 }
@@ -90,10 +92,15 @@ package struct AuthorityChangeFields: Fields {
         "How to treat the CA's certificates when its CRL is overdue: refuse or warn.")
     package let crlURL = AuthorityChangeFields.crlURL
     package let crlRefreshSeconds = AuthorityChangeFields.crlRefresh(from: 0)
+    package let crlCA = AuthorityChangeFields.crlCA
 
     package init() {}
 
-    // `NewAuthorityFields` has the following two fields too.
+    // `NewAuthorityFields` has the following fields too.
+
+    fileprivate static let crlCA = OptionalField(
+        "crl_ca", .string(max: StateLimits.issuerAuthoritiesMax * StateLimits.blobBytesMax * 2),
+        "CA certificate (PEM) for verifying the CRL's HTTPS server. If empty, the system CAs are used.")
 
     fileprivate static let crlURL = OptionalField(
         "crl_url",
@@ -101,7 +108,7 @@ package struct AuthorityChangeFields: Fields {
             guard !url.isEmpty, let rule = RevocationListURL.flaw(in: url) else { return nil }
             return RefusalWording.text(forRule: rule)
         },
-        "URL (http://HOST[:PORT]/PATH) from which the leader fetches the CRL, in DER or PEM. The request tries it immediately. If empty (default), you import the CRL manually."
+        "HTTP or HTTPS URL from which the leader fetches the complete CRL. It also fetches the delta CRL that this announces. The request tries the URL immediately. If empty (default), you import the CRL manually."
     )
 
     /// - Parameter secondsMin: zero in an update, where that value restores the default interval.
@@ -128,7 +135,7 @@ package struct CRLFields: Fields {
 
     package let number = NullableField("number", .string, "The CRL number in hexadecimal.")
     package let thisUpdate = Field("this_update", .time)
-    package let nextUpdate = Field("next_update", .time)
+    package let nextUpdate = Field("next_update", .time, "With a delta CRL: the later of their two times.")
     package let entries = Field("entries", .integer)
     package let sha256 = Field("sha256", .string)
     package let importedAt = OptionalField("imported_at", .time, "Absent for the CRL of the cluster CA.")
@@ -139,7 +146,19 @@ package struct CRLFields: Fields {
     package let issuer = OptionalField("issuer", .string, "In the list of all CRLs: the name of the CA.")
     package let new = OptionalField("new", .boolean, "After a fetch: whether the CRL changed.")
     package let propagation = Included<ChangeEffectFields>()
+    package let delta = OptionalField("delta", .object(DeltaCRLFields.self))
     package let impact = Included<AuthorityImpactFields>()
+
+    package init() {}
+}
+
+package struct DeltaCRLFields: Fields {
+    package static let summary: String = "The delta CRL that is applied to a complete CRL."
+
+    package let number = Field("number", .string, "The CRL number in hexadecimal.")
+    package let thisUpdate = Field("this_update", .time)
+    package let nextUpdate = Field("next_update", .time)
+    package let sha256 = Field("sha256", .string)
 
     package init() {}
 }

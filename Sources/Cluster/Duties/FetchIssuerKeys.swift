@@ -1,6 +1,7 @@
 import EventLoop
 import HashTreeCollections
 import Logging
+import Raft
 import TrustStore
 
 /// Fetches each external issuer's keys at its refresh interval, and immediately when a member sees an unknown key.
@@ -11,23 +12,34 @@ struct FetchIssuerKeys: Duty {
         let changes: [any Change]
     }
 
-    private var schedule = IssuerKeySchedule()
+    private var schedule = FetchSchedule<LogIndex>()
 
     mutating func perform(_ round: inout Round) {
-        schedule.follow(round.state.issuers.values, time: round.logTime, now: round.now)
-        for name in schedule.begin(now: round.now) {
-            guard let issuer = round.state.issuers[name] else { continue }
-            let isSent = round.send("keys of \(name)") { context in
+        schedule.follow(
+            round.state.issuers.values.compactMap { Self.source(of: $0, at: round.logTime) }, now: round.now)
+        for source in schedule.begin(now: round.now) {
+            guard let issuer = round.state.issuers[source.name] else { continue }
+            let isSent = round.send("keys of \(source.name)") { context in
                 let outcome = await Self.fetch(issuer, by: context)
                 return { duties, now in
                     duties.with(Self.self) {
-                        $0.schedule.ended(issuer, succeeded: outcome.succeeded, now: now, chance: .random(in: 0..<1))
+                        $0.schedule.ended(source, succeeded: outcome.succeeded, now: now, chance: .random(in: 0..<1))
                     }
                     return outcome.changes
                 }
             }
-            if !isSent { schedule.putOff(name) }
+            if !isSent { schedule.putOff(source) }
         }
+    }
+
+    /// Returns nil if the keys come from a file. The first fetch waits for the rest of the current refresh interval.
+    static func source(of issuer: IssuerRecord, at time: Int64) -> FetchSchedule<LogIndex>.Source? {
+        guard issuer.source != .file else { return nil }
+        let age: Int64 = issuer.fetchedAt.map { time - $0 } ?? issuer.refreshSeconds
+        let remaining: Int64 = max(issuer.refreshSeconds - age, 0)
+        return FetchSchedule.Source(
+            name: issuer.name, version: issuer.sourceVersion, refreshSeconds: issuer.refreshSeconds,
+            firstDelay: .seconds(min(remaining, issuer.refreshSeconds)), isAsked: issuer.fetch.isAsked)
     }
 
     private static func fetch(_ issuer: IssuerRecord, by context: JobContext) async -> Outcome {

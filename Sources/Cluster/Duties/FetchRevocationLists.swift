@@ -3,65 +3,79 @@ import HashTreeCollections
 import Synchronization
 import TrustStore
 
-/// Fetches the CRL of each trusted CA that has a CRL URL.
+/// Fetches the CRL of each trusted CA that has a CRL URL. The names in its schedule are the fingerprints of the CAs.
 struct FetchRevocationLists: Duty {
-    private var schedule = RevocationListSchedule()
+    /// A change to any of these makes the CRL due at once.
+    private struct Settings: Equatable, Sendable {
+        let url: String
+        let refreshSeconds: Int64
+        let serverAuthorities: [[UInt8]]?
+        let supportsDeltas: Bool
+    }
+
+    private typealias Source = FetchSchedule<Settings>.Source
+
+    /// A CRL on which the last leader failed must not be the first thing that every new leader reads.
+    private static let spreadSecondsMax: Int64 = 60
+
+    private var schedule = FetchSchedule<Settings>()
+    private var caches: [String: RevocationListCache] = [:]
+    private var isFirstRound: Bool = true
 
     mutating func perform(_ round: inout Round) {
-        // The keys are the fingerprints of the CAs.
-        var sources: [String: RevocationListSchedule.Source] = [:]
-        var secondsUntilExpiry: [String: Int64] = [:]
-        for authority in round.state.authorities.values {
-            guard let source = RevocationListSchedule.Source(authority) else { continue }
-            sources[authority.fingerprint] = source
-            if let list = round.state.revocationList(ofAuthority: authority.fingerprint) {
-                secondsUntilExpiry[authority.fingerprint] = list.contents.nextUpdateAt - round.time
-            }
-        }
-        schedule.follow(sources, left: secondsUntilExpiry, now: round.now) { .random(in: 0..<1) }
+        schedule.follow(round.state.authorities.values.compactMap { source(of: $0, round) }, now: round.now)
+        isFirstRound = false
+        caches = caches.filter { round.state.authorities[$0.key]?.listURL != nil }
 
-        for authority in schedule.begin(now: round.now) {
-            guard let source = sources[authority] else { continue }
-            let isSent = round.send("fetch \(authority)") { context in
-                let ending = await Self.fetch(authority, by: context)
+        for source in schedule.begin(now: round.now) {
+            let cache: RevocationListCache = caches[source.name] ?? RevocationListCache()
+            caches[source.name] = cache
+            let isSent: Bool = round.send("fetch \(source.name)") { context in
+                // The fetch records its own failure.
+                let fetched = try? await context.fetches.fetchRevocationList(of: source.name, by: .system, cache: cache)
+                let succeeded: Bool = fetched != nil && fetched?.deltaError == nil
                 return { duties, now in
-                    duties.with(Self.self) { $0.scheduleNextFetch(authority, source, ending, context, now: now) }
+                    duties.with(Self.self) { $0.scheduleNextFetch(source, succeeded: succeeded, context, now: now) }
                     return []
                 }
             }
-            // A job for this CA is still running or has just ended, for example because the CA's source has changed.
-            if !isSent { schedule.ended(authority, source, .failed, now: round.now, chance: .random(in: 0..<1)) }
+            if !isSent { schedule.putOff(source) }
         }
     }
 
-    private static func fetch(_ authority: String, by context: JobContext) async -> RevocationListSchedule.Ending {
-        do throws(RevocationListFetchError) {
-            let fetched = try await context.fetches.fetchRevocationList(of: authority, by: .system)
-            let nextUpdateAt: Int64 = fetched.list?.contents.nextUpdateAt ?? 0
-            return .done(nextUpdateInSeconds: max(0, nextUpdateAt - context.shared.time.roughSeconds))
-        } catch {
-            // The failure has already been recorded.
-            return .failed
+    /// Returns nil for a CA whose CRL is imported manually.
+    private func source(of authority: AuthorityRecord, _ round: Round) -> Source? {
+        guard let url: String = authority.listURL else { return nil }
+        let settings = Settings(
+            url: url, refreshSeconds: authority.listRefreshSeconds ?? AuthorityRecord.listRefreshSecondsDefault,
+            serverAuthorities: authority.listServerAuthorities,
+            supportsDeltas: round.state.supports(.deltaRevocationLists))
+        var source = Source(name: authority.fingerprint, version: settings, refreshSeconds: settings.refreshSeconds)
+        if isFirstRound {
+            let dueAt: Int64? = round.state.revocationList(ofAuthority: authority.fingerprint)?.contents.nextUpdateAt
+            source.firstDelay = Self.delayOfNewLeader(
+                refreshSeconds: settings.refreshSeconds, secondsUntilExpiry: dueAt.map { $0 - round.time },
+                chance: .random(in: 0..<1))
         }
+        return source
+    }
+
+    /// A CRL that is missing or expires soon does not wait.
+    static func delayOfNewLeader(refreshSeconds: Int64, secondsUntilExpiry: Int64?, chance: Double) -> Duration {
+        guard let secondsUntilExpiry, secondsUntilExpiry > 2 * spreadSecondsMax else { return .zero }
+        return .milliseconds(Int64(Double(min(refreshSeconds, spreadSecondsMax) * 1_000) * chance))
     }
 
     /// Also publishes the time of the next fetch, so that the member can show it.
     private mutating func scheduleNextFetch(
-        _ authority: String, _ source: RevocationListSchedule.Source, _ ending: RevocationListSchedule.Ending,
-        _ context: JobContext, now: MonotonicInstant
+        _ source: Source, succeeded: Bool, _ context: JobContext, now: MonotonicInstant
     ) {
-        schedule.ended(authority, source, ending, now: now, chance: .random(in: 0..<1))
-        let nextFetchAt: Int64? = schedule.dueAt(authority).map { dueAt in
-            context.shared.time.roughSeconds + max(0, (dueAt - now).components.seconds)
-        }
-        context.shared.fetchRecords.lists.withLock { $0.next(authority, at: nextFetchAt) }
-    }
-}
-
-extension RevocationListSchedule.Source {
-    /// Returns nil for a CA whose CRL is imported manually.
-    init?(_ authority: AuthorityRecord) {
-        guard let url = authority.listURL else { return nil }
-        self.init(url: url, refreshSeconds: authority.listRefreshSeconds ?? AuthorityRecord.listRefreshSecondsDefault)
+        let time: Int64 = context.shared.time.roughSeconds
+        let stored: RevocationListContents? = context.fetches.currentList(of: source.name)?.contents
+        let dueTimes: [Int64] = [stored?.nextUpdateAt, stored?.delta?.nextUpdateAt].compactMap(\.self)
+        schedule.ended(
+            source, succeeded: succeeded, expiries: dueTimes.map { $0 - time }, now: now, chance: .random(in: 0..<1))
+        let nextFetchAt: Int64? = schedule.dueAt(source.name).map { time + max(0, ($0 - now).components.seconds) }
+        context.shared.fetchRecords.lists.withLock { $0.next(source.name, at: nextFetchAt) }
     }
 }

@@ -56,8 +56,7 @@ package struct IssuerKeysFetch: Sendable {
 
     private func trustAnchors() throws(IssuerFetchError) -> TrustAnchors {
         do throws(CryptoError) {
-            guard let authorities else { return try .ofSystem() }
-            return try TrustAnchors(anchors: try Self.certificates(authorities))
+            return try .forServers(trusting: authorities)
         } catch {
             throw .unusableAuthorities(error)
         }
@@ -114,12 +113,6 @@ package struct IssuerKeysFetch: Sendable {
 
     private static func url(_ text: String, _ field: String) throws(IssuerFetchError) -> WebURL {
         do throws(WebURLFlaw) { return try WebURL(text) } catch { throw .malformedURL(field: field, error) }
-    }
-
-    private static func certificates(_ ders: [[UInt8]]) throws(CryptoError) -> [Certificate] {
-        var certificates: [Certificate] = []
-        for der in ders { certificates.append(try Certificate(der: der)) }
-        return certificates
     }
 }
 

@@ -4,26 +4,32 @@ package import TrustStore
 /// The fetch from a CRL URL that a request sets. Its steps are separate, so that the CRL can be stored before the URL
 /// makes it mandatory.
 package struct FirstRevocationListFetch: Sendable {
-    /// Nil while every step has succeeded.
-    package private(set) var error: RevocationListFetchError?
-    /// The CRL, once it is active.
-    package private(set) var stored: RevocationListRecord?
-
-    private let authority: AuthorityRecord
     private let fetches: Fetches
-    private var downloaded: RevocationList?
+    private var fetch: RevocationListFetch
+    private var isStored: Bool = false
+
+    /// Nil while every step has succeeded.
+    package var error: RevocationListFetchError? { fetch.error }
+    package var result: FetchedRevocationList { fetch.result }
 
     /// Downloads and verifies the CRL.
     ///
     /// - Parameter authority: The record as it will be after the request.
     package init(for authority: AuthorityRecord, by member: Member) async {
-        self.authority = authority
         fetches = member.driver.fetches
-        let fetch = RevocationListFetch(authority: authority, timeout: RevocationListFetch.firstTimeout)
+        fetch = await RevocationListFetch(of: authority, by: fetches, timeout: RevocationListFetch.firstTimeout)
+    }
+
+    /// The error, if the URL leads to something that is not supported. This changes nothing.
+    ///
+    /// - Parameter fingerprint: A trusted certificate of the CA, if it has one.
+    package func unsupportedSource(under fingerprint: String?) async -> RevocationListFetchError? {
         do throws(RevocationListFetchError) {
-            downloaded = try await fetch.run { member.time.roughSeconds }
+            if let error { throw error }
+            if let fingerprint { _ = try await fetches.planImport(fetch.file, of: fingerprint) }
+            return nil
         } catch {
-            self.error = error
+            return error.isUnsupportedSource ? error : nil
         }
     }
 
@@ -31,17 +37,14 @@ package struct FirstRevocationListFetch: Sendable {
     ///
     /// - Parameter fingerprint: A trusted certificate of the CA.
     package mutating func store(under fingerprint: String) async {
-        guard let list: RevocationList = downloaded.take() else { return }
-        do throws(ProposeError) {
-            stored = try await fetches.importRevocationList(list, of: fingerprint, by: .system).list
-        } catch {
-            self.error = .notCommitted(error)
-        }
+        guard !isStored else { return }
+        isStored = true
+        await fetch.store(under: fingerprint, by: .system)
     }
 
     /// Call this after the URL is committed.
     package mutating func finish() async {
-        await store(under: authority.fingerprint)
-        await fetches.noteFetch(of: authority, error: error)
+        await store(under: fetch.authority.fingerprint)
+        await fetches.note(fetch)
     }
 }

@@ -6,9 +6,9 @@ package import TrustStore
 extension Member {
     /// Puts a checked CRL in force on every member.
     package func importRevocationList(
-        _ list: RevocationList, of authority: String, by actor: TrustStore.Actor
-    ) async throws(ProposeError) -> FetchedRevocationList {
-        try await driver.fetches.importRevocationList(list, of: authority, by: actor)
+        _ file: RevocationListFile, of authority: String, by actor: TrustStore.Actor
+    ) async throws(RevocationListFetchError) -> FetchedRevocationList {
+        try await driver.fetches.importRevocationList(file, of: authority, by: actor)
     }
 
     /// Fetches an authority's CRL from its `crl_url` now, from this member.

@@ -1,48 +1,94 @@
 import Crypto
-import EventLoop
-import HTTP
-import HTTPTypes
+import Tokens
 import TrustStore
 
-/// One GET of one CRL, in the outbound pool: its bytes arrive in their own time, and neither requests nor heartbeats wait for them.
-struct RevocationListFetch {
-    /// For everything: name, connection, and all of the list.
+/// One fetch of a CA's complete CRL and of the delta CRL that it announces. Each takes effect even if the other fails.
+struct RevocationListFetch: Sendable {
+    /// For each of the two: name, connection, redirects, and all of the list.
     static let timeout: Duration = .seconds(30)
 
     /// For the fetch that a change of the URL waits for. Clients wait 30 seconds for that change.
     static let firstTimeout: Duration = .seconds(10)
 
-    let authority: AuthorityRecord
-    var timeout: Duration = Self.timeout
+    /// Around the time at which the stored CRL is due, clients may be waiting for the complete CRL. The server of the
+    /// delta CRL must not hold it up.
+    private static let urgentDeltaTimeout: Duration = .seconds(2)
+    private static let urgentSeconds: Int64 = 60
+    private static let deltaURLsMax: Int = 4
 
-    /// Nothing of this cluster goes to the server but the question, and nothing of the answer is believed but what the
-    /// authority signed.
+    let authority: AuthorityRecord
+    private(set) var file = RevocationListFile()
+    /// Why the complete CRL is not active.
+    private(set) var error: RevocationListFetchError?
+    private(set) var result = FetchedRevocationList(list: nil, isNew: false)
+    private let fetches: Fetches
+
+    /// Downloads and verifies the CRLs.
+    init(of authority: AuthorityRecord, by fetches: Fetches, cache: RevocationListCache = RevocationListCache(), timeout: Duration = Self.timeout) async {
+        self.authority = authority
+        self.fetches = fetches
+        do throws(RevocationListFetchError) {
+            guard let url = authority.listURL.flatMap(RevocationListURL.init) else { throw .noURL }
+            file = try await download(.complete, cache, timeout).run(url)
+        } catch {
+            self.error = error
+        }
+        if fetches.newestView.state.supports(.deltaRevocationLists) { await downloadDelta(cache, timeout) }
+    }
+
+    private func download(_ kind: RevocationListDownload.Kind, _ cache: RevocationListCache, _ timeout: Duration) -> RevocationListDownload {
+        RevocationListDownload(kind: kind, authority: authority, cache: cache, timeout: timeout) { [time = fetches.shared.time] in time.roughSeconds }
+    }
+
+    /// Only a complete CRL that the CA signed can name the locations. They are tried in order.
+    private mutating func downloadDelta(_ cache: RevocationListCache, _ usualTimeout: Duration) async {
+        let stored: RevocationListContents? = fetches.currentList(of: authority.fingerprint)?.contents
+        let announcing: RevocationListContents? = file.completeLists.first?.contents(in: fetches.newestView.state) ?? stored
+        let urls = (announcing?.deltaURLs ?? []).prefix(Self.deltaURLsMax)
+        let isUrgent: Bool = stored.map { abs($0.nextUpdateAt - fetches.shared.time.roughSeconds) < Self.urgentSeconds } ?? false
+        let timeout: Duration = isUrgent ? Self.urgentDeltaTimeout : usualTimeout
+        var firstError: String?
+        for url in urls {
+            do throws(RevocationListFetchError) {
+                file = file.addingDeltas(of: try await download(.delta, cache, timeout / urls.count).run(url))
+                return
+            } catch {
+                firstError = firstError ?? "\(error) (\(url.text))"
+            }
+        }
+        result.deltaError = firstError
+    }
+
+    /// Activates what was downloaded.
     ///
-    /// - Parameter now: Unix seconds, for the list's times.
-    func run(at now: @Sendable () -> Int64) async throws(RevocationListFetchError) -> RevocationList {
-        guard let url = authority.listURL.flatMap({ RevocationListURL($0) }) else { throw .noURL }
-        guard let loop = OutboundPool.shared.reserve() else { throw .noThread }
-        defer { OutboundPool.shared.release() }
-        let response: ClientResponse
-        do throws(HTTPClientError) {
-            response = try await HTTPClient(loop: loop, bodyBytesMax: RevocationList.derBytesMax).send(
-                ClientRequest(method: .get, target: url.target, fields: [.userAgent: "credence", .accept: "application/pkix-crl, */*", .acceptEncoding: "identity"]),
-                to: .clear(host: url.host, port: url.port), through: ProxySettings.ofProcess.proxy(host: url.host, port: url.port, isSecure: false),
-                timeout: timeout)
-        } catch .timedOut {
-            throw .timedOut(seconds: timeout.components.seconds)
-        } catch {
-            throw .server(error)
+    /// - Parameter fingerprint: A trusted certificate of the CA.
+    mutating func store(under fingerprint: String, by actor: TrustStore.Actor) async {
+        if error == nil { error = await store(file, under: fingerprint, by: actor) }
+        guard error != nil, !file.deltas.isEmpty else { return }
+        switch await store(RevocationListFile().addingDeltas(of: file), under: fingerprint, by: actor) {
+        case .refused(.conflict(.delta(let refusal)))?: note(refusal)
+        case let other?: result.deltaError = other.description
+        case nil: break
         }
-        guard response.status == .ok else { throw .status(response.status.code) }
-        let (bytes, authority, time) = (response.body, authority, now())
-        do {
-            return try await loop.runLong { try RevocationList.checked(bytes, of: authority, at: time) }
-        } catch let refusal as RevocationListRefusal {
-            throw .refused(refusal)
+    }
+
+    private mutating func store(_ part: RevocationListFile, under fingerprint: String, by actor: TrustStore.Actor) async -> RevocationListFetchError? {
+        do throws(RevocationListFetchError) {
+            let downloadError: String? = result.deltaError
+            result = try await fetches.importRevocationList(part, of: fingerprint, by: actor)
+            result.deltaError = downloadError
+            if let refusal: DeltaRefusal = result.deltaRefusal.take() { note(refusal) }
+            return nil
         } catch {
-            throw .noThread
+            return error
         }
+    }
+
+    /// After a new complete CRL, a CA may keep serving its last delta CRL until that is due.
+    private mutating func note(_ refusal: DeltaRefusal) {
+        let isCurrent: Bool = file.deltas.contains { $0.nextUpdateAt > fetches.shared.time.roughSeconds }
+        if refusal == .outdated, isCurrent { return }
+        result.deltaError = refusal.description
     }
 }
 

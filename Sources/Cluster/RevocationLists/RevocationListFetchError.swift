@@ -1,5 +1,6 @@
 import Crypto
 package import HTTP
+import Tokens
 import TrustStore
 
 /// Why a CRL was not fetched, or not put in force. The texts hold nothing of what the server sent but its status.
@@ -8,9 +9,7 @@ package enum RevocationListFetchError: Error, Equatable, Sendable {
     case noURL
     /// Somebody else is at it.
     case underWay
-    case server(HTTPClientError)
-    case timedOut(seconds: Int64)
-    case status(Int)
+    case server(WebClientError)
     /// What came is no list to put in force.
     case refused(RevocationListRefusal)
     /// The log did not take it.
@@ -26,15 +25,10 @@ extension RevocationListFetchError: CustomStringConvertible {
         case .noURL: "the authority has no crl_url"
         case .underWay: "the CRL is already being fetched"
         case .server(.unreachable(let reason)): "cannot reach the server: \(reason)"
-        case .server(.timedOut): "the server did not respond in time"
-        case .timedOut(let seconds): "the server did not send the complete CRL within \(seconds) s"
-        case .server(.connectionLost): "the server closed the connection early"
-        case .server(.malformedResponse(.bodyTooLarge)): "the response is larger than \(RevocationList.derBytesMax) bytes"
-        case .server(.malformedResponse(let error)): "the server's response is not valid HTTP: \(error)"
-        case .server(.invalidRequest): "crl_url cannot be turned into a valid HTTP request"
-        case .server(.tls(let error)): "\(error)"
-        case .status(let code) where (300..<400).contains(code): "the server returned status \(code); redirects are not followed, so set crl_url to the final URL"
-        case .status(let code): "the server returned status \(code)"
+        case .server(.certificate(.unknownAuthority)): "the server's certificate is not issued by a trusted CA; pass the CA certificate with --crl-ca"
+        case .server(.redirectNotFollowed): "the server redirects more than \(WebClient.redirectsMax) times; use the final URL"
+        case .server(let error): "\(error)"
+        case .refused(.unfit(.ocsp)): "\(RevocationListError.ocsp)"
         case .refused(let refusal): "the CRL was rejected: \(refusal)"
         case .notCommitted(.refused(let refusal)): "the CRL was rejected: \(RefusalWording.text(for: refusal))"
         case .notCommitted(let error): "cannot commit the CRL: \(error)"
@@ -47,9 +41,19 @@ extension RevocationListFetchError {
     /// False if the cause is this member's own condition, or another import that took this one's place.
     package var concernsSource: Bool {
         switch self {
-        case .server, .timedOut, .status, .refused: true
+        case .server, .refused: true
         case .notCommitted(.refused(let refusal)): refusal.code != .revocationListUnknown
         case .noAuthority, .noURL, .underWay, .notCommitted, .noThread: false
+        }
+    }
+
+    /// True if the URL leads to a kind of revocation data that is not supported, so that no retry can help.
+    package var isUnsupportedSource: Bool {
+        switch self {
+        case .refused(.unfit(.ocsp)), .refused(.unfit(.indirect)), .refused(.unfit(.partial)), .refused(.severalPartitions),
+            .refused(.conflict(.otherPartition)), .refused(.notComplete):
+            true
+        default: false
         }
     }
 }

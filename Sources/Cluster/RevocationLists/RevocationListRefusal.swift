@@ -2,7 +2,7 @@ package import Crypto
 import Intake
 import JOSE
 import Notation
-import Tokens
+package import Tokens
 package import TrustStore
 
 /// Why a CRL is not put into the log, whoever brought it.
@@ -14,6 +14,9 @@ package enum RevocationListRefusal: Error, Equatable, Sendable {
     case tooManyEntries
     case severalPartitions
     case authorityUnreadable
+    case notComplete
+    case notDelta
+    case conflict(RevocationListImport.Refusal)
 }
 
 extension RevocationListRefusal: CustomStringConvertible {
@@ -24,34 +27,39 @@ extension RevocationListRefusal: CustomStringConvertible {
         case .nextUpdatePassed(let time): "its nextUpdate, \(RFC3339.text(time)), has passed"
         case .tooManyEntries: "it has more than \(StateLimits.revokedSerialsMax) entries"
         case .severalPartitions: "the file has several partitions of the CA's CRL, which are not supported; configure the CA to publish one complete CRL"
+        case .notComplete: "it is a delta CRL; use the URL of the complete CRL, which names the location of its delta CRLs"
+        case .notDelta: "it is not a delta CRL"
+        case .conflict(let refusal): "\(refusal)"
         case .authorityUnreadable: "the stored CA certificate cannot be read"
         }
     }
 }
 
-extension RevocationList {
+extension RevocationListFile {
     /// How far an authority's clock may run ahead.
     private static let aheadSecondsMax: Int64 = 300
 
-    /// A list that may be put into the log. Takes as long as its length: not for a loop.
-    ///
-    /// - Parameters:
-    ///   - bytes: DER or PEM.
-    ///   - now: Unix seconds.
-    package static func checked(_ bytes: [UInt8], of authority: AuthorityRecord, at now: Int64) throws(RevocationListRefusal) -> RevocationList {
+    /// The time that this takes grows with the file, so it must not run on a loop.
+    package init(_ bytes: [UInt8], of authority: AuthorityRecord) throws(RevocationListRefusal) {
         guard let issuer = try? Certificate(der: authority.certificate) else { throw .authorityUnreadable }
-        let list: RevocationList
         do throws(RevocationListError) {
-            // DER begins with a SEQUENCE, with which no text begins.
-            list = try RevocationList(bytes.first == 0x30 ? bytes : Array(PlainText.of(bytes).utf8), issuer: issuer)
+            try self.init(RevocationListEncoding.derOrPEM(bytes), issuer: issuer)
         } catch {
             throw .unfit(error)
         }
-        guard list.thisUpdateAt <= now + aheadSecondsMax else { throw .thisUpdateAhead(list.thisUpdateAt) }
+    }
+
+    /// Throws unless the newest CRLs of the file may be put into the log.
+    ///
+    /// - Parameter now: Unix seconds.
+    package func check(at now: Int64) throws(RevocationListRefusal) {
+        for case let list? in [completeLists.first, deltas.first] {
+            guard list.thisUpdateAt <= now + Self.aheadSecondsMax else { throw .thisUpdateAhead(list.thisUpdateAt) }
+            guard list.serials.count <= StateLimits.revokedSerialsMax else { throw .tooManyEntries }
+        }
+        guard let list: RevocationList = completeLists.first else { return }
         guard list.nextUpdateAt > now else { throw .nextUpdatePassed(list.nextUpdateAt) }
-        guard list.serials.count <= StateLimits.revokedSerialsMax else { throw .tooManyEntries }
-        let omitsRevocations: Bool = list.others.contains { $0.serials.count > 0 && !list.contents.covers($0.contents) }
+        let omitsRevocations: Bool = completeLists.contains { $0.serials.count > 0 && !list.contents.covers($0.contents) }
         guard !omitsRevocations else { throw .severalPartitions }
-        return list
     }
 }

@@ -164,3 +164,11 @@ package enum FileArgument {
         }
     }
 }
+
+extension FileArgument {
+    /// An empty path gives an empty bundle.
+    static func certificateBundle(_ path: String) throws(CommandFailure) -> String {
+        guard !path.isEmpty else { return "" }
+        return try certificates(path).certificates.map(\.pem).joined()
+    }
+}

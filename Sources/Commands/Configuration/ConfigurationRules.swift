@@ -144,6 +144,9 @@ enum ConfigurationRules {
                 ChangeCertificate(
                     fingerprint: entry.id, name: entry.name, summary: entry.text("description"), projects: projects))
         }
+        if let rule: String = RevocationListURL.flaw(in: entry.text("crl_url")) {
+            try require(entry.text("crl_url").isEmpty, "crl_url", RefusalWording.text(forRule: rule))
+        }
         try check(
             ChangeAuthority(
                 fingerprint: entry.id, name: entry.name, summary: entry.text("description"), projects: projects,

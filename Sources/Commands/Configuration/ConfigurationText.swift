@@ -48,7 +48,7 @@ enum ConfigurationText {
         case .object(let object) where !object.isEmpty: return [key] + lines(object).map { "  " + $0 }
         case .array(let elements) where elements.contains(where: { $0.objectValue != nil }):
             return [key] + elements.flatMap(listItemLines)
-        case .string(let text) where (name == "certificate" || name == "ca") && text.hasPrefix("-----BEGIN"):
+        case .string(let text) where ["certificate", "ca", "crl_ca"].contains(name) && text.hasPrefix("-----BEGIN"):
             return [key + " |"] + text.split(separator: "\n").map { "  " + $0 }
         default: return [key + " " + inline(value)]
         }

@@ -85,7 +85,7 @@ enum PlannedChange: Sendable {
     /// Shows certificates and keys by their fingerprints.
     private func shown(_ value: JSON, _ field: String) -> String {
         if field == "certificate", let entry { return "SHA-256 \(entry.id)" }
-        if field == "ca", let file = try? CertificateFile(sent: value.stringValue ?? "") {
+        if ["ca", "crl_ca"].contains(field), let file = try? CertificateFile(sent: value.stringValue ?? "") {
             return "[" + file.certificates.map { "SHA-256 \($0.fingerprint)" }.joined(separator: ", ") + "]"
         }
         if field == "keys", let file = try? PublicKeyFile(value) {

@@ -48,6 +48,7 @@ enum ResourceKind: String, CaseIterable, Sendable {
                 .optional(
                     "crl_refresh_seconds", .seconds, default: .integer(AuthorityRecord.listRefreshSecondsDefault)
                 ).permissiveByDefault,
+                .optional("crl_ca", .certificateBundle).permissiveByDefault,
                 .required("certificate", .certificate),
             ]
         case .certificates: Self.accessFields + [.required("certificate", .certificate)]

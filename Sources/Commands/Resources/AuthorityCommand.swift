@@ -67,6 +67,7 @@ extension AuthorityCommand {
             body.name = name
             body.description = description
             (body.crlURL, body.crlRefreshSeconds) = (source.crlUrl, try source.refreshSeconds())
+            body.crlCA = try source.crlCA.map(FileArgument.certificateBundle)
             (body.restricted, body.projects) = (conditions.restricted, conditions.projectNames)
             conditions.warnIfUnrestricted()
             let exists = try await existing.skips("an entry for this CA", connection.format) { () async throws(CommandFailure) in
@@ -96,10 +97,11 @@ extension AuthorityCommand {
             body.description = description
             body.crlOverdue = crlOverdue
             (body.crlURL, body.crlRefreshSeconds) = (source.crlUrl, try source.refreshSeconds())
+            body.crlCA = try source.crlCA.map(FileArgument.certificateBundle)
             (body.restricted, body.projects) = (conditions.restricted, conditions.projectNames)
             guard !body.object.isEmpty else {
                 throw .usage(
-                    "nothing to change; pass --name, --description, --restricted, --no-restricted, --project, --crl-overdue, --crl-url or --crl-refresh")
+                    "nothing to change; pass --name, --description, --restricted, --no-restricted, --project, --crl-overdue, --crl-url, --crl-ca or --crl-refresh")
             }
             let remote = try connection.remote()
             let target = try await AuthorityArgument.target(fingerprint, remote)
@@ -110,8 +112,9 @@ extension AuthorityCommand {
 
     /// From where, and how often, the leader fetches the CRL.
     struct ListSource: ParsableArguments {
-        @Option(help: "URL from which the leader fetches the CRL (http://HOST[:PORT]/PATH). The command tries it immediately. An empty value turns fetching off.") var crlUrl: String?
+        @Option(help: "HTTP or HTTPS URL from which the leader fetches the complete CRL. The command tries it immediately. An empty value turns fetching off.") var crlUrl: String?
         @Option(help: "Interval between CRL fetches, in seconds or with a unit (10s to 7d). Default: 1h.") var crlRefresh: String?
+        @Option(help: "CA certificate file for the CRL's HTTPS server, if the system CAs do not trust it.", completion: .file()) var crlCA: String?
 
         func refreshSeconds() throws(CommandFailure) -> Int64? {
             try crlRefresh.map { (text) throws(CommandFailure) in try Lifetime.seconds(text, option: "--crl-refresh") }
@@ -149,7 +152,7 @@ extension AuthorityCommand {
         static let configuration = CommandConfiguration(
             commandName: "import-crl", abstract: "Import the CRL of a trusted CA. Every member enforces it.")
         @Argument(help: "Name, fingerprint or fingerprint prefix of the CA.", completion: Completion.names("authorities")) var fingerprint: String
-        @Argument(help: "CRL file, in DER or PEM format.", completion: .file()) var file: String
+        @Argument(help: "File with the complete CRL, its delta CRL or both, in DER, PEM or base64.", completion: .file()) var file: String
         @OptionGroup var change: AuthorityChangeOptions
         @OptionGroup var connection: ConnectionOptions
 

@@ -47,17 +47,11 @@ struct IssuerSettings: ParsableArguments {
         body.subjectClaim = subjectClaim
         body.keysURL = keysURL
         if let issuerCA {
-            body.ca = try Self.certificateBundle(issuerCA)
+            body.ca = try FileArgument.certificateBundle(issuerCA)
         }
         if let keys { body.keys = try Self.publicKeys(keys) }
         if let refresh { body.refreshSeconds = try Lifetime.seconds(refresh, option: "--refresh") }
         return body
-    }
-
-    /// An empty path gives an empty bundle.
-    private static func certificateBundle(_ path: String) throws(CommandFailure) -> String {
-        guard !path.isEmpty else { return "" }
-        return try FileArgument.certificates(path).certificates.map(\.pem).joined()
     }
 
     /// The file is parsed locally so that only public keys leave this machine.

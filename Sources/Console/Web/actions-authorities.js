@@ -18,7 +18,11 @@ function presentImpact(result) {
 }
 
 const crlFields = (authority = {}) => [
-  { name: 'crlUrl', label: 'CRL URL', value: authority.crl_url, hint: 'Optional. The leader fetches the CRL from this http:// URL.' },
+  { name: 'crlUrl', label: 'CRL URL', value: authority.crl_url, hint: 'Optional. The leader fetches the CRL from this HTTP or HTTPS URL.' },
+  {
+    name: 'crlCa', label: 'CA of the CRL server (PEM)', type: 'textarea', value: authority.crl_ca?.trim(),
+    hint: 'Optional. Needed if the HTTPS server uses a private CA.',
+  },
   {
     name: 'crlOverdue', label: 'When the CRL is overdue or missing', value: authority.crl_overdue,
     options: [['refuse', 'Reject the CA’s certificates'], ['warn', 'Accept them and warn']],
@@ -38,11 +42,12 @@ export const addAuthority = () => openDialog({
   warning: authorityWarning(),
   command: values => cli('authority add', {
     name: values.name, type: values.type, ...accessOptions(values), 'crl-url': values.crlUrl, 'crl-overdue': values.crlOverdue,
+    'crl-ca': values.crlCa && 'SERVER_CA_FILE',
   }, 'FILE'),
   button: 'Add CA',
   submit: (values, key) => post('/authorities', {
     name: values.name, certificate: values.certificate, type: values.type, ...accessBody(values),
-    crl_url: optional(values.crlUrl), crl_overdue: values.crlOverdue,
+    crl_url: optional(values.crlUrl), crl_ca: optional(values.crlCa), crl_overdue: values.crlOverdue,
   }, key),
   then: presentImpact,
 });
@@ -60,10 +65,11 @@ export const editAuthority = ({ fingerprint }) => openEditDialog(path`/authoriti
   command: (_, changed) => cli('authority edit', {
     name: changed.name, description: cleared(changed.description), ...accessChangeOptions(changed),
     'crl-url': cleared(changed.crlUrl), 'crl-overdue': changed.crlOverdue, 'crl-refresh': changed.crlRefresh,
+    'crl-ca': changed.crlCa ? 'FILE' : cleared(changed.crlCa),
   }, authority.fingerprint),
   submit: (_, key, changed) => save({
     name: changed.name, description: changed.description, ...accessChanges(changed),
-    crl_url: changed.crlUrl, crl_overdue: changed.crlOverdue, crl_refresh_seconds: seconds(changed.crlRefresh),
+    crl_url: changed.crlUrl, crl_ca: changed.crlCa, crl_overdue: changed.crlOverdue, crl_refresh_seconds: seconds(changed.crlRefresh),
   }, key),
   then: presentImpact,
 }));
@@ -71,7 +77,7 @@ export const editAuthority = ({ fingerprint }) => openEditDialog(path`/authoriti
 export const importCrl = ({ fingerprint, name }) => openDialog({
   title: `Import a CRL for ${name}`,
   target: { Fingerprint: fingerprint },
-  description: 'It replaces the current CRL on every member.',
+  description: 'A complete CRL replaces the current one on every member, and a delta CRL updates it.',
   fields: [{ name: 'crl', label: 'CRL (PEM)', type: 'textarea', required: true }],
   command: () => cli('authority import-crl', {}, fingerprint, 'FILE'),
   button: 'Import',

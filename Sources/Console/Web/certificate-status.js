@@ -25,6 +25,9 @@ export function crlBadge({ crl_status: status, problems = [] }) {
   if (!status || status === 'none') {
     return none(status ? 'None' : 'Unknown');
   }
+  if (status === 'delta_missing') {
+    return badge('warn', 'Delta missing');
+  }
   if (status !== 'current') {
     return badge('bad', capitalize(status));
   }

@@ -56,6 +56,7 @@ async function details(view) {
         Status: crlBadge(authority),
         'Revoked certificates': crl && number(crl.entries),
         'Next update': timestamp(crl?.next_update),
+        'Delta CRL issued': crl?.delta && timestamp(crl.delta.this_update),
         Source: source ? `${source.crl_url}, every ${duration(source.crl_refresh_seconds * 1000)}` : 'Imported manually',
         'Last fetch error': authority.crl_fetch?.error,
         'When overdue': authority.crl_overdue === 'warn' ? 'Accept certificates and warn' : 'Reject certificates',

@@ -5,9 +5,9 @@ internal import Synchronization
 internal import TLS
 
 /// An HTTP client for external servers such as identity providers. It uses TLS and verifies the server by CA and host
-/// name. Plain HTTP is allowed only for loopback addresses.
+/// name. `WebURL` decides where plain HTTP is allowed.
 ///
-/// It follows redirects only for discovery documents. It keeps no connections or cookies, and sends nothing but the
+/// It follows redirects only where its caller allows them. It keeps no connections or cookies, and sends nothing but the
 /// request.
 package struct WebClient: Sendable {
     /// Covers the name lookup, connection, handshake, request and response.
@@ -49,18 +49,36 @@ package struct WebClient: Sendable {
 
     /// Like `get`, but follows redirects within the origin of `url`. Another origin is not the one that the operator chose to trust.
     package func getFollowingRedirects(_ url: WebURL) async throws(WebClientError) -> [UInt8] {
-        var url = url
-        var redirectsLeft = Self.redirectsMax
-        while true {
-            let response = try await response(.get, url, fields: [.accept: "application/json"], body: .none)
-            if response.status == .ok { return response.body }
-            guard response.status.kind == .redirection else { throw .status(response.status.code) }
-            guard redirectsLeft > 0, let next = response.fields[.location].flatMap(url.sameOriginRedirect) else {
-                throw .redirectNotFollowed
-            }
-            url = next
-            redirectsLeft -= 1
+        let response: ClientResponse = try await get(url) { _ in
+            [.accept: "application/json"]
+        } redirect: { (url, location) throws(WebClientError) in
+            guard let next: WebURL = url.sameOriginRedirect(to: location) else { throw .redirectNotFollowed }
+            return next
+        }.response
+        guard response.status == .ok else { throw .status(response.status.code) }
+        return response.body
+    }
+
+    /// Returns the first response that is not a redirect, and its URL. The timeout covers all requests together.
+    ///
+    /// - Parameters:
+    ///   - fields: Returns the header fields for a URL.
+    ///   - redirect: Returns the next URL for a `Location`, or throws if the redirect must not be followed.
+    package func get(
+        _ first: WebURL, fields: (WebURL) -> HTTPFields,
+        redirect: (WebURL, _ location: String) throws(WebClientError) -> WebURL
+    ) async throws(WebClientError) -> (url: WebURL, response: ClientResponse) {
+        let deadline: MonotonicInstant = .now() + timeout
+        var url: WebURL = first
+        for _ in 0...Self.redirectsMax {
+            let remaining: Duration = deadline - .now()
+            guard remaining > .zero else { throw .timedOut(after: timeout) }
+            let response = try await response(.get, url, fields: fields(url), body: .none, within: remaining)
+            let isRedirect: Bool = response.status.kind == .redirection && response.status != .notModified
+            guard isRedirect, let location: String = response.fields[.location] else { return (url, response) }
+            url = try redirect(url, location)
         }
+        throw .redirectNotFollowed
     }
 
     /// Posts an `application/x-www-form-urlencoded` form. Returns a response with any status except a redirect.
@@ -77,14 +95,14 @@ package struct WebClient: Sendable {
     package func send(
         _ method: HTTPRequest.Method, _ url: WebURL, fields: HTTPFields = [:], body: ClientRequest.Body = .none
     ) async throws(WebClientError) -> ClientResponse {
-        let response = try await response(method, url, fields: fields, body: body)
-        // 304 Not Modified needs no exception, because this client sends no conditional requests.
+        let response = try await response(method, url, fields: fields, body: body, within: timeout)
         guard response.status.kind != .redirection else { throw .redirected(status: response.status.code) }
         return response
     }
 
     private func response(
-        _ method: HTTPRequest.Method, _ url: WebURL, fields: HTTPFields, body: ClientRequest.Body
+        _ method: HTTPRequest.Method, _ url: WebURL, fields: HTTPFields, body: ClientRequest.Body,
+        within timeout: Duration
     ) async throws(WebClientError) -> ClientResponse {
         var request = ClientRequest(method: method, target: url.target, fields: fields, body: body)
         // Without this header, a server may use any content coding (RFC 9110 §12.5.3).

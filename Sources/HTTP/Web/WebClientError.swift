@@ -21,6 +21,8 @@ package enum WebClientError: Error, Equatable, Sendable {
     case redirected(status: Int)
     /// A redirect leads to another origin, or there are too many.
     case redirectNotFollowed
+    /// The target of a redirect breaks this rule for URLs.
+    case redirectRejected(rule: String)
     case compressed
     /// The response has an unexpected status.
     case status(Int)
@@ -62,6 +64,7 @@ extension WebClientError: CustomStringConvertible {
             "the server returned a redirect (status \(status)), and redirects are not followed; use the final URL"
         case .redirectNotFollowed:
             "the server redirects to another origin, or more than \(WebClient.redirectsMax) times; set the issuer's --discovery-url to the final URL"
+        case .redirectRejected(let rule): "the server redirects to a URL that is not allowed: it \(rule)"
         case .compressed: "the server compressed its response although the request has Accept-Encoding: identity"
         case .status(let status): "the server returned status \(status)"
         case .invalidRequest: "the request cannot be encoded as HTTP"

@@ -2,11 +2,11 @@ internal import EventLoop
 internal import Notation
 
 /// The URL of an external server: `https://HOST[:PORT][/PATH][?QUERY]`. `http://` is allowed only for loopback
-/// addresses.
+/// addresses, and for signed content.
 package struct WebURL: Sendable, Hashable, CustomStringConvertible {
     package static let bytesMax = 2_048
 
-    /// True for HTTPS. If false, the host is a loopback address.
+    /// True for HTTPS.
     package let isSecure: Bool
     /// Without brackets, and in lower case.
     package let host: String
@@ -16,6 +16,12 @@ package struct WebURL: Sendable, Hashable, CustomStringConvertible {
 
     /// Rejects a fragment. Also rejects user information, because a password does not belong in a URL.
     package init(_ text: String) throws(WebURLFlaw) {
+        try self.init(ofSignedContent: text)
+        guard isSecure || Self.isLoopback(host) else { throw .clearText }
+    }
+
+    /// Allows plain HTTP for any host. The caller must verify a signature of the response.
+    package init(ofSignedContent text: String) throws(WebURLFlaw) {
         guard text.utf8.count <= Self.bytesMax else { throw .tooLong }
         guard let parts = URLParts(text) else { throw .noScheme }
         switch parts.scheme.lowercased() {
@@ -31,7 +37,6 @@ package struct WebURL: Sendable, Hashable, CustomStringConvertible {
         host = parts.host.lowercased()
         self.port = port
         target = parts.target
-        guard isSecure || Self.isLoopback(host) else { throw .clearText }
     }
 
     /// The target of a redirect. Returns nil unless it has the same scheme, host and port as this URL.
@@ -42,7 +47,7 @@ package struct WebURL: Sendable, Hashable, CustomStringConvertible {
     }
 
     /// Resolves a reference relative to this URL (RFC 3986 §5.2), but leaves dot segments as they are.
-    private func absolute(_ reference: String) -> String {
+    package func absolute(_ reference: String) -> String {
         if reference.hasPrefix("//") { return "\(scheme):\(reference)" }
         let origin = description.dropLast(target.count)
         if reference.hasPrefix("/") { return origin + reference }

@@ -70,8 +70,9 @@ package struct AuthorityImpact {
             if url != oldURL {
                 add("its CRL is fetched from \(url), and no longer from \(oldURL).", about: heir, in: after)
             } else if !wasDeclared {
+                let fields: String = heir.listServerAuthorities == nil ? "crl_url" : "crl_url, with its crl_ca"
                 add(
-                    "it takes over the CRL URL \(url). A file for `credence apply` must have it as crl_url.",
+                    "it takes over the CRL URL \(url). A file for `credence apply` must have it as \(fields).",
                     about: heir, in: after)
             }
         }

@@ -21,6 +21,7 @@ struct AuthorityReview {
         var problems: [AuthorityProblem] = [rejection, defect, revocationByParent, expiry].compactMap(\.self)
         if let list, !problems.contains(where: { $0.kind == list.kind }) { problems.append(list) }
         if let fetch { problems.append(fetch) }
+        if let delta { problems.append(delta) }
         return problems
     }
 
@@ -113,6 +114,43 @@ struct AuthorityReview {
             !lists.contains { $0.covers(list) && $0.nextUpdateAt > list.nextUpdateAt }
         }
         return needed.min { $0.nextUpdateAt < $1.nextUpdateAt }
+    }
+
+    private var delta: AuthorityProblem? {
+        guard let contents: RevocationListContents = status.list?.contents,
+            let cause: String = causeOfMissingDelta(of: contents)
+        else {
+            return nil
+        }
+        let importing: String = "import each delta CRL with \(words.command("import-crl", status.record, "FILE"))"
+        let advice: String
+        if contents.deltaURLs.isEmpty {
+            advice = "Configure the CA to announce an HTTP location for its delta CRLs, or \(importing)."
+        } else if let source: AuthorityRecord = status.source {
+            advice = "Check that the CA publishes a current delta CRL, and run \(words.command("fetch-crl", source))."
+        } else {
+            advice =
+                "Set the URL of the complete CRL with \(words.command("edit", status.record, "--crl-url URL")), or \(importing)."
+        }
+        return AuthorityProblem(
+            kind: .deltaMissing,
+            detail: "its revocations after \(RFC3339.text(contents.latestUpdateAt)) are not enforced, because \(cause)",
+            advice: advice)
+    }
+
+    private func causeOfMissingDelta(of contents: RevocationListContents) -> String? {
+        if let error: String = status.source?.deltaFetchError { return "its delta CRL cannot be fetched: \(error)" }
+        if let dueAt: Int64 = contents.delta?.nextUpdateAt {
+            return now < dueAt ? nil : "its delta CRL has been overdue since \(RFC3339.text(dueAt))"
+        }
+        guard let points: [String] = contents.deltaPoints else { return nil }
+        guard contents.deltaURLs.isEmpty else {
+            // After a fetch without an error, the complete CRL is newer than the CA's last delta CRL.
+            return status.source == nil ? "its delta CRL has not been imported" : nil
+        }
+        let usesLDAP: Bool = points.contains { $0.lowercased().hasPrefix("ldap") }
+        return usesLDAP
+            ? "its delta CRL is published only over LDAP, which is not supported" : "its delta CRL has no HTTP location"
     }
 
     private var fetch: AuthorityProblem? {

@@ -13,6 +13,8 @@ package struct AuthorityStatus: Sendable {
         /// The CA has no CRL, although it has a URL or had a CRL before its removal.
         case missing
         case current, overdue
+        /// The complete CRL is current, but its delta CRL is not. That rejects no client.
+        case deltaMissing = "delta_missing"
     }
 
     package let record: AuthorityRecord
@@ -21,7 +23,7 @@ package struct AuthorityStatus: Sendable {
     /// The fingerprints of the CA's other trusted certificates.
     package let siblings: [String]
     package let list: RevocationListRecord?
-    package let listState: ListState
+    package private(set) var listState: ListState
     /// The certificate of this CA that has the CRL URL. If several have one, each is its own source.
     package let source: AuthorityRecord?
     package let fetchFailure: RevocationListFetchFailure?
@@ -65,6 +67,7 @@ package struct AuthorityStatus: Sendable {
             listState = isExpected ? .missing : .none
         }
         problems = AuthorityReview(status: self, view: view, now: now).problems
+        if listState == .current, problems.contains(where: { $0.kind == .deltaMissing }) { listState = .deltaMissing }
     }
 
     /// The verdict can change only when a certificate expires or a CRL is due, so only those times are tried.
@@ -92,11 +95,14 @@ package struct AuthorityProblem: Sendable, Equatable {
         case listOverdue = "crl_overdue"
         case listDue = "crl_due"
         case fetchFailed = "crl_fetch_failed"
+        case deltaMissing = "crl_delta_missing"
 
         /// False if the problem is only a warning.
         package var isFailure: Bool { [.clientsRejected, .listMissing, .listOverdue].contains(self) }
 
-        package var isAboutList: Bool { [.listMissing, .listOverdue, .listDue, .fetchFailed].contains(self) }
+        package var isAboutList: Bool {
+            [.listMissing, .listOverdue, .listDue, .fetchFailed, .deltaMissing].contains(self)
+        }
     }
 
     package let kind: Kind

@@ -2,46 +2,123 @@ package import Crypto
 internal import HashTreeCollections
 package import TrustStore
 
-/// Decides where a verified CRL is stored, and which CRLs it replaces.
+/// Decides what a file of verified CRLs changes: which serial numbers are stored, where, and which CRLs they replace.
+///
+/// Unless the CRL is active already, the time that this takes grows with the CRL, so it must not run on a loop.
 package struct RevocationListImport: Sendable {
-    /// The fingerprint of the CA certificate under which the CRL is stored.
-    package private(set) var holder: String
-    /// Set if the CRL is active already, so that there is nothing to import.
-    package private(set) var existing: RevocationListRecord?
-    /// The IDs of the CRLs that it replaces, in addition to the holder's.
-    package private(set) var superseded: [String] = []
-    private let list: RevocationList
-
-    /// - Parameter authority: The fingerprint of any trusted certificate of the CA.
-    package init(_ list: RevocationList, of authority: String, in view: TokenView) {
-        self.list = list
-        holder = authority
-        let contents: RevocationListContents = list.contents
-        if view.state.supports(.sharedRevocationLists), let issuer = view.keys.authorities.identity(of: authority) {
-            let covered = view.activeLists(ofIssuer: issuer).filter { contents.covers($0.contents) }
-            // The state machine rejects the import if the holder's CRL is newer.
-            let newer: RevocationListRecord? = covered.first { !contents.supersedes($0.contents) }
-            let previous: RevocationListRecord? = covered.first { contents.mayFollow($0.contents) }
-            let holder: String = (newer ?? previous)?.authority ?? authority
-            self.holder = holder
-            let others = (covered + view.retainedLists(ofIssuer: issuer)).filter { $0.authority != holder }
-            superseded = others.filter { contents.supersedes($0.contents) }.map(\.id).sorted()
-        }
-        let active: RevocationListRecord? = view.state.revocationList(ofAuthority: holder)
-        if active?.contents.hash == list.hash, superseded.isEmpty { existing = active }
+    package enum Refusal: Error, Equatable, Sendable {
+        /// The file has only a delta CRL, and it cannot be applied.
+        case delta(DeltaRefusal)
+        /// The import would drop revocations that the new CRL does not cover.
+        case otherPartition(scope: String, lostCount: Int)
     }
 
-    /// The reason to reject the import: it would drop revocations that the new CRL does not cover. The check can take as
-    /// long as the CRL is large.
-    package func conflict(in state: TrustState) -> String? {
-        guard let active = state.revocationList(ofAuthority: holder), !list.contents.covers(active.contents) else {
-            return nil
+    /// The fingerprint of the CA certificate under which the CRL is stored.
+    package private(set) var holder: String
+    /// The holder's CRL. The plan is valid only while this one is active.
+    package private(set) var active: RevocationListRecord?
+    /// False if the CRL is active already, so that there is nothing to import.
+    package private(set) var isNeeded: Bool = false
+    /// The IDs of the CRLs that it replaces, in addition to the holder's.
+    package private(set) var superseded: [String] = []
+    package private(set) var contents: RevocationListContents
+    package private(set) var serials: [PackedSerials] = []
+    /// Why the newest delta CRL of the file is left out.
+    package private(set) var deltaRefusal: DeltaRefusal?
+
+    /// - Parameter authority: The fingerprint of any trusted certificate of the CA.
+    package init(_ file: RevocationListFile, of authority: String, in view: TokenView) throws(Refusal) {
+        let issuer: String = view.keys.authorities.identity(of: authority) ?? ""
+        let bases: [CombinedRevocationList] = Self.bases(for: file.completeLists.first, of: issuer, in: view)
+        let results = file.deltas.map { Self.apply($0, to: bases, in: view.state) }
+        if case .failure(let refusal)? = results.first { deltaRefusal = refusal }
+        let withDelta: CombinedRevocationList? = results.compactMap { try? $0.get() }.first
+        let withoutDelta: CombinedRevocationList? = file.completeLists.isEmpty ? nil : bases.last
+        guard let combined: CombinedRevocationList = withDelta ?? withoutDelta else {
+            throw .delta(deltaRefusal ?? .outdated)
         }
-        let lostCount: Int = state.revokedSerials[active.id]?.count(missingFrom: list.packedSerials) ?? 0
-        guard lostCount > 0 else { return nil }
-        return "this CRL covers only \(AuthorityWords.scope(of: list.contents)), and would undo "
-            + "\(AuthorityWords.count(lostCount, "revocation")) of the current CRL. Partitioned CRLs are not supported, "
-            + "so configure the CA to publish one complete CRL. If the CA has only moved its CRL, remove the CA and add it again"
+
+        holder = authority
+        contents = combined.contents
+        if view.state.supports(.sharedRevocationLists) { chooseHolder(among: issuer, in: view) }
+        active = view.state.revocationList(ofAuthority: holder)
+        isNeeded = !superseded.isEmpty || !isActive
+        guard isNeeded else { return }
+        serials = combined.serials
+        contents.count = Int64(serials.serialCount)
+        try checkScope(in: view.state)
+    }
+
+    /// Whether the holder's CRL was made from the same files.
+    private var isActive: Bool {
+        guard let stored: RevocationListContents = active?.contents else { return false }
+        // Earlier versions stored a CRL without the locations of its delta CRLs.
+        return stored.hash == contents.hash && stored.delta == contents.delta
+            && stored.deltaPoints == contents.deltaPoints
+    }
+
+    /// The CRLs to which a delta CRL may apply. The last one has the newest information.
+    ///
+    /// The file's complete CRL comes first. Some CAs end a hold by dropping it from the next delta CRL, which takes effect
+    /// only if that is applied to the complete CRL alone.
+    private static func bases(for complete: RevocationList?, of issuer: String, in view: TokenView)
+        -> [CombinedRevocationList]
+    {
+        let records = view.activeLists(ofIssuer: issuer).sorted {
+            $0.contents.latestUpdateAt < $1.contents.latestUpdateAt
+        }
+        let stored: [CombinedRevocationList] = records.map { CombinedRevocationList($0, in: view.state) }
+        guard let complete else { return stored }
+        let new = CombinedRevocationList(complete, in: view.state)
+        return [new] + stored.compactMap { $0.rebased(on: new.contents) }
+    }
+
+    private static func apply(_ delta: RevocationList, to bases: [CombinedRevocationList], in state: TrustState)
+        -> Result<CombinedRevocationList, DeltaRefusal>
+    {
+        guard state.supports(.deltaRevocationLists) else { return .failure(.needsUpgrade) }
+        var applied: [CombinedRevocationList] = []
+        var refusal: DeltaRefusal = .needsBase(number: delta.baseNumber ?? "")
+        for base in bases {
+            do throws(DeltaRefusal) {
+                applied.append(try base.applying(delta))
+            } catch {
+                // Applying it to an older base would undo newer revocations.
+                if error == .outdated || error == .outOfOrder { return .failure(error) }
+                refusal = error
+            }
+        }
+        // Of equally new complete CRLs, the first is chosen.
+        let best: CombinedRevocationList? = applied.max { !$0.contents.hasBase(notOlderThanThatOf: $1.contents) }
+        return best.map(Result.success) ?? .failure(refusal)
+    }
+
+    private mutating func chooseHolder(among issuer: String, in view: TokenView) {
+        let covered = view.activeLists(ofIssuer: issuer).filter { contents.covers($0.contents) }
+        // The state machine rejects the import if the holder's CRL is newer.
+        let newer: RevocationListRecord? = covered.first { !contents.supersedes($0.contents) }
+        let previous: RevocationListRecord? = covered.first { contents.mayFollow($0.contents) }
+        holder = (newer ?? previous)?.authority ?? holder
+        let others = (covered + view.retainedLists(ofIssuer: issuer)).filter { $0.authority != holder }
+        superseded = others.filter { contents.supersedes($0.contents) }.map(\.id).sorted()
+    }
+
+    private func checkScope(in state: TrustState) throws(Refusal) {
+        guard let active, !contents.covers(active.contents) else { return }
+        let lostCount: Int = state.serials(of: active).groups.subtracting(serials).serialCount
+        if lostCount > 0 { throw .otherPartition(scope: AuthorityWords.scope(of: contents), lostCount: lostCount) }
+    }
+}
+
+extension RevocationListImport.Refusal: CustomStringConvertible {
+    package var description: String {
+        switch self {
+        case .delta(let refusal): refusal.description
+        case .otherPartition(let scope, let lostCount):
+            "this CRL covers only \(scope), and would undo \(AuthorityWords.count(lostCount, "revocation")) of the current CRL. "
+                + "Partitioned CRLs are not supported, so configure the CA to publish one complete CRL. "
+                + "If the CA has only moved its CRL, remove the CA and add it again"
+        }
     }
 }
 
@@ -52,7 +129,15 @@ extension RevocationList {
             count: Int64(serials.count), isForUsersOnly: isForUsersOnly, points: points)
     }
 
-    package var packedSerials: [PackedSerials] {
-        serials.groups.map { PackedSerials(length: $0.length, bytes: $0.bytes) }
+    /// The metadata that a cluster stores at its feature level.
+    package func contents(in state: TrustState) -> RevocationListContents {
+        var stored: RevocationListContents = contents
+        guard state.supports(.deltaRevocationLists), let deltaPoints else { return stored }
+        // Locations beyond the limits are no reason to reject the complete CRL.
+        let fitting: [String] = deltaPoints.filter {
+            (1...RevocationListContents.pointBytesMax).contains($0.utf8.count)
+        }
+        stored.deltaPoints = Array(fitting.prefix(RevocationListContents.pointsMax))
+        return stored
     }
 }

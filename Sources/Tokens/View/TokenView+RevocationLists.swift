@@ -1,5 +1,5 @@
 internal import HashTreeCollections
-internal import TrustStore
+package import TrustStore
 
 extension RevocationListContents {
     /// RFC 5280 §6.3.3 (b) (2). A certificate that names no place for its issuer's list has all issuers' lists to fear: who keeps
@@ -34,12 +34,17 @@ extension TokenView {
         activeLists(ofIssuer: issuer).max { $0.contents.nextUpdateAt < $1.contents.nextUpdateAt }
     }
 
+    /// - Parameter fingerprint: Any trusted certificate of the CA.
+    package func currentList(ofAuthority fingerprint: String) -> RevocationListRecord? {
+        keys.authorities.identity(of: fingerprint).flatMap(currentList(ofIssuer:))
+    }
+
     func isListed(_ link: AuthoritySet.Link) -> Bool {
         if link.onlyRevokes, !state.supports(.sharedRevocationLists) { return false }
         let fingerprints: [String] = keys.authorities.fingerprints(ofIssuer: link.issuer)
         return state.revocationLists.values.contains { list in
             guard list.isInForce, list.retainedFor == link.issuer || fingerprints.contains(list.authority) else { return false }
-            return state.revokedSerials[list.id]?.contains(link.serial) ?? false
+            return state.serials(of: list).contains(link.serial)
         }
     }
 

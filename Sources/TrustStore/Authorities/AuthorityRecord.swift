@@ -23,6 +23,8 @@ package struct AuthorityRecord: Sendable, Equatable {
     package var requiresList: Bool = false
     /// Set while the last fetch from `listURL` has failed.
     package var fetchFailure: RevocationListFetchFailure?
+    /// Set while the last fetch of the delta CRL has failed.
+    package var deltaFetchError: String?
 
     package var fingerprint: String { authority.fingerprint }
     package var certificate: [UInt8] { authority.certificate }
@@ -36,6 +38,7 @@ package struct AuthorityRecord: Sendable, Equatable {
     package var listURL: String? { authority.listURL }
     /// The interval between CRL fetches. Nil means `listRefreshSecondsDefault`.
     package var listRefreshSeconds: Int64? { authority.listRefreshSeconds }
+    package var listServerAuthorities: [[UInt8]]? { authority.listServerAuthorities }
 
     package static let listRefreshSecondsDefault: Int64 = 3_600
     /// Ten seconds to a week.
@@ -55,6 +58,7 @@ extension AuthorityRecord: TableRow {
         visit("version", &version)
         visit("requires_crl", &requiresList, absent: false)
         visit("crl_fetch_failure", &fetchFailure)
+        visit("crl_delta_error", &deltaFetchError)
     }
 }
 
@@ -62,6 +66,12 @@ extension Step {
     /// The value of `requiresList` for a CA whose CRL settings are chosen now.
     func requiresList(_ settings: NewAuthority) -> Bool {
         settings.listURL != nil && state.supports(.requiredRevocationLists)
+    }
+
+    /// A log entry that an earlier version rejected for its URL must be rejected again when it is replayed.
+    func checkIsSupported(listURL: String?) throws(CommandRefusal) {
+        guard state.featureLevel < RevocationListURL.featureLevel(of: listURL) else { return }
+        if let flaw: String = listURL.flatMap(RevocationListURL.originalFlaw) { throw .invalid("crl_url", flaw) }
     }
 
     /// Returns the trusted CA with this fingerprint, or rejects the command.

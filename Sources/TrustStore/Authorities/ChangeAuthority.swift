@@ -16,6 +16,8 @@ package struct ChangeAuthority: AppliedChange, ConditionalChange {
     package var listURL: String?
     /// 0 restores the default.
     package var listRefreshSeconds: Int64?
+    /// An empty list restores the CAs of the system.
+    package var listServerAuthorities: [[UInt8]]?
     package var expectedVersion: LogIndex?
 
     init() {}
@@ -42,9 +44,12 @@ package struct ChangeAuthority: AppliedChange, ConditionalChange {
         visit("is_restricted", &isRestricted, shown: "restricted")
         visit("projects", &projects, .projects, shown: true)
         visit("crl_overdue", &overdue, shown: true)
-        visit("crl_url", &listURL, .listURLOrNone, shown: true)
+        visit("crl_url", &listURL, .listURLOrNone, shown: true, since: RevocationListURL.featureLevel(of: listURL))
         visit("crl_refresh_seconds", &listRefreshSeconds, .zeroOr(AuthorityRecord.listRefreshRange), shown: true)
         visit("expected_version", &expectedVersion, since: Self.conditionLevel)
+        visit(
+            "crl_ca", &listServerAuthorities, .issuerAuthoritiesOrNone, max: StateLimits.issuerAuthoritiesMax,
+            since: Feature.secureRevocationListURLs.level)
     }
 
     /// Whether the CA's clients may have lost access. Any change of the CRL's source or policy counts.
@@ -58,6 +63,7 @@ package struct ChangeAuthority: AppliedChange, ConditionalChange {
     func subject(_ result: CommandResult?) -> Subject { Subject("authorities", fingerprint) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        try step.checkIsSupported(listURL: listURL)
         let former = try step.authority(fingerprint)
         try checkVersion(former.version)
         var record = former
@@ -70,8 +76,14 @@ package struct ChangeAuthority: AppliedChange, ConditionalChange {
         if let listRefreshSeconds {
             record.authority.listRefreshSeconds = listRefreshSeconds == 0 ? nil : listRefreshSeconds
         }
+        if let listServerAuthorities {
+            record.authority.listServerAuthorities = listServerAuthorities.isEmpty ? nil : listServerAuthorities
+        }
         let hasNewURL: Bool = record.listURL != former.listURL
-        if hasNewURL { record.fetchFailure = nil }
+        if hasNewURL {
+            record.fetchFailure = nil
+            record.deltaFetchError = nil
+        }
         if hasNewURL || record.overdue != former.overdue { record.requiresList = step.requiresList(record.authority) }
         guard record != former else { return step.done(fingerprint) }
         record.version = step.index

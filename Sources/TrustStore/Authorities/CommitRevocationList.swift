@@ -1,6 +1,6 @@
 import HashTreeCollections
 
-/// Activates a CRL whose upload is complete.
+/// Activates a CRL whose upload is complete, or whose changes fit into this log entry.
 package struct CommitRevocationList: AppliedChange {
     static let kind = ChangeKind("commit_revocation_list", event: "crl-updated")
     var facts: ChangeFacts { ChangeFacts(access: .edited(narrows: narrows), trust: .unchanged) }
@@ -9,6 +9,9 @@ package struct CommitRevocationList: AppliedChange {
     package var id = ""
     /// The IDs of further CRLs that this one replaces: those of the CA's other certificates, and retained ones.
     package var superseded: [String] = []
+    /// The ID of the active CRL, if the new one consists of its serial numbers and `toggled`.
+    var base: String?
+    var toggled: [ToggledSerials] = []
 
     private static let supersededMax: Int = StateLimits.authoritiesMax + StateLimits.retainedRevocationListsMax
 
@@ -23,6 +26,14 @@ package struct CommitRevocationList: AppliedChange {
         visit("id", &id, .key, shown: "list")
         visit(
             "superseded", &superseded, absent: [], max: Self.supersededMax, since: Feature.sharedRevocationLists.level)
+        let level: Int64 = Feature.revocationListAmendments.level
+        visit("base", &base, .key, since: level)
+        visit("toggled", &toggled, absent: [], max: RevokedSerialsRecord.lengthMax, since: level)
+    }
+
+    func summarize(to writer: inout RecordWriter) {
+        guard base != nil else { return }
+        writer.put("changed", toggled.reduce(0) { $0 + Int64($1.bytes.count) / max(1, $1.length) })
     }
 
     /// Whether the active CRL of any CA has changed.
@@ -37,16 +48,40 @@ package struct CommitRevocationList: AppliedChange {
     /// The new CRL replaces the previous one atomically, at this log entry.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         var list = try step.pendingList(id)
-        // A CRL that revokes no certificate has no stored serial numbers.
-        let uploadedCount = step.state.revokedSerials[id]?.count ?? 0
-        guard uploadedCount == list.contents.count else {
-            throw .invalid("list", "has not come whole")
+        let amended: RevocationListRecord? = try base.map { (base) throws(CommandRefusal) in
+            try step.baseList(base, ofAuthority: list.authority)
         }
+        var count: Int = step.state.serials(of: list).count
+        if let amended {
+            guard count == 0 else { throw .invalid("base", "cannot be combined with uploaded serial numbers") }
+            count = amend(amended, in: &step)
+        }
+        guard count == list.contents.count else { throw .invalid("list", "has not come whole") }
         try step.checkIsNotOlder(list.contents, thanListOf: list.authority)
+        if let amended {
+            // Only the record is removed, so its serial numbers stay.
+            step.remove(RevocationListRecord.self, amended.id)
+            list.amends = amended.serialsID
+        }
         step.forgetLists { $0.isInForce && ($0.authority == list.authority || superseded.contains($0.id)) }
         list.isInForce = true
         list.changedAt = step.now
         step.put(list)
         return step.done(id)
+    }
+
+    /// Stores the changes, and returns how many serial numbers are revoked afterwards.
+    private func amend(_ active: RevocationListRecord, in step: inout Step) -> Int {
+        var count = Int(active.contents.count)
+        for group in toggled {
+            let stored: RevokedSerials = step.state.serials(of: active)
+            let changed: PackedSerials = group.packed
+            for position in 0..<changed.count {
+                count += stored.contains(Array(changed.serial(at: position))) ? -1 : 1
+            }
+            step.put(
+                RevokedSerialsAmendment(list: active.serialsID, sequence: Int64(stored.amendmentCount), toggled: group))
+        }
+        return count
     }
 }

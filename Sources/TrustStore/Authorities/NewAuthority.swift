@@ -23,6 +23,8 @@ package struct NewAuthority: AppliedChange {
     package var listURL: String?
     /// The interval between CRL fetches. Nil means the default.
     package var listRefreshSeconds: Int64?
+    /// The CAs that verify an HTTPS server of the CRL, in DER format. Nil means those of the system.
+    package var listServerAuthorities: [[UInt8]]?
 
     init() {}
 
@@ -52,13 +54,17 @@ package struct NewAuthority: AppliedChange {
         visit("name", &name, .text, shown: true)
         visit("summary", &summary, .remark)
         visit("crl_overdue", &overdue, shown: true)
-        visit("crl_url", &listURL, .listURL, shown: true)
+        visit("crl_url", &listURL, .listURL, shown: true, since: RevocationListURL.featureLevel(of: listURL))
         visit("crl_refresh_seconds", &listRefreshSeconds, .range(AuthorityRecord.listRefreshRange), shown: true)
+        visit(
+            "crl_ca", &listServerAuthorities, .issuerAuthorities, max: StateLimits.issuerAuthoritiesMax,
+            since: Feature.secureRevocationListURLs.level)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("authorities", fingerprint) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        try step.checkIsSupported(listURL: listURL)
         guard step.state.authorities[fingerprint] == nil else {
             throw CommandRefusal(.authorityExists, "this authority is trusted already")
         }

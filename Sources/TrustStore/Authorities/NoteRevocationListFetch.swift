@@ -38,16 +38,25 @@ package struct NoteRevocationListFetch: AppliedChange {
     var member: String = ""
     /// Nil if the fetch succeeded.
     var error: String?
+    var deltaError: String?
 
     init() {}
 
     /// Returns nil if the record has this result already, so that retries add no log entries.
-    package init?(error: String?, fetching url: String, of record: AuthorityRecord, by member: String) {
-        self.error = error.map { String(PrintableText.of($0).unicodeScalars.prefix(Self.errorScalarsMax)) }
-        guard url == record.listURL, self.error != record.fetchFailure?.error else { return nil }
+    package init?(
+        error: String?, deltaError: String? = nil, fetching url: String, of record: AuthorityRecord, by member: String
+    ) {
+        self.error = error.map(Self.shortened)
+        self.deltaError = deltaError.map(Self.shortened)
+        let isKnown: Bool = self.error == record.fetchFailure?.error && self.deltaError == record.deltaFetchError
+        guard url == record.listURL, !isKnown else { return nil }
         authority = record.fingerprint
         self.url = url
         self.member = member
+    }
+
+    private static func shortened(_ error: String) -> String {
+        String(PrintableText.of(error).unicodeScalars.prefix(errorScalarsMax))
     }
 
     mutating func fields(_ visit: inout some FieldVisitor) {
@@ -55,6 +64,7 @@ package struct NoteRevocationListFetch: AppliedChange {
         visit("url", &url, .text)
         visit("member", &member, .text, shown: true)
         visit("error", &error, .text, shown: true)
+        visit("delta_error", &deltaError, .text, shown: true)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("authorities", authority) }
@@ -65,6 +75,7 @@ package struct NoteRevocationListFetch: AppliedChange {
         guard record.listURL == url else { return step.done(authority) }
         let since: Int64 = record.fetchFailure?.since ?? step.now
         record.fetchFailure = error.map { RevocationListFetchFailure(member: member, error: $0, since: since) }
+        record.deltaFetchError = deltaError
         step.putKeepingVersion(record)
         return step.done(authority)
     }

@@ -20,6 +20,13 @@ package struct PackedSerials: Sendable, Equatable {
         (1..<max(1, count)).allSatisfy { order(of: $0 - 1, and: $0, in: self) == .before }
     }
 
+    func serial(at position: Int) -> ArraySlice<UInt8> { bytes[position * length..<(position + 1) * length] }
+
+    func contains(_ wanted: [UInt8]) -> Bool {
+        let position: Int = (0..<count).partitioningIndex { !serial(at: $0).lexicographicallyPrecedes(wanted) }
+        return position < count && serial(at: position).elementsEqual(wanted)
+    }
+
     enum Order { case before, equal, after }
 
     /// Compares one of these serial numbers with one of `other`, which must have the same length.
@@ -59,6 +66,30 @@ package struct PackedSerials: Sendable, Equatable {
         return result
     }
 
+    /// Walks through both lists once, and keeps the serial numbers that `isKept` selects.
+    func merged(with other: PackedSerials, isKept: (_ isOwn: Bool, _ isOthers: Bool) -> Bool) -> PackedSerials {
+        var result = PackedSerials(length: length)
+        var position: Int = 0
+        var otherPosition: Int = 0
+        while position < count, otherPosition < other.count {
+            switch order(of: position, and: otherPosition, in: other) {
+            case .before:
+                if isKept(true, false) { result.append(position..<position + 1, of: self) }
+                position += 1
+            case .after:
+                if isKept(false, true) { result.append(otherPosition..<otherPosition + 1, of: other) }
+                otherPosition += 1
+            case .equal:
+                if isKept(true, true) { result.append(position..<position + 1, of: self) }
+                position += 1
+                otherPosition += 1
+            }
+        }
+        if isKept(true, false) { result.append(position..<count, of: self) }
+        if isKept(false, true) { result.append(otherPosition..<other.count, of: other) }
+        return result
+    }
+
     /// Divides the serial numbers into the chunks of a CRL, numbered from `first`.
     func chunks(ofList id: String, from first: Int) -> [RevokedSerialsRecord] {
         let chunkBytesMax = chunkCountMax * length
@@ -70,18 +101,39 @@ package struct PackedSerials: Sendable, Equatable {
     }
 }
 
-extension RevokedSerials {
-    /// How many of these serial numbers are in none of the groups.
-    package func count(missingFrom groups: [PackedSerials]) -> Int {
-        let sharedCount: Int = groups.reduce(0) { sum, group in
-            let own: PackedSerials = serials(ofLength: group.length)
-            return sum + (own.count + group.count - own.symmetricDifference(group).count) / 2
+/// A set of serial numbers has one group for each length, shortest first. No group is empty.
+extension [PackedSerials] {
+    package var serialCount: Int { reduce(0) { $0 + $1.count } }
+    var byteCount: Int { reduce(0) { $0 + $1.bytes.count } }
+
+    package func union(_ other: [PackedSerials]) -> [PackedSerials] { merged(with: other) { $0 || $1 } }
+    package func subtracting(_ other: [PackedSerials]) -> [PackedSerials] { merged(with: other) { $0 && !$1 } }
+    func symmetricDifference(_ other: [PackedSerials]) -> [PackedSerials] { merged(with: other) { $0 != $1 } }
+
+    private func merged(with other: [PackedSerials], isKept: (Bool, Bool) -> Bool) -> [PackedSerials] {
+        let groups: [PackedSerials] = (1...RevokedSerialsRecord.lengthMax).map { length in
+            group(ofLength: length).merged(with: other.group(ofLength: length), isKept: isKept)
         }
-        return count - sharedCount
+        return groups.filter { $0.count > 0 }
     }
 
-    /// The serial numbers of one length that have these positions. The result is shorter if the CRL has too few.
-    func serials(ofLength length: Int, at positions: Range<Int> = 0..<Int.max) -> PackedSerials {
+    private func group(ofLength length: Int) -> PackedSerials {
+        first { $0.length == length } ?? PackedSerials(length: length)
+    }
+}
+
+extension RevokedSerials {
+    /// Every revoked serial number. The time that this takes grows with the CRL, so it must not run on a loop.
+    package var groups: [PackedSerials] {
+        let groups: [PackedSerials] = (1...RevokedSerialsRecord.lengthMax).map { length in
+            let chunked: PackedSerials = chunkedSerials(ofLength: length)
+            return toggled[length].map(chunked.symmetricDifference) ?? chunked
+        }
+        return groups.filter { $0.count > 0 }
+    }
+
+    /// The serial numbers of one length that have these positions in the chunks. The result is shorter if they have too few.
+    func chunkedSerials(ofLength length: Int, at positions: Range<Int> = 0..<Int.max) -> PackedSerials {
         var found = PackedSerials(length: length)
         var chunkStart = 0
         for chunk in chunks where chunk.length == length {

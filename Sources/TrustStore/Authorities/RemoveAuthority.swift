@@ -62,7 +62,9 @@ package struct RemoveAuthority: AppliedChange, ConditionalChange {
         if successor.listURL == nil {
             updated.authority.listURL = record.listURL
             updated.authority.listRefreshSeconds = successor.listRefreshSeconds ?? record.listRefreshSeconds
+            updated.authority.listServerAuthorities = successor.listServerAuthorities ?? record.listServerAuthorities
             updated.fetchFailure = record.fetchFailure
+            updated.deltaFetchError = record.deltaFetchError
             updated.version = step.index
         }
         step.put(updated)

@@ -16,7 +16,8 @@ struct ReviseRevokedSerials: AppliedChange {
     var base: String = ""
     /// The length in bytes of every serial number in this change.
     var length: Int64 = 1
-    /// The range that is copied from the active CRL, counted among its serial numbers of this length.
+    /// The range that is copied from the active CRL's chunks, counted among their serial numbers of this length.
+    /// Amendments are not copied.
     var start: Int64 = 0
     var count: Int64 = 0
     /// The changed serial numbers, packed in ascending order. Those that are in the range are removed, and the others
@@ -32,15 +33,9 @@ struct ReviseRevokedSerials: AppliedChange {
         visit("toggled", &toggled, max: StateLimits.revokedSerialsBytesMax)
     }
 
-    private var toggledSerials: PackedSerials { PackedSerials(length: Int(length), bytes: toggled) }
+    private var toggledSerials: ToggledSerials { ToggledSerials(length: length, bytes: toggled) }
 
-    func checkWhole() throws(CommandRefusal) {
-        let hasValidSize = toggled.count <= StateLimits.revokedSerialsBytesMax && toggled.count % Int(length) == 0
-        guard hasValidSize, toggledSerials.isAscending else {
-            throw .invalid(
-                "toggled", "must be at most \(StateLimits.revokedSerialsBytesMax) bytes of ascending serial numbers")
-        }
-    }
+    func checkWhole() throws(CommandRefusal) { try toggledSerials.checkWhole() }
 
     func summarize(to writer: inout RecordWriter) { writer.put("changed", Int64(toggled.count) / max(1, length)) }
 
@@ -49,13 +44,10 @@ struct ReviseRevokedSerials: AppliedChange {
     /// Computes the revised serial numbers, and appends them to the upload as ordinary chunks.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         let authority: String = try step.pendingList(list).authority
-        guard step.state.revocationList(ofAuthority: authority)?.id == base else {
-            throw .invalid("base", "must be the active CRL of the same CA")
-        }
-        let active: RevokedSerials = step.state.revokedSerials[base] ?? RevokedSerials()
-        let copied: PackedSerials = active.serials(ofLength: Int(length), at: Int(start)..<Int(start + count))
+        let active: RevokedSerials = step.state.serials(of: try step.baseList(base, ofAuthority: authority))
+        let copied: PackedSerials = active.chunkedSerials(ofLength: Int(length), at: Int(start)..<Int(start + count))
         guard copied.count == Int(count) else { throw .invalid("count", "must not reach beyond the active CRL") }
-        let revised = copied.symmetricDifference(toggledSerials)
+        let revised = copied.symmetricDifference(toggledSerials.packed)
         let nextSequence = step.state.revokedSerials[list]?.chunks.count ?? 0
         for chunk in revised.chunks(ofList: list, from: nextSequence) {
             try chunk.checkFields()

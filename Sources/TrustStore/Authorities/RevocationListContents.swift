@@ -4,16 +4,20 @@ package struct RevocationListContents: Sendable, Equatable, Record {
     package var number: String?
     /// Unix seconds.
     package var thisUpdateAt: Int64 = 0
+    /// With a delta CRL, this is the later of the two times. A missing delta CRL therefore makes no CRL overdue.
     package var nextUpdateAt: Int64 = 0
     /// SHA-256 of its DER.
     package var hash: [UInt8] = []
-    /// The number of serial numbers in the CRL.
+    /// The number of serial numbers in the CRL, after applying `delta`.
     package var count: Int64 = 0
     /// True if the CRL covers only end-entity certificates and not subordinate CAs.
     package var isForUsersOnly = false
     /// The URLs of the CRL's distribution points. The CRL does not cover a certificate that names only other
     /// distribution points, because its issuer then maintains several CRLs.
     package var points: [String] = []
+    /// The URLs in the extension freshestCRL. Nil if the CRL announces no delta CRLs.
+    package var deltaPoints: [String]?
+    package var delta: RevocationListDelta?
 
     package static let pointsMax = 16
     package static let pointBytesMax = 1_024
@@ -43,6 +47,8 @@ package struct RevocationListContents: Sendable, Equatable, Record {
         visit("count", &count, .range(0...Int64(StateLimits.revokedSerialsMax)), shown: true)
         visit("users_only", &isForUsersOnly, absent: false, since: 2)
         visit("points", &points, absent: [], since: 2)
+        visit("delta_points", &deltaPoints, since: Feature.deltaRevocationLists.level)
+        visit("delta", &delta, since: Feature.deltaRevocationLists.level)
     }
 
     func checkWhole() throws(CommandRefusal) {
@@ -50,9 +56,14 @@ package struct RevocationListContents: Sendable, Equatable, Record {
             throw .invalid(
                 "number", "must be 1 to \(Self.numberDigitsMax) lower hexadecimal digits without leading zeros")
         }
+        try Self.check(points: points, "points")
+        try Self.check(points: deltaPoints ?? [], "delta_points")
+    }
+
+    private static func check(points: [String], _ field: String) throws(CommandRefusal) {
         let arePointSizesValid = points.allSatisfy { (1...Self.pointBytesMax).contains($0.utf8.count) }
         guard points.count <= Self.pointsMax, arePointSizesValid else {
-            throw .invalid("points", "must be at most \(Self.pointsMax) texts of 1 to \(Self.pointBytesMax) bytes")
+            throw .invalid(field, "must be at most \(Self.pointsMax) texts of 1 to \(Self.pointBytesMax) bytes")
         }
     }
 
@@ -71,18 +82,40 @@ package struct RevocationListContents: Sendable, Equatable, Record {
 
     /// Whether `other`, a CRL of the same CA, is no longer needed. A renewed CA may have restarted its numbering.
     package func supersedes(_ other: RevocationListContents) -> Bool {
-        covers(other) && (mayFollow(other) || thisUpdateAt > other.thisUpdateAt)
+        covers(other) && (mayFollow(other) || latestUpdateAt > other.latestUpdateAt)
     }
 
     /// Whether this CRL may replace `previous`. An older CRL would make revoked certificates valid again.
     package func mayFollow(_ previous: RevocationListContents) -> Bool {
-        guard thisUpdateAt >= previous.thisUpdateAt else { return false }
-        guard let previousNumber = previous.number else { return true }
-        guard let number else { return false }
-        // The numbers have no leading zeros, so the longer one is greater.
-        let digits = Array(number.utf8)
-        let previousDigits = Array(previousNumber.utf8)
-        guard digits.count == previousDigits.count else { return digits.count > previousDigits.count }
-        return !digits.lexicographicallyPrecedes(previousDigits)
+        hasBase(notOlderThanThatOf: previous) && !isBehindDelta(of: previous)
+    }
+
+    /// Compares the complete CRLs, without their delta CRLs.
+    package func hasBase(notOlderThanThatOf other: RevocationListContents) -> Bool {
+        thisUpdateAt >= other.thisUpdateAt && !Self.isNumber(number, below: other.number)
+    }
+
+    /// Whether `other` has a delta CRL that may revoke more than this CRL and its own delta CRL do.
+    package func isBehindDelta(of other: RevocationListContents) -> Bool {
+        guard let otherDelta: RevocationListDelta = other.delta else { return false }
+        if delta == nil, hash == other.hash { return true }
+        // Some CAs number their delta CRLs separately, or keep one number for several of them.
+        if latestNumber == otherDelta.number { return latestUpdateAt < otherDelta.thisUpdateAt }
+        return Self.isNumber(latestNumber, below: otherDelta.number) && latestUpdateAt <= otherDelta.thisUpdateAt
+    }
+
+    /// A CRL takes the number and the time of its delta CRL (RFC 5280 §5.2.4).
+    package var latestNumber: String? { delta?.number ?? number }
+    package var latestUpdateAt: Int64 { delta?.thisUpdateAt ?? thisUpdateAt }
+
+    /// The locations of the delta CRL from which a member can fetch it.
+    package var deltaURLs: [RevocationListURL] { (deltaPoints ?? []).compactMap(RevocationListURL.init) }
+
+    /// Compares CRL numbers. They have no leading zeros, so the longer one is greater. A missing number is the lowest.
+    package static func isNumber(_ number: String?, below other: String?) -> Bool {
+        let digits = Array((number ?? "").utf8)
+        let otherDigits = Array((other ?? "").utf8)
+        guard digits.count == otherDigits.count else { return digits.count < otherDigits.count }
+        return digits.lexicographicallyPrecedes(otherDigits)
     }
 }

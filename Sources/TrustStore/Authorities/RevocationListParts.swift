@@ -1,26 +1,57 @@
 import HashTreeCollections
 
-/// Plans the log entries between `BeginRevocationList` and `CommitRevocationList`.
+/// Plans the log entries that follow `BeginRevocationList`.
 package enum RevocationListParts {
-    /// Returns the difference from the CA's active CRL if that is smaller than the new CRL, and otherwise all of it.
+    /// Beyond either limit, the chunks of a CRL are rewritten and its amendments are deleted.
+    static let amendmentsMax: Int = 1_024
+    static let amendmentBytesMax: Int = 1 << 20
+    /// A rewrite is spread over log entries of this many serial numbers, so that other writes pass between them.
+    static let copiedPerEntry: Int = 20_000
+
+    /// Returns the cheapest way to store a CRL. The parts must be applied in order, and then the commit.
     ///
     /// - Parameters:
     ///   - groups: The serial numbers of the new CRL, shortest first.
     ///   - id: The ID of the upload.
     ///   - state: A state in which the upload has begun.
-    package static func plan(_ groups: [PackedSerials], asList id: String, in state: TrustState) -> [any Change] {
-        guard state.featureLevel >= ReviseRevokedSerials.kind.featureLevel else { return whole(groups, asList: id) }
-        guard let authority = state.revocationLists[id]?.authority,
-            let activeID = state.revocationList(ofAuthority: authority)?.id,
-            let activeSerials = state.revokedSerials[activeID]
-        else { return whole(groups, asList: id) }
+    package static func plan(
+        _ groups: [PackedSerials], asList id: String, superseding superseded: [String] = [], in state: TrustState
+    )
+        -> (parts: [any Change], commit: CommitRevocationList)
+    {
+        var commit = CommitRevocationList(id: id, superseded: superseded)
+        guard state.featureLevel >= ReviseRevokedSerials.kind.featureLevel,
+            let authority: String = state.revocationLists[id]?.authority,
+            let active: RevocationListRecord = state.revocationList(ofAuthority: authority)
+        else { return (whole(groups, asList: id), commit) }
+        let stored: RevokedSerials = state.serials(of: active)
+        guard state.supports(.revocationListAmendments), let toggled = amendments(from: stored, to: groups) else {
+            return (rewrite(stored, to: groups, asList: id, base: active.id), commit)
+        }
+        commit.base = active.id
+        commit.toggled = toggled
+        return ([], commit)
+    }
 
+    /// Nil if the changes do not fit into one log entry, or if too many have accumulated.
+    private static func amendments(from stored: RevokedSerials, to groups: [PackedSerials]) -> [ToggledSerials]? {
+        let changed: [PackedSerials] = stored.groups.symmetricDifference(groups)
+        guard changed.byteCount <= StateLimits.revokedSerialsBytesMax,
+            stored.amendmentCount + changed.count <= amendmentsMax,
+            stored.amendmentByteCount + changed.byteCount <= min(amendmentBytesMax, groups.byteCount)
+        else { return nil }
+        return changed.map { ToggledSerials(length: Int64($0.length), bytes: $0.bytes) }
+    }
+
+    /// Returns the difference from the stored chunks if that is smaller than the new CRL, and otherwise all of it.
+    private static func rewrite(_ stored: RevokedSerials, to groups: [PackedSerials], asList id: String, base: String)
+        -> [any Change]
+    {
         let revisions: [ReviseRevokedSerials] = groups.flatMap { group in
-            self.revisions(from: activeSerials.serials(ofLength: group.length), to: group, list: id, base: activeID)
+            self.revisions(from: stored.chunkedSerials(ofLength: group.length), to: group, list: id, base: base)
         }
         let differenceBytes: Int = revisions.reduce(0) { $0 + $1.toggled.count }
-        let wholeBytes: Int = groups.reduce(0) { $0 + $1.bytes.count }
-        return differenceBytes < wholeBytes ? revisions : whole(groups, asList: id)
+        return differenceBytes < groups.byteCount ? revisions : whole(groups, asList: id)
     }
 
     /// The chunks that upload every serial number.
@@ -45,7 +76,7 @@ package enum RevocationListParts {
             var toggled = PackedSerials(length: new.length)
             while newPosition < new.count {
                 let isFull =
-                    toggled.count >= toggled.chunkCountMax || oldPosition - start >= ReviseRevokedSerials.copiedMax
+                    toggled.count >= toggled.chunkCountMax || oldPosition - start >= copiedPerEntry
                 if isFull { break }
                 let hasOldSerial = oldPosition < old.count
                 let order: PackedSerials.Order =

@@ -20,8 +20,11 @@ package struct RevocationListRecord: Sendable, Equatable {
     package var retainedFor: String?
     /// True if it was stored under another certificate of its CA, which has been removed.
     var isInherited: Bool = false
+    /// The ID of the earlier CRL whose stored serial numbers this one has taken over and amended.
+    var amends: String?
 
     package var id: String { Self.id(index) }
+    var serialsID: String { amends ?? id }
 
     package static func id(_ index: LogIndex) -> String { Hex.digits(index.rawValue) }
 }
@@ -40,5 +43,13 @@ extension RevocationListRecord: TableRow {
         visit("created_by", &createdBy)
         visit("retained_for", &retainedFor)
         visit("is_inherited", &isInherited, absent: false)
+        visit("amends", &amends)
+    }
+}
+
+extension TrustState {
+    /// A CRL that revokes no certificate has no stored serial numbers.
+    package func serials(of list: RevocationListRecord) -> RevokedSerials {
+        revokedSerials[list.serialsID] ?? RevokedSerials()
     }
 }

@@ -1,34 +1,47 @@
 internal import Notation
 
-/// Where the leader fetches an authority's CRL: `http://HOST[:PORT][/PATH][?QUERY]`.
+/// Where the leader fetches a CRL: `http://HOST[:PORT][/PATH][?QUERY]`, or the same with `https`.
 ///
-/// Not https: a CRL carries its issuer's signature, so its way here need not be secure (RFC 5280 §8), and there is no list of
-/// CAs here by which an https server could be told from another.
+/// Plain HTTP is allowed for any host, because a CRL is signed by its issuer (RFC 5280 §8).
 package struct RevocationListURL: Sendable, Hashable {
     package static let bytesMax = 1_024
     private static let portDefault: UInt16 = 80
+    private static let scheme = "http://"
+    private static let secureScheme: String = "https://"
 
-    /// As it was written.
+    /// The URL with its spaces percent-encoded. AD CS puts the CA's name into its URLs.
     package let text: String
-    /// Without brackets.
-    package let host: String
-    package let port: UInt16
-    /// Path and query, as a request names them.
-    package let target: String
 
     /// Nil for anything else; `flaw` says what is wrong with it.
     package init?(_ text: String) {
-        guard Self.flaw(in: text) == nil, let parts = URLParts(text), let port = parts.port(default: Self.portDefault) else { return nil }
-        self.text = text
-        self.host = parts.host
-        self.port = port
-        self.target = parts.target
+        guard Self.flaw(in: text) == nil else { return nil }
+        self.text = Self.encodingSpaces(text)
     }
-
-    private static let scheme = "http://"
 
     /// The rule that a text breaks, to follow the name of a field; nil for a good one.
     package static func flaw(in text: String) -> String? {
+        guard text.utf8.count <= bytesMax else { return originalFlaw(in: text) }
+        if text.lowercased().hasPrefix("ldap") {
+            return "must not use LDAP; configure the CA to publish its CRL over HTTP too, or import the CRL as a file"
+        }
+        guard let prefix: String = [scheme, secureScheme].first(where: text.hasPrefix) else {
+            return "must begin with http:// or https://"
+        }
+        if URLParts(text)?.authority.contains("@") == true { return "must not contain a user name or a password" }
+        if text.hasSuffix(" ") { return "must not end with a space" }
+        return originalFlaw(in: scheme + encodingSpaces(String(text.dropFirst(prefix.count))))
+    }
+
+    /// The feature level from which members accept this text, or reject it in the same way.
+    static func featureLevel(of text: String?) -> Int64 {
+        guard let text, originalFlaw(in: text) != nil, flaw(in: text) == nil else { return TrustState.firstFeatureLevel }
+        return Feature.secureRevocationListURLs.level
+    }
+
+    private static func encodingSpaces(_ text: String) -> String { text.replacing(" ", with: "%20") }
+
+    /// The rules before `Feature.secureRevocationListURLs`. Refusals are replicated, so these texts cannot change.
+    static func originalFlaw(in text: String) -> String? {
         guard text.utf8.count <= bytesMax else { return "must be at most \(bytesMax) bytes long" }
         guard !text.lowercased().hasPrefix("https://") else {
             return "must begin with http://, not https://: a CRL carries its issuer's signature, so its way here need not be secure "

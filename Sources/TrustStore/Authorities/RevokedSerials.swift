@@ -4,8 +4,20 @@ import Notation
 package struct RevokedSerials: Sendable, Equatable {
     /// By sequence.
     private(set) var chunks: [RevokedSerialsRecord] = []
+    /// All amendments together, by length. A serial number is revoked if it is either here or in a chunk, but not in both.
+    private(set) var toggled: [Int: PackedSerials] = [:]
+    private(set) var amendmentCount: Int = 0
+    private(set) var amendmentByteCount: Int = 0
 
+    /// The number of serial numbers in the chunks, without the amendments.
     package var count: Int { chunks.reduce(0) { $0 + $1.count } }
+
+    mutating func insert(_ amendment: RevokedSerialsAmendment) {
+        let changed: PackedSerials = amendment.toggled.packed
+        toggled[changed.length] = toggled[changed.length]?.symmetricDifference(changed) ?? changed
+        amendmentCount += 1
+        amendmentByteCount += changed.bytes.count
+    }
 
     /// In its place, whatever the order in which chunks are read back.
     mutating func insert(_ chunk: RevokedSerialsRecord) {
@@ -19,9 +31,13 @@ package struct RevokedSerials: Sendable, Equatable {
 
     /// In time that grows with the logarithm of how many there are.
     package func contains(_ serial: [UInt8]) -> Bool {
+        let isToggled: Bool = toggled[serial.count]?.contains(serial) ?? false
+        return isInChunks(serial) != isToggled
+    }
+
+    private func isInChunks(_ serial: [UInt8]) -> Bool {
         guard let chunk = chunk(for: serial) else { return false }
-        let place = (0..<chunk.count).partitioningIndex { !chunk.serial(at: $0).lexicographicallyPrecedes(serial) }
-        return place < chunk.count && chunk.serial(at: place).elementsEqual(serial)
+        return PackedSerials(length: chunk.length, bytes: chunk.bytes).contains(serial)
     }
 
     /// The last one that does not begin after it.

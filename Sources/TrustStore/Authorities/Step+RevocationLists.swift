@@ -4,9 +4,9 @@ extension Step {
     /// Removes the matching CRLs and their serial numbers.
     mutating func forgetLists(where isGone: (RevocationListRecord) -> Bool) {
         // Sorted, because the order of a hash map differs from process to process.
-        for id in state.revocationLists.values.filter(isGone).map(\.id).sorted() {
-            removeSerials(ofList: id)
-            remove(RevocationListRecord.self, id)
+        for list in state.revocationLists.values.filter(isGone).sorted(by: { $0.id < $1.id }) {
+            removeSerials(ofList: list.serialsID)
+            remove(RevocationListRecord.self, list.id)
         }
     }
 
@@ -46,7 +46,15 @@ extension Step {
         throw CommandRefusal(
             .revocationListOlder,
             "the CRL is older than the one held: number \(contents.number ?? "none") (hexadecimal) and thisUpdate \(contents.thisUpdateAt), "
-                + "held are number \(active.contents.number ?? "none") and \(active.contents.thisUpdateAt)")
+                + "held are number \(active.contents.latestNumber ?? "none") and \(active.contents.latestUpdateAt)")
+    }
+
+    /// Returns the CRL from which a difference was computed, or rejects the command if it is no longer active.
+    func baseList(_ id: String, ofAuthority authority: String) throws(CommandRefusal) -> RevocationListRecord {
+        guard let active = state.revocationList(ofAuthority: authority), active.id == id else {
+            throw .invalid("base", "must be the active CRL of the same CA")
+        }
+        return active
     }
 
     /// Returns the CRL with this ID if its upload is in progress, or rejects the command.

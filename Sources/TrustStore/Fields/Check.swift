@@ -63,7 +63,8 @@ enum Check {
     }
 
     static func listURL(_ value: String) throws(CommandRefusal) {
-        if let flaw = RevocationListURL.flaw(in: value) { throw .invalid("crl_url", flaw) }
+        guard RevocationListURL(value) == nil else { return }
+        if let flaw = RevocationListURL.originalFlaw(in: value) { throw .invalid("crl_url", flaw) }
     }
 
     static func hash(_ value: [UInt8], _ field: String) throws(CommandRefusal) {

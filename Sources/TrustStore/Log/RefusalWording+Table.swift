@@ -21,7 +21,7 @@ extension RefusalWording {
         ),
         RefusalWording(
             stored: "field \"{}\" must name a host, and a port if it is not {}, behind http://",
-            displayed: "field \"{}\" must have a valid host after http://, and a port unless it is {}"),
+            displayed: "field \"{}\" must have a valid host, and a port unless it is {} (443 for HTTPS)"),
         RefusalWording(
             stored: "field \"{}\" must have a path and a query of visible ASCII, without a fragment, percent-encoded",
             displayed: "field \"{}\" must have a percent-encoded ASCII path and query, and no fragment"),

@@ -83,6 +83,10 @@ struct Step {
     /// Removes the serial numbers of a CRL that is being deleted.
     mutating func removeSerials(ofList id: String) {
         for chunk in state.revokedSerials[id]?.chunks ?? [] { note(RevokedSerialsRecord.collection, chunk.rowKey, nil) }
+        for sequence in 0..<(state.revokedSerials[id]?.amendmentCount ?? 0) {
+            let amendment = RevokedSerialsAmendment(list: id, sequence: Int64(sequence))
+            note(RevokedSerialsAmendment.collection, amendment.rowKey, nil)
+        }
         state.revokedSerials[id] = nil
     }
 

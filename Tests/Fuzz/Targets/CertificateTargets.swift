@@ -20,6 +20,16 @@ enum CertificateTargets {
         require((try? PEM.decode(text))?.map(\.bytes) == blocks.map(\.bytes), "the blocks do not round-trip")
     }
 
+    static func revocationList(_ input: [UInt8]) {
+        let decoded: [UInt8] = RevocationListEncoding.derOrPEM(input)
+        let isList: Bool = UnverifiedRevocationList(decoded) != nil
+        require(!(isList && RevocationListFile.isOCSPResponse(decoded)), "a CRL is taken for an OCSP response")
+        guard RevocationListFile.isDER(decoded) else { return }
+        require(
+            RevocationListEncoding.derOrPEM(Array(Base64.encode(decoded).utf8)) == decoded, "base64 does not round-trip"
+        )
+    }
+
     /// Credence reads a few fields without OpenSSL. If both read a field, they must agree.
     static func der(_ input: [UInt8]) {
         _ = (UnverifiedRevocationList(input), PKCS12.isLikely(input), try? CertificateRequest(der: input))

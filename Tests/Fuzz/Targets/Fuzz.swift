@@ -16,6 +16,7 @@ enum Fuzz {
         "forwarded-certificate": CertificateTargets.forwarded,
         "pem": CertificateTargets.pem,
         "der": CertificateTargets.der,
+        "crl": CertificateTargets.revocationList,
         "json": JOSETargets.json,
         "jws": JOSETargets.jws,
         "jwk": JOSETargets.jwk,

@@ -1,7 +1,9 @@
 import EventLoop
 import HTTPTypes
 import Notation
+import TrustStore
 
+@testable import Cluster
 @testable import HTTP
 
 enum HTTPTargets {
@@ -157,6 +159,14 @@ enum HTTPTargets {
         _ = TrustedProxies(networks: IPNetwork("10.0.0.0/8").map { [$0] } ?? []).client(forwardedFor: [text])
         if let address = try? SocketAddress(parsing: text) {
             require((try? SocketAddress(parsing: address.description)) == address, "an address does not round-trip")
+        }
+        if let first = try? WebURL("https://ca.example/a/b"),
+            let next = try? RevocationListDownload.redirect(from: first, to: text)
+        {
+            require(!next.target.utf8.contains { $0 <= 0x20 }, "a redirect can break the request line")
+        }
+        if let location = RevocationListURL(text) {
+            require(location.text.utf8.allSatisfy { $0 > 0x20 }, "a CRL URL has a space or a control character")
         }
         guard let url = try? WebURL(text), url.description.utf8.count <= WebURL.bytesMax else { return }
         require((try? WebURL(url.description)) == url, "a URL does not round-trip")

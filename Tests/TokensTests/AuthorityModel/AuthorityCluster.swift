@@ -32,7 +32,9 @@ struct AuthorityCluster {
         precondition(change.isKnown(at: history.state.featureLevel), "an older member cannot apply \(change)")
         guard case .done(let result) = history.apply(change) else { return nil }
         var keys = view.keys
-        if history.state.authorities != view.state.authorities { keys.follow(authoritiesIn: history.state) }
+        if history.state.authorities != view.state.authorities || !keys.authorities.hasRules(of: history.state) {
+            keys.follow(authoritiesIn: history.state)
+        }
         if change is NewCertificate { keys.follow(certificates: [result.id], in: history.state) }
         view = TokenView(state: history.state, keys: keys)
         return result.id
@@ -56,20 +58,27 @@ struct AuthorityCluster {
 
     /// Returns false if the import is rejected.
     @discardableResult mutating func importList(_ bytes: [UInt8], of certificate: Certificate) throws -> Bool {
-        let list = try RevocationList(bytes, issuer: certificate)
-        let plan = RevocationListImport(list, of: certificate.fingerprint, in: view)
-        if plan.existing != nil { return true }
-        guard plan.conflict(in: view.state) == nil,
-            let id = apply(BeginRevocationList(authority: plan.holder, contents: list.contents))
-        else { return false }
-        for part in RevocationListParts.plan(list.packedSerials, asList: id, in: view.state) { apply(part) }
-        return apply(CommitRevocationList(id: id, superseded: plan.superseded)) != nil
+        try importFile([bytes], of: certificate) != nil
     }
 
-    mutating func noteFetch(of certificate: Certificate, error: String?) {
+    /// Imports one PEM file with these CRLs. Returns nil if the import is rejected.
+    @discardableResult mutating func importFile(_ lists: [[UInt8]], of certificate: Certificate) throws
+        -> RevocationListImport?
+    {
+        let file = try RevocationListFile(lists.flatMap { PEM.encode(label: "X509 CRL", $0).utf8 }, issuer: certificate)
+        guard let plan = try? RevocationListImport(file, of: certificate.fingerprint, in: view) else { return nil }
+        guard plan.isNeeded else { return plan }
+        guard let id = apply(BeginRevocationList(authority: plan.holder, contents: plan.contents)) else { return nil }
+        let entries = RevocationListParts.plan(plan.serials, asList: id, superseding: plan.superseded, in: view.state)
+        for part in entries.parts { apply(part) }
+        return apply(entries.commit) == nil ? nil : plan
+    }
+
+    mutating func noteFetch(of certificate: Certificate, error: String?, deltaError: String? = nil) {
         guard view.state.supports(.revocationListFetchFailures),
             let record = view.state.authorities[certificate.fingerprint],
-            let note = NoteRevocationListFetch(error: error, fetching: record.listURL ?? "", of: record, by: "m1")
+            let note = NoteRevocationListFetch(
+                error: error, deltaError: deltaError, fetching: record.listURL ?? "", of: record, by: "m1")
         else { return }
         apply(note)
     }

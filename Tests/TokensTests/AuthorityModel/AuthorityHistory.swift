@@ -30,16 +30,20 @@ struct AuthorityHistory {
     private(set) var probes: [Certificate] = []
     /// The serial number of the CA certificate whose CRL the last step fetched, and the result.
     private(set) var lastFetch: (serial: Int, hasFailed: Bool)?
+    /// Set if the last step brought a delta CRL that the cluster has to apply.
+    private(set) var wasDeltaApplied: Bool?
     private(set) var log: [String] = []
 
     private let signers: [ModelSigner]
     private let usesPartitions: Bool
+    private let usesDeltas: Bool
     private var published: [AuthorityOracle.List] = []
     private var random: SplitMix64
 
     init(seed: UInt64) throws {
         random = SplitMix64(seed: seed)
         usesPartitions = seed % 4 == 1
+        usesDeltas = seed % 2 == 0
         oracle = AuthorityOracle(isUpgraded: seed % 3 != 0, now: Self.start)
         cluster = try AuthorityCluster(now: Self.start, featureLevel: oracle.isUpgraded ? 7 : 6)
         signers = try (0..<AuthorityOracle.authorityCount).map { try ModelSigner("ca\($0)", seed: seed) }
@@ -56,6 +60,7 @@ struct AuthorityHistory {
 
     mutating func step() throws -> Announcement {
         lastFetch = nil
+        wasDeltaApplied = nil
         let before = cluster.view
         let any = pick(oracle.certificates.indices)
         let trusted = oracle.certificates.indices.filter { oracle.certificates[$0].isTrusted }
@@ -129,13 +134,29 @@ struct AuthorityHistory {
         }
         let partition = usesPartitions ? pick([nil, 1, 2]) : nil
         let covered = oracle.serials(of: issuer, partition: partition)
-        let list = AuthorityOracle.List(
+        var list = AuthorityOracle.List(
             issuer: issuer, number: published.count + 1,
             validity: oracle.now...oracle.now + pick([4, 24, 168, 4_320]) * 3_600,
             partition: partition, revoked: oracle.revoked.intersection(covered),
             onHold: oracle.onHold.intersection(covered).subtracting(oracle.revoked))
+        let bases = published.filter { $0.issuer == issuer && $0.base == nil }.suffix(2)
+        if usesDeltas, !bases.isEmpty, chance(70) { list.base = pick(bases).number }
         published.append(list)
         return list
+    }
+
+    /// A delta CRL lists every certificate whose status has changed at any time since its base (RFC 5280 §5.2.4).
+    private func bytes(of list: AuthorityOracle.List) throws -> [UInt8] {
+        var changed = list.listed
+        if let base = list.base {
+            let since = published[base - 1..<list.number].filter { $0.issuer == list.issuer }
+            changed = Set(since.flatMap { $0.listed.symmetricDifference(list.listed) })
+        }
+        return try signers[list.issuer].list(
+            number: list.number, validity: list.validity, revoked: list.revoked.intersection(changed),
+            onHold: list.onHold.intersection(changed), partition: list.partition, base: list.base,
+            removed: changed.subtracting(list.listed),
+            deltaURLs: usesDeltas && list.base == nil ? ["http://ca.example/+.crl"] : [])
     }
 
     // MARK: The operator
@@ -175,22 +196,32 @@ struct AuthorityHistory {
         // Members of earlier releases cannot retain the revocations of a CA that is no longer trusted.
         if !oracle.isUpgraded { oracle.knowledge[facts.subject] = .init() }
         oracle.knowledge[facts.subject].lastList = nil
+        oracle.knowledge[facts.subject].lastDelta = nil
         oracle.knowledge[facts.subject].hadURL = false
         oracle.knowledge[facts.subject].awaitsList = false
     }
 
-    /// Sometimes the operator imports an outdated file.
+    /// Sometimes the operator imports an outdated file. A delta CRL comes alone, or together with its base.
     @discardableResult private mutating func importList(under position: Int) throws -> Bool {
         let facts = oracle.certificates[position]
         let earlier = published.filter { $0.issuer == facts.subject && oracle.now < $0.validity.upperBound }
-        let list = !earlier.isEmpty && chance(15) ? pick(earlier) : publish(by: facts.subject)
-        let bytes = try signers[list.issuer].list(
-            number: list.number, validity: list.validity, revoked: list.revoked, onHold: list.onHold,
-            partition: list.partition)
-        let isImported = try cluster.importList(bytes, of: certificate(facts.serial))
-        log.append("import under \(facts.name): \(list), accepted: \(isImported)")
-        if isImported { oracle.learn(list) }
-        return isImported
+        let list = !earlier.isEmpty && chance(usesDeltas ? 30 : 15) ? pick(earlier) : publish(by: facts.subject)
+        var file = [list]
+        if let base = earlier.first(where: { $0.number == list.base }), chance(40) { file = [base, list] }
+        let plan = try cluster.importFile(file.map(bytes), of: certificate(facts.serial))
+        let applied = plan == nil ? [] : file.filter { $0.base == nil || plan?.deltaRefusal == nil }
+        log.append("import under \(facts.name): \(file), applied: \(applied.map(\.number))")
+        let known = oracle.knowledge[facts.subject]
+        if let base = list.base, let stored = known.lastList?.number, oracle.isUpgraded,
+            list.number > known.highestNumber
+        {
+            let fitsStored =
+                file.count == 1
+                ? base <= stored : base >= known.highestNumber || base == stored && known.lastDelta != nil
+            if fitsStored { wasDeltaApplied = applied.count == file.count }
+        }
+        for list in applied { oracle.learn(list) }
+        return plan != nil
     }
 
     /// Sets a new URL, from which the fetch may fail.
@@ -250,7 +281,9 @@ struct AuthorityHistory {
         let next = times.filter { $0 > oracle.now }.min() ?? oracle.now + Self.day
         cluster.history.now = max(oracle.now, next - Self.noticeSeconds)
         let reported = oracle.certificates.filter { facts in
-            cluster.status(of: certificate(facts.serial))?.problems.contains { $0.kind != .fetchFailed } ?? false
+            cluster.status(of: certificate(facts.serial))?.problems.contains {
+                ![.fetchFailed, .deltaMissing].contains($0.kind)
+            } ?? false
         }
         oracle.now = next + 1
         cluster.history.now = oracle.now

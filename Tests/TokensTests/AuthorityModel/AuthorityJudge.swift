@@ -224,6 +224,14 @@ struct AuthorityJudge {
                 status.problems.contains { $0.kind == .listMissing }, rule: 3,
                 "\(facts.name) lacks a CRL, but passes the doctor")
         }
+        if let delta = known.lastDelta {
+            counts["deltas", default: 0] += 1
+            let isReported = status.problems.contains { $0.kind == .deltaMissing }
+            require(
+                isReported == (oracle.now >= delta.validity.upperBound), rule: 3,
+                "the delta CRL of \(facts.name) is misreported")
+        }
+        require(history.wasDeltaApplied != false, rule: 1, "a delta CRL that fits its base was not applied")
         if let fetch = history.lastFetch, fetch.serial == facts.serial, oracle.isUpgraded {
             require(
                 status.problems.contains { $0.kind == .fetchFailed } == fetch.hasFailed, rule: 3,

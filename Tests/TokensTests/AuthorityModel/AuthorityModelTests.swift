@@ -13,6 +13,7 @@ struct AuthorityModelTests {
         for situation in ["accepted", "rejected", "revoked", "stopped", "tokens"] {
             #expect(counts[situation, default: 0] > 3 * seeds.count, "too few clients were \(situation)")
         }
+        #expect(counts["deltas", default: 0] > seeds.count, "too few CAs had a delta CRL")
     }
 
     @Test("revocations last, lockouts are announced, and every display agrees with the verdict", .slow)

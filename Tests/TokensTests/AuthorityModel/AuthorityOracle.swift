@@ -34,13 +34,21 @@ struct AuthorityOracle {
         let number: Int
         let validity: ClosedRange<Int64>
         let partition: Int?
+        /// Both are complete, even if only a delta CRL is published.
         let revoked: Set<Int>
         let onHold: Set<Int>
+        /// Set for a delta CRL: the number of its base.
+        var base: Int?
+
+        var listed: Set<Int> { revoked.union(onHold) }
     }
 
     /// What the cluster has been told about one CA.
     struct Knowledge {
+        /// The last complete CRL.
         var lastList: List?
+        /// The delta CRL that is newer than every other CRL.
+        var lastDelta: List?
         var hadURL = false
         /// A URL was set at feature level 7, and no CRL has arrived.
         var awaitsList = false
@@ -87,15 +95,16 @@ struct AuthorityOracle {
     /// Records a CRL whose import was reported as a success.
     mutating func learn(_ list: List) {
         var known = knowledge[list.issuer]
-        let listed = list.revoked.union(list.onHold)
+        let listed = list.listed
         if list.number >= known.highestNumber {
             known.highestNumber = list.number
+            known.lastDelta = list.base == nil ? nil : list
             known.listed.subtract(serials(of: list.issuer, partition: list.partition))
             known.listed.formUnion(listed)
             if isUpgraded, list.partition == nil { known.suspected = [] }
         }
         known.suspected.formUnion(listed)
-        known.lastList = list
+        if list.base == nil { known.lastList = list }
         known.awaitsList = false
         knowledge[list.issuer] = known
     }
@@ -132,7 +141,10 @@ struct AuthorityOracle {
         return soundChains(from: client.issuer, below: []).contains { chain in
             let known = chain.map { knowledge[$0] }
             if known.allSatisfy({ $0.lastList == nil && !$0.hadURL }) { return true }
-            return known.allSatisfy { $0.lastList?.partition == nil && now < $0.lastList?.validity.upperBound ?? 0 }
+            return known.allSatisfy { known in
+                let isCurrent = [known.lastList, known.lastDelta].contains { now < $0?.validity.upperBound ?? 0 }
+                return isCurrent && known.lastList?.partition == nil
+            }
         }
     }
 

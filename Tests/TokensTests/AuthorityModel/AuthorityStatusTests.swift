@@ -54,6 +54,17 @@ struct AuthorityStatusTests {
         #expect(cluster.status(of: old)?.standing == .expired)
     }
 
+    @Test("a defective renewal is reported at once, and does not hide the expiry of the old certificate")
+    mutating func defectiveRenewal() throws {
+        try trust(root, by: root)
+        let old = try trust(issuing, by: root, serial: 2, days: 100)
+        let new = try root.issue(
+            to: issuing, serial: 3, validity: start...start + 900 * Self.day, isAuthority: true, isForServers: true)
+        cluster.trust(new, as: "new")
+        #expect(problems(of: old, after: 0) == [] && problems(of: new, after: 0) == [.defective])
+        #expect(problems(of: old, after: 100 * Self.day) == [.clientsRejected])
+    }
+
     @Test(
         "a CRL is reported in proportion to its lifetime",
         arguments: [(20, false, 4), (160, false, 32), (160, true, 10)] as [(Int64, Bool, Int64)])

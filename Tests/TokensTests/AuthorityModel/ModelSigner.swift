@@ -17,13 +17,14 @@ struct ModelSigner {
     /// - Parameter partition: Selects the URL of a distribution point.
     func issue(
         to subject: ModelSigner, serial: Int, validity: ClosedRange<Int64>, isAuthority: Bool, partition: Int? = nil,
-        pathLength: Int? = nil
+        pathLength: Int? = nil, isForServers: Bool = false
     ) throws -> Certificate {
         var extensions = field(14, element(0x04, subject.keyID)) + authorityKeyID
         if isAuthority {
             extensions += field(19, sequence(isTrue, pathLength.map(integer) ?? []), isCritical: true)
             extensions += field(15, element(0x03, [1, 0x06]), isCritical: true)
         }
+        if isForServers { extensions += field(37, sequence(element(0x06, [0x2B, 6, 1, 5, 5, 7, 3, 1]))) }
         if let partition { extensions += field(31, sequence(point(partition))) }
         let content = sequence(
             element(0xA0, integer(2)), integer(serial), ed25519, distinguishedName,
@@ -32,17 +33,22 @@ struct ModelSigner {
         return try Certificate(der: signed(content))
     }
 
+    /// - Parameter base: Makes it a delta CRL for the CRL with this number.
     func list(
-        number: Int, validity: ClosedRange<Int64>, revoked: Set<Int> = [], onHold: Set<Int> = [], partition: Int? = nil
+        number: Int, validity: ClosedRange<Int64>, revoked: Set<Int> = [], onHold: Set<Int> = [], partition: Int? = nil,
+        base: Int? = nil, removed: Set<Int> = [], deltaURLs: [String] = []
     )
         throws -> [UInt8]
     {
-        let entries = revoked.union(onHold).sorted().flatMap { serial in
-            let reason: UInt8 = onHold.contains(serial) ? 6 : 1
+        let entries = revoked.union(onHold).union(removed).sorted().flatMap { serial in
+            var reason: UInt8 = onHold.contains(serial) ? 6 : 1
+            if removed.contains(serial) { reason = 8 }
             return sequence(integer(serial), time(validity.lowerBound), sequence(field(21, element(0x0A, [reason]))))
         }
         var extensions = authorityKeyID + field(20, integer(number))
         if let partition { extensions += field(28, point(partition), isCritical: true) }
+        if let base { extensions += field(27, integer(base), isCritical: true) }
+        if !deltaURLs.isEmpty { extensions += field(46, sequence(deltaURLs.flatMap(point(at:)))) }
         return try signed(
             sequence(
                 integer(1), ed25519, distinguishedName, time(validity.lowerBound), time(validity.upperBound),
@@ -90,6 +96,6 @@ private func field(_ id: UInt8, _ value: [UInt8], isCritical: Bool = false) -> [
     sequence(element(0x06, [0x55, 0x1D, id]), isCritical ? isTrue : [], element(0x04, value))
 }
 
-private func point(_ partition: Int) -> [UInt8] {
-    sequence(element(0xA0, element(0xA0, element(0x86, Array("http://ca.example/\(partition).crl".utf8)))))
-}
+private func point(_ partition: Int) -> [UInt8] { point(at: "http://ca.example/\(partition).crl") }
+
+private func point(at url: String) -> [UInt8] { sequence(element(0xA0, element(0xA0, element(0x86, Array(url.utf8))))) }

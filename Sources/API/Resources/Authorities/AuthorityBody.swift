@@ -16,20 +16,24 @@ extension Body<NewAuthorityFields> {
         return parsed
     }
 
-    func change(adding certificate: Certificate) -> NewAuthority {
-        NewAuthority(
+    func change(adding certificate: Certificate) throws(Problem) -> NewAuthority {
+        var new = NewAuthority(
             fingerprint: certificate.fingerprint, certificate: certificate.der, type: TrustedCertificateType(rawValue: self.type) ?? .client,
             isRestricted: self.restricted ?? false, projects: self.projects ?? [],
             name: self.name?.unlessEmpty ?? certificate.subjectCommonName ?? String(certificate.fingerprint.prefix(12)),
             summary: self.description ?? "", overdue: OverduePolicy(rawValue: self.crlOverdue) ?? .refuse, listURL: self.crlURL?.unlessEmpty,
             listRefreshSeconds: self.crlRefreshSeconds)
+        if self.crlCA != "" { new.listServerAuthorities = try serverAuthorities(\.crlCA) }
+        return new
     }
 }
 
 extension Body<AuthorityChangeFields> {
-    func change(of authority: AuthorityRecord) -> ChangeAuthority {
-        ChangeAuthority(
+    func change(of authority: AuthorityRecord) throws(Problem) -> ChangeAuthority {
+        var change = ChangeAuthority(
             fingerprint: authority.fingerprint, name: self.name, summary: self.description, isRestricted: self.restricted, projects: self.projects,
             overdue: self.crlOverdue.flatMap(OverduePolicy.init), listURL: self.crlURL, listRefreshSeconds: self.crlRefreshSeconds)
+        change.listServerAuthorities = try serverAuthorities(\.crlCA)
+        return change
     }
 }

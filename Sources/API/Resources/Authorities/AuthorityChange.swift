@@ -15,6 +15,8 @@ struct AuthorityChange {
     /// The fingerprint of the CA certificate that the request names.
     let fingerprint: String
     private var fetch: FirstRevocationListFetch?
+    /// The result of an import or a fetch that the request asked for.
+    var imported: FetchedRevocationList?
 
     /// Runs `work` on the cluster, or for a dry run on a copy of its state.
     static func perform(
@@ -42,25 +44,29 @@ struct AuthorityChange {
 
     /// Commits a CA's settings.
     ///
-    /// - Parameter setsURL: Whether they include a CRL URL, which is then tried immediately.
+    /// - Parameter setsURL: Whether they include a CRL URL or the CAs of its server. The URL is then tried immediately.
     mutating func commit(_ settings: any Change, setsURL: Bool) async throws(Problem) {
-        if setsURL { await beginFetch(for: settings) }
+        if setsURL { try await beginFetch(for: settings) }
         _ = try await exchange.propose(settings)
         await fetch?.finish()
     }
 
     /// Fetches nothing if the settings will be rejected.
-    private mutating func beginFetch(for settings: any Change) async {
+    private mutating func beginFetch(for settings: any Change) async throws(Problem) {
         let trial = Rehearsal(startingFrom: exchange.newestView)
         guard (try? trial.apply(settings, by: .system, at: exchange.member.time.roughSeconds)) != nil,
-            let record: AuthorityRecord = trial.view.state.authorities[fingerprint]
+            let record: AuthorityRecord = trial.view.state.authorities[fingerprint], record.listURL != nil
         else { return }
         fetch = await FirstRevocationListFetch(for: record, by: exchange.member)
 
-        // Under `refuse`, the CA's clients would be rejected between storing the URL and storing the CRL.
         let certificates: [String] = [fingerprint] + trial.view.tokens.keys.authorities.siblings(of: fingerprint)
-        let refuses: Bool = certificates.contains { trial.view.state.authorities[$0]?.overdue == .refuse }
         let trusted: String? = certificates.first { exchange.newestView.state.authorities[$0] != nil }
+        let isNewURL: Bool = exchange.newestView.state.authorities[fingerprint]?.listURL != record.listURL
+        if isNewURL, let error: RevocationListFetchError = await fetch?.unsupportedSource(under: trusted) {
+            throw .badRequest("the CRL URL cannot be used: \(error)")
+        }
+        // Under `refuse`, the CA's clients would be rejected between storing the URL and storing the CRL.
+        let refuses: Bool = certificates.contains { trial.view.state.authorities[$0]?.overdue == .refuse }
         if refuses, let trusted { await fetch?.store(under: trusted) }
     }
 
@@ -74,12 +80,15 @@ struct AuthorityChange {
             impact ?? ["This member is too busy to check whom the change affects. Run `credence doctor`."]
         let isFailureInStatus: Bool = after.state.authorities[fingerprint]?.fetchFailure != nil
         if let error = fetch?.error, !isFailureInStatus { warnings.append("The CRL cannot be fetched: \(error).") }
+        if let result: FetchedRevocationList = imported ?? fetch?.result { warnings += result.warnings }
         return warnings
     }
 
     private func adding(_ warnings: [String], to original: Answer) -> Answer {
         var answer: Answer = original
-        if let list = fetch?.stored { answer = answer.noting(Notice.fetchedList(entries: list.contents.count)) }
+        if fetch?.error == nil, let list = fetch?.result.list {
+            answer = answer.noting(Notice.fetchedList(entries: list.contents.count))
+        }
         guard !warnings.isEmpty, case .sync(let metadata) = answer.body else { return answer }
         // Only the creation of a CA has no result of its own.
         let creation = Body<AuthorityWarningFields> { $0.warning = warnings.joined(separator: " ") }

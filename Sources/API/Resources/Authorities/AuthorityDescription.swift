@@ -43,6 +43,7 @@ struct AuthorityDescription {
             $0.crlStatus = status.listState.rawValue
             $0.siblings = status.siblings
             $0.problems = status.problems.map(\.body)
+            $0.crlCA = record.listServerAuthorities?.map { PEM.encode(label: "CERTIFICATE", $0) }.joined()
         }.json
     }
 
@@ -97,6 +98,18 @@ extension RevocationListRecord {
             $0.sha256 = Hex.encode(contents.hash)
             $0.importedAt = changedAt
             $0.importedBy = createdBy
+            $0.delta = contents.delta?.body
+        }
+    }
+}
+
+extension RevocationListDelta {
+    fileprivate var body: Body<DeltaCRLFields> {
+        Body {
+            $0.number = number
+            $0.thisUpdate = thisUpdateAt
+            $0.nextUpdate = nextUpdateAt
+            $0.sha256 = Hex.encode(hash)
         }
     }
 }

@@ -29,7 +29,7 @@ enum AuthorityEndpoints {
             return Answer.sync(lookup.describe(authority).json).with(.eTag, VersionCondition.tag(authority.version))
         },
         .post("/1.0/authorities", creation, reading: NewAuthorityFields.self) { (exchange, body) async throws in
-            let new: NewAuthority = body.change(adding: try body.parsed(at: exchange.member.time.roughSeconds))
+            let new: NewAuthority = try body.change(adding: body.parsed(at: exchange.member.time.roughSeconds))
             return try await AuthorityChange.perform(on: new.fingerprint, exchange) { change in
                 try await change.commit(new, setsURL: new.listURL != nil)
                 return Answer.created(.null, location: "/1.0/authorities/\(new.fingerprint)").notingAccess(ofAuthority: new.fingerprint, exchange)
@@ -41,7 +41,7 @@ enum AuthorityEndpoints {
             let authority = try lookup.authorityOfPath()
             let settings = try VersionCondition(exchange, version: authority.version).applied(to: body.change(of: authority))
             return try await AuthorityChange.perform(on: authority.fingerprint, exchange) { change in
-                try await change.commit(settings, setsURL: body.crlURL?.unlessEmpty != nil)
+                try await change.commit(settings, setsURL: body.crlURL?.unlessEmpty != nil || body.crlCA != nil)
                 let view: TokenView = exchange.newestView.tokens
                 let updated: AuthorityDescription? = view.state.authorities[authority.fingerprint].map { lookup.describe($0, in: view) }
                 let isStillFetched: Bool = body.crlURL == "" && updated?.status.source != nil
@@ -64,8 +64,9 @@ enum AuthorityEndpoints {
             let lookup = AuthorityLookup(exchange: exchange)
             let authority = try lookup.authorityOfPath()
             let source: AuthorityRecord = lookup.describe(authority).status.source ?? authority
-            return try await AuthorityChange.perform(on: authority.fingerprint, exchange) { _ in
+            return try await AuthorityChange.perform(on: authority.fingerprint, exchange) { change in
                 let fetched = try await exchange.member.fetchRevocationList(of: source.fingerprint, by: exchange.actor)
+                change.imported = fetched
                 var list = fetched.list?.body
                 list?.new = fetched.isNew
                 return .sync(list?.json ?? .null)
@@ -112,7 +113,7 @@ enum AuthorityEndpoints {
 
     private static let listImport = EndpointDocument(
         id: "importCRL", tag: .authorities, access: .admin, result: .nullable(CRLFields.schema),
-        summary: "Import the CA's CRL, in DER or PEM. It is committed before the response, and every member enforces it within max_staleness",
+        summary: "Import the CA's complete CRL, its delta CRL or both, in DER, PEM or base64. It is committed before the response, and every member enforces it within max_staleness",
         query: [AuthorityChange.dryRun], body: [], bodyType: .crl,
         exceptions: [.ifMatch: "The number and the dates of a CRL decide whether it replaces the current one."])
 }
@@ -124,12 +125,20 @@ private struct RevocationListUpload {
     func importRevocationList() async throws -> Answer {
         let authority = try AuthorityLookup(exchange: exchange).authorityOfPath()
         try requireListContentType()
-        let list = try await parsedList(of: authority)
-        return try await AuthorityChange.perform(on: authority.fingerprint, exchange) { _ in
-            let imported = try await exchange.member.importRevocationList(list, of: authority.fingerprint, by: exchange.actor)
-            return .sync(imported.list?.body.json ?? .null)
+        let file = try await parsedFile(of: authority)
+        return try await AuthorityChange.perform(on: authority.fingerprint, exchange) { change in
+            do {
+                change.imported = try await exchange.member.importRevocationList(file, of: authority.fingerprint, by: exchange.actor)
+            } catch RevocationListFetchError.notCommitted(let error) {
+                throw error
+            } catch RevocationListFetchError.refused(let refusal) {
+                throw Self.problem(refusal)
+            }
+            return .sync(change.imported?.list?.body.json ?? .null)
         }
     }
+
+    private static func problem(_ refusal: RevocationListRefusal) -> Problem { .badRequest("the CRL was rejected: \(refusal)") }
 
     private func requireListContentType() throws(Problem) {
         guard let type = exchange.request.head.value(of: .contentType) else { return }
@@ -141,12 +150,14 @@ private struct RevocationListUpload {
     }
 
     /// Off the loop: a long list takes a while to read.
-    private func parsedList(of authority: AuthorityRecord) async throws(Problem) -> RevocationList {
+    private func parsedFile(of authority: AuthorityRecord) async throws(Problem) -> RevocationListFile {
         let (bytes, now) = (exchange.request.body, exchange.member.time.roughSeconds)
         do {
-            return try await exchange.workspace.loop.runLong { try RevocationList.checked(bytes, of: authority, at: now) }
+            let file = try await exchange.workspace.loop.runLong { try RevocationListFile(bytes, of: authority) }
+            try file.check(at: now)
+            return file
         } catch let refusal as RevocationListRefusal {
-            throw .badRequest("the CRL was rejected: \(refusal)")
+            throw Self.problem(refusal)
         } catch {
             throw .unavailable(.busy, "this member is parsing too many uploads; try again")
         }

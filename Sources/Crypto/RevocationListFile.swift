@@ -1,0 +1,59 @@
+/// The verified CRLs of one CA in a file, which may also have those of other CAs.
+package struct RevocationListFile: Sendable {
+    /// Newest first.
+    package private(set) var completeLists: [RevocationList] = []
+    package private(set) var deltas: [RevocationList] = []
+    /// Why further CRLs with this CA's name were skipped.
+    package private(set) var skipped: [RevocationListError] = []
+
+    package init() {}
+
+    /// Throws if the file has no valid CRL of this CA.
+    ///
+    /// - Parameter bytes: DER or PEM.
+    package init(_ bytes: [UInt8], issuer: Certificate) throws(RevocationListError) {
+        var valid: [RevocationList] = []
+        for der in try Self.encodings(in: bytes) {
+            do throws(RevocationListError) {
+                valid.append(try RevocationList(der: der, issuer: issuer))
+            } catch {
+                if error != .wrongIssuer, !skipped.contains(error) { skipped.append(error) }
+            }
+        }
+        guard !valid.isEmpty else { throw skipped.last ?? .wrongIssuer }
+        valid.sort { Self.order(of: $0) > Self.order(of: $1) }
+        completeLists = valid.filter { $0.baseNumber == nil }
+        deltas = valid.filter { $0.baseNumber != nil }
+    }
+
+    package func addingDeltas(of other: RevocationListFile) -> RevocationListFile {
+        var file: RevocationListFile = self
+        file.deltas = (deltas + other.deltas).sorted { Self.order(of: $0) > Self.order(of: $1) }
+        return file
+    }
+
+    /// DER begins with the tag of a SEQUENCE, with which no text begins.
+    package static func isDER(_ bytes: [UInt8]) -> Bool { bytes.first == DERReader.Tag.sequence.rawValue }
+
+    /// An OCSP response begins with its status (RFC 6960 §4.2.1).
+    package static func isOCSPResponse(_ bytes: [UInt8]) -> Bool {
+        var reader = DERReader(bytes[...])
+        guard let response: DERReader.Element = reader.next(.sequence) else { return false }
+        return DERReader(response.content).begins(with: .enumerated)
+    }
+
+    private static func encodings(in bytes: [UInt8]) throws(RevocationListError) -> [[UInt8]] {
+        guard bytes.count <= RevocationList.derBytesMax else { throw .tooLarge }
+        if isOCSPResponse(bytes) { throw .ocsp }
+        if isDER(bytes) { return [bytes] }
+        let blocks: [PEM.Block] = (try? PEM.decode(bytes, bytesMax: RevocationList.derBytesMax)) ?? []
+        let encodings: [[UInt8]] = blocks.filter { $0.label == "X509 CRL" }.map(\.bytes)
+        guard !encodings.isEmpty else { throw .malformed }
+        return encodings
+    }
+
+    /// Orders CRLs by their time, and then by their number.
+    private static func order(of list: RevocationList) -> (Int64, Int, String) {
+        (list.thisUpdateAt, list.number?.utf8.count ?? 0, list.number ?? "")
+    }
+}

@@ -1,0 +1,26 @@
+/// The metadata of the delta CRL (RFC 5280 §5.2.4) whose entries a stored CRL includes.
+package struct RevocationListDelta: Sendable, Equatable, Record {
+    /// The CRL number in lowercase hexadecimal without leading zeros.
+    package var number: String = ""
+    /// Unix seconds.
+    package var thisUpdateAt: Int64 = 0
+    package var nextUpdateAt: Int64 = 0
+    /// SHA-256 of its DER.
+    package var hash: [UInt8] = []
+
+    init() {}
+
+    package init(number: String, thisUpdateAt: Int64, nextUpdateAt: Int64, hash: [UInt8]) {
+        self.number = number
+        self.thisUpdateAt = thisUpdateAt
+        self.nextUpdateAt = nextUpdateAt
+        self.hash = hash
+    }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("number", &number, .key, shown: "delta_number")
+        visit("this_update_at", &thisUpdateAt, .time)
+        visit("next_update_at", &nextUpdateAt, .time)
+        visit("hash", &hash, .hash)
+    }
+}

@@ -1,0 +1,130 @@
+import Crypto
+import Testing
+import Tokens
+import TrustStore
+
+@Suite("Delta CRLs")
+struct DeltaRevocationListTests {
+    private static let day: Int64 = 86_400
+    private let start: Int64 = 1_800_000_000
+    private let signer: ModelSigner
+    private let authority: Certificate
+    private var cluster: AuthorityCluster
+
+    init() throws {
+        signer = try ModelSigner("office")
+        authority = try signer.issue(
+            to: signer, serial: 99, validity: start...start + 999 * Self.day, isAuthority: true)
+        cluster = try AuthorityCluster(now: start, featureLevel: 7)
+        cluster.trust(authority, as: "office")
+    }
+
+    private func base(_ number: Int, _ onHold: Set<Int> = [], urls: [String] = ["http://h/+.crl"]) throws -> [UInt8] {
+        let time = start + Int64(number)
+        return try signer.list(number: number, validity: time...time + 7 * Self.day, onHold: onHold, deltaURLs: urls)
+    }
+
+    private func delta(
+        _ number: Int, of base: Int, _ onHold: Set<Int> = [], removed: Set<Int> = [], after seconds: Int64? = nil,
+        partition: Int? = nil
+    ) throws -> [UInt8] {
+        let time = start + (seconds ?? Int64(number))
+        return try signer.list(
+            number: number, validity: time...time + Self.day, onHold: onHold, partition: partition, base: base,
+            removed: removed)
+    }
+
+    @discardableResult private mutating func add(_ lists: [UInt8]...) throws -> RevocationListImport? {
+        try cluster.importFile(lists, of: authority)
+    }
+
+    /// Which of the clients 1 to 4 a restarted member rejects.
+    private func rejected() throws -> [Int] {
+        let view = try cluster.restartedView()
+        return try (1...4).filter { serial in
+            let client = try signer.issue(
+                to: ModelSigner("client"), serial: serial, validity: start...start + 99 * Self.day, isAuthority: false)
+            return view.refusal(of: client, at: cluster.now) != nil
+        }
+    }
+
+    private var problem: String? { cluster.status(of: authority)?.problems.first { $0.kind == .deltaMissing }?.detail }
+
+    @Test("a delta CRL revokes and releases, and no older file undoes that")
+    mutating func order() throws {
+        #expect(try add(delta(2, of: 1, [2])) == nil, "there is no base yet")
+        try add(base(1, [1]))
+        try add(delta(5, of: 1, [2], removed: [1, 4]))
+        #expect(try rejected() == [2])
+        #expect(try add(base(1, [1]))?.isNeeded == false)
+        #expect(try add(delta(4, of: 1)) == nil)
+        #expect(try add(base(1, [1]), delta(4, of: 1))?.deltaRefusal == .outdated)
+        #expect(try add(base(3, [1]))?.contents.number == "3")
+        #expect(try rejected() == [2])
+        try add(base(6, [3]))
+        #expect(try rejected() == [3])
+    }
+
+    @Test("a hold that the next delta CRL merely omits ends when the base comes with it")
+    mutating func omittedHold() throws {
+        try add(base(1, [1]), delta(2, of: 1, [2]))
+        try add(base(1, [1]), delta(3, of: 1))
+        #expect(try rejected() == [1])
+    }
+
+    @Test("a delta CRL with the number of its base releases nothing")
+    mutating func sameNumber() throws {
+        try add(base(2, [1]), delta(2, of: 1, [2], removed: [1]))
+        try add(base(2, [1]))
+        #expect(try rejected() == [1, 2] && problem == nil)
+    }
+
+    @Test("a delta CRL that does not fit is named, and changes nothing")
+    mutating func misfits() throws {
+        let cases: [([UInt8], DeltaRefusal)] = try [
+            (delta(7, of: 6, removed: [1]), .needsBase(number: "6")),
+            (delta(7, of: 5, removed: [1], partition: 1), .otherScope),
+            (delta(7, of: 5, removed: [1], after: 0), .outOfOrder),
+            (delta(2, of: 1, removed: [1], after: 9), .outOfOrder),
+        ]
+        for (delta, refusal) in cases {
+            #expect(try add(base(5, [1]), delta)?.deltaRefusal == refusal)
+            #expect(try add(delta) == nil && rejected() == [1])
+        }
+    }
+
+    @Test("a missing delta CRL is reported and rejects nobody, and a current one outlasts its base")
+    mutating func status() throws {
+        try add(base(1, urls: ["ldap:///CN=office"]))
+        #expect(problem?.contains("LDAP") == true)
+        try add(base(2))
+        #expect(problem?.contains("has not been imported") == true)
+        try add(delta(3, of: 2, [1]))
+        #expect(cluster.status(of: authority)?.listState == .current)
+        cluster.history.now = start + 2 * Self.day
+        #expect(try cluster.status(of: authority)?.listState == .deltaMissing && rejected() == [1])
+        cluster.history.now = start + 8 * Self.day
+        #expect(try rejected() == [1, 2, 3, 4])
+        try add(delta(4, of: 2, [1], after: 8 * Self.day))
+        cluster.apply(ChangeAuthority(fingerprint: authority.fingerprint, listURL: "http://h/"))
+        cluster.noteFetch(of: authority, error: nil, deltaError: "status 404")
+        #expect(try rejected() == [1] && problem?.contains("status 404") == true)
+    }
+
+    @Test("a CRL with too many or too long delta locations is accepted")
+    mutating func manyLocations() throws {
+        let urls = ["http://h/" + String(repeating: "a", count: 1_024)] + (1...17).map { "http://h/\($0)" }
+        #expect(try add(base(1, urls: urls))?.contents.deltaPoints == Array(urls[1...16]))
+    }
+
+    @Test("delta CRLs start at feature level 7")
+    mutating func mixedCluster() throws {
+        cluster = try AuthorityCluster(now: start, featureLevel: 6)
+        cluster.trust(authority, as: "office")
+        #expect(try add(base(1, [1]), delta(2, of: 1, [2]))?.deltaRefusal == .needsUpgrade && rejected() == [1])
+        cluster.apply(RaiseFeatureLevel(7))
+        #expect(try add(base(1, [1]))?.isNeeded == true && problem != nil)
+        try add(delta(2, of: 1, [2]))
+        #expect(try rejected() == [1, 2])
+    }
+}
