@@ -14,14 +14,14 @@ struct CertificateNames: Equatable, Sendable {
 
     init() {}
 
-    init(reading names: OpaquePointer) {
+    init(reading names: OpaquePointer, allowsSpacesInURIs: Bool = false) {
         for index in 0..<min(unsafe cossl_names_count(names), CInt(Self.countMax)) {
             guard let name = unsafe cossl_names_at(names, index) else { continue }
             var kind: CInt = 0
             guard let value = unsafe GENERAL_NAME_get0_value(name, &kind) else { continue }
             switch kind {
             case GEN_DNS: unsafe Self.printable(value).map { dnsNames.append($0) }
-            case GEN_URI: unsafe Self.printable(value).map { uriNames.append($0) }
+            case GEN_URI: unsafe Self.printable(value, allowsSpaces: allowsSpacesInURIs).map { uriNames.append($0) }
             case GEN_EMAIL: unsafe Self.printable(value).map { emailNames.append($0) }
             case GEN_IPADD:
                 let address = unsafe Self.bytes(value)
@@ -40,9 +40,9 @@ struct CertificateNames: Equatable, Sendable {
 
     /// nil unless all characters are printable ASCII: a name with a NUL or a line end in it is a trick, and
     /// matches nothing.
-    private static func printable(_ string: UnsafeMutableRawPointer) -> String? {
+    private static func printable(_ string: UnsafeMutableRawPointer, allowsSpaces: Bool = false) -> String? {
         let bytes = unsafe bytes(string)
-        guard !bytes.isEmpty, bytes.allSatisfy({ (0x21...0x7e).contains($0) }) else { return nil }
+        guard !bytes.isEmpty, bytes.allSatisfy({ (0x21...0x7e).contains($0) || allowsSpaces && $0 == 0x20 }) else { return nil }
         return String(decoding: bytes, as: UTF8.self)
     }
 }

@@ -27,12 +27,12 @@ struct PEMScan {
 
     /// Returns false if `mark` does not occur in the remaining text.
     private mutating func skip(past mark: [UInt8]) -> Bool {
-        while position + mark.count <= text.count {
-            if text[position] == mark[0], mark.indices.allSatisfy({ text[position + $0] == mark[$0] }) {
-                position += mark.count
+        while let start: Int = text[position...].firstIndex(of: mark[0]) {
+            if text[start...].starts(with: mark) {
+                position = start + mark.count
                 return true
             }
-            position += 1
+            position = start + 1
         }
         return false
     }
@@ -58,21 +58,33 @@ struct PEMScan {
     private struct Lines {
         private(set) var header: String = ""
         private(set) var digits: [UInt8] = []
+        private(set) var isBase64: Bool = true
         private var line: [UInt8] = []
+        private var hasOnlyDigits: Bool = true
 
         init(capacity: Int) { digits.reserveCapacity(capacity) }
 
         var isAtLineStart: Bool { line.isEmpty }
 
-        mutating func append(_ byte: UInt8) { line.append(byte) }
+        mutating func append(digits run: ArraySlice<UInt8>) { line += run }
+
+        mutating func append(other byte: UInt8) {
+            line.append(byte)
+            hasOnlyDigits = false
+        }
 
         mutating func endLine() {
-            // A line with a colon is a header, because base64 has no colons.
-            if line.contains(UInt8(ascii: ":")) {
+            if hasOnlyDigits {
+                digits += line
+            } else if line.contains(UInt8(ascii: ":")) {
+                // A line with a colon is a header, because base64 has no colons.
                 header += String(decoding: line, as: UTF8.self) + "\n"
             } else {
-                digits += line.lazy.filter { $0 != UInt8(ascii: " ") }
+                let unspaced: [UInt8] = line.filter { $0 != UInt8(ascii: " ") }
+                if !unspaced.allSatisfy(isDigit) { isBase64 = false }
+                digits += unspaced
             }
+            hasOnlyDigits = true
             line.removeAll(keepingCapacity: true)
         }
     }
@@ -80,9 +92,13 @@ struct PEMScan {
     private static func block(_ label: String, _ content: ArraySlice<UInt8>) -> PEM.Block? {
         var lines = Lines(capacity: content.count)
         var index = content.startIndex
+        let isDigit: [Bool] = digitTable
         while index < content.endIndex {
-            let byte = content[index]
-            index += 1
+            let runEnd: Int = content[index...].firstIndex { !isDigit[Int($0)] } ?? content.endIndex
+            lines.append(digits: content[index..<runEnd])
+            guard runEnd < content.endIndex else { break }
+            let byte = content[runEnd]
+            index = runEnd + 1
             let next: UInt8? = index < content.endIndex ? content[index] : nil
             switch byte {
             case UInt8(ascii: "\n"), UInt8(ascii: "\r"): lines.endLine()
@@ -96,17 +112,17 @@ struct PEMScan {
             case UInt8(ascii: " ") where lines.isAtLineStart: continue
             // Skip a no-break space (U+00A0) in UTF-8.
             case 0xC2 where next == 0xA0: index += 1
-            default: lines.append(byte)
+            default: lines.append(other: byte)
             }
         }
         lines.endLine()
-        guard let bytes = decoded(lines.digits) else { return nil }
+        guard lines.isBase64, let bytes = decoded(lines.digits) else { return nil }
         return PEM.Block(label: label, bytes: bytes, header: lines.header)
     }
 
     /// Decodes padded base64. OpenSSL returns three bytes for every four digits, so those of the padding are removed.
     private static func decoded(_ digits: [UInt8]) -> [UInt8]? {
-        guard digits.count.isMultiple(of: 4), !digits.isEmpty, digits.allSatisfy(isDigit) else { return nil }
+        guard digits.count.isMultiple(of: 4), !digits.isEmpty else { return nil }
         let padding = digits.suffix(2).count { $0 == UInt8(ascii: "=") }
         guard !digits.dropLast(padding).contains(UInt8(ascii: "=")) else { return nil }
         let paddedByteCount: Int = digits.count / 4 * 3
@@ -116,6 +132,9 @@ struct PEMScan {
         guard bytes.count == paddedByteCount else { return nil }
         return Array(bytes.dropLast(padding))
     }
+
+    /// A large CRL has millions of digits, and a lookup is several times faster than the comparisons.
+    private static let digitTable: [Bool] = (UInt8.min...UInt8.max).map(isDigit)
 
     private static func isDigit(_ byte: UInt8) -> Bool {
         switch byte {

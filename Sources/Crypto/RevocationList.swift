@@ -76,29 +76,35 @@ package struct RevocationList: Sendable {
         defer { OpenSSLErrorQueue.clear() }
         guard let unverified = UnverifiedRevocationList(der) else { throw .malformed }
         try unverified.check(issuer)
+        let plain = PlainRevocationEntries(der)
+        try self.init(decoding: plain.remainder, adding: plain.serials, hash: SHA256.hash(der), issuesToUsersOnly: issuer.issuesToUsersOnly)
+    }
+
+    /// Does not check the signature.
+    init(decoding der: [UInt8], adding plain: SerialSet.Builder, hash: [UInt8], issuesToUsersOnly: Bool) throws(RevocationListError) {
         guard let crl = unsafe derDecoding(der.span, { unsafe d2i_X509_CRL(nil, $0, $1) }, free: { unsafe X509_CRL_free($0) })
         else { throw .malformed }
         defer { unsafe X509_CRL_free(crl) }
         let scope = try unsafe Self.scope(of: crl)
         // A CA whose certificate says that there is none below it issues to users only.
-        isForUsersOnly = scope.isForUsersOnly && !issuer.issuesToUsersOnly
+        isForUsersOnly = scope.isForUsersOnly && !issuesToUsersOnly
         points = scope.points
         number = try unsafe Self.number(NID_crl_number, of: crl)
         baseNumber = try unsafe Self.number(NID_delta_crl, of: crl)
         deltaPoints = unsafe Self.deltaPoints(of: crl)
         if baseNumber != nil, number == nil { throw .badNumber }
         (thisUpdateAt, nextUpdateAt) = try unsafe Self.times(of: crl)
-        let entries = try unsafe Self.serials(of: crl)
+        let entries = try unsafe Self.serials(of: crl, adding: plain)
         serials = entries.revoked
         removedSerials = entries.removed
         if baseNumber == nil, removedSerials.count > 0 { throw .removal }
-        hash = SHA256.hash(der)
+        self.hash = hash
     }
 
     /// RFC 5280 §5.2.6. An extension that cannot be read still announces delta CRLs.
     private static func deltaPoints(of crl: OpaquePointer) -> [String]? {
         guard unsafe X509_CRL_get_ext_by_NID(crl, NID_freshest_crl, -1) >= 0 else { return nil }
-        return unsafe DistributionPoints.urls(consuming: X509_CRL_get_ext_d2i(crl, NID_freshest_crl, nil, nil))
+        return unsafe DistributionPoints.urls(consuming: X509_CRL_get_ext_d2i(crl, NID_freshest_crl, nil, nil), allowsSpaces: true)
     }
 
     private struct Scope {
@@ -173,14 +179,14 @@ package struct RevocationList: Sendable {
         return (thisAt, nextAt)
     }
 
-    private static func serials(of crl: OpaquePointer) throws(RevocationListError) -> (revoked: SerialSet, removed: SerialSet) {
+    private static func serials(of crl: OpaquePointer, adding plain: SerialSet.Builder) throws(RevocationListError) -> (revoked: SerialSet, removed: SerialSet) {
         let entries = unsafe X509_CRL_get_REVOKED(crl)
-        var revoked = SerialSet.Builder()
+        var revoked: SerialSet.Builder = plain
         var removed = SerialSet.Builder()
         for index in 0..<max(0, unsafe cossl_revoked_count(entries)) {
             guard let entry = unsafe cossl_revoked_at(entries, index) else { throw .malformed }
             let serial: [UInt8] = unsafe SerialNumber.octets(X509_REVOKED_get0_serialNumber(entry))
-            let isAdded: Bool = try unsafe isRemoval(entry) ? removed.add(serial) : revoked.add(serial)
+            let isAdded: Bool = try unsafe isRemoval(entry) ? removed.add(serial[...]) : revoked.add(serial[...])
             guard isAdded else { throw .badSerial }
         }
         return (revoked.finish(), removed.finish())
@@ -194,10 +200,10 @@ package struct RevocationList: Sendable {
             switch unsafe OBJ_obj2nid(X509_EXTENSION_get_object(found)) {
             case NID_certificate_issuer: throw .indirect
             case NID_crl_reason:
-                // ENUMERATED of one octet (RFC 5280 §5.3.1); 8 is removeFromCRL.
+                // ENUMERATED of one octet (RFC 5280 §5.3.1).
                 guard let value = unsafe X509_EXTENSION_get_data(found) else { throw .malformed }
                 let octets = unsafe Array(UnsafeBufferPointer(start: ASN1_STRING_get0_data(value), count: Int(ASN1_STRING_length(value))))
-                if octets == [0x0A, 1, 8] { isRemoval = true }
+                if octets == [0x0A, 1, PlainRevocationEntries.removeFromCRL] { isRemoval = true }
             default: try unsafe refuseIfCritical(found)
             }
         }

@@ -16,7 +16,7 @@ package struct SerialSet: Sendable, Equatable {
         private var packed: [[UInt8]] = Array(repeating: [], count: SerialNumber.octetsMax + 1)
 
         /// False for what is no serial number.
-        mutating func add(_ serial: [UInt8]) -> Bool {
+        mutating func add(_ serial: ArraySlice<UInt8>) -> Bool {
             guard (1...SerialNumber.octetsMax).contains(serial.count) else { return false }
             packed[serial.count] += serial
             return true

@@ -28,7 +28,7 @@ extension RevocationListFetchError: CustomStringConvertible {
         case .server(.certificate(.unknownAuthority)): "the server's certificate is not issued by a trusted CA; pass the CA certificate with --crl-ca"
         case .server(.redirectNotFollowed): "the server redirects more than \(WebClient.redirectsMax) times; use the final URL"
         case .server(let error): "\(error)"
-        case .refused(.unfit(.ocsp)): "\(RevocationListError.ocsp)"
+        case .refused(let refusal) where isUnsupportedSource: "\(refusal)"
         case .refused(let refusal): "the CRL was rejected: \(refusal)"
         case .notCommitted(.refused(let refusal)): "the CRL was rejected: \(RefusalWording.text(for: refusal))"
         case .notCommitted(let error): "cannot commit the CRL: \(error)"

@@ -150,7 +150,8 @@ struct AuthorityReview {
         }
         let usesLDAP: Bool = points.contains { $0.lowercased().hasPrefix("ldap") }
         return usesLDAP
-            ? "its delta CRL is published only over LDAP, which is not supported" : "its delta CRL has no HTTP location"
+            ? "its delta CRL is published only over LDAP, which is not supported"
+            : "its delta CRL has no usable HTTP location"
     }
 
     private var fetch: AuthorityProblem? {

@@ -24,10 +24,23 @@ enum CertificateTargets {
         let decoded: [UInt8] = RevocationListEncoding.derOrPEM(input)
         let isList: Bool = UnverifiedRevocationList(decoded) != nil
         require(!(isList && RevocationListFile.isOCSPResponse(decoded)), "a CRL is taken for an OCSP response")
+        if isList { requireSameEntries(decoded) }
         guard RevocationListFile.isDER(decoded) else { return }
         require(
             RevocationListEncoding.derOrPEM(Array(Base64.encode(decoded).utf8)) == decoded, "base64 does not round-trip"
         )
+    }
+
+    /// Taking the ordinary entries out of a CRL must not change what is read.
+    private static func requireSameEntries(_ der: [UInt8]) {
+        func serials(_ der: [UInt8], adding taken: SerialSet.Builder) -> [SerialSet]? {
+            let list = try? RevocationList(decoding: der, adding: taken, hash: [], issuesToUsersOnly: false)
+            return list.map { [$0.serials, $0.removedSerials] }
+        }
+        let plain = PlainRevocationEntries(der)
+        require(
+            serials(plain.remainder, adding: plain.serials) == serials(der, adding: SerialSet.Builder()),
+            "OpenSSL reads other entries")
     }
 
     /// Credence reads a few fields without OpenSSL. If both read a field, they must agree.

@@ -19,7 +19,9 @@ struct DeltaRevocationListTests {
         cluster.trust(authority, as: "office")
     }
 
-    private func base(_ number: Int, _ onHold: Set<Int> = [], urls: [String] = ["http://h/+.crl"]) throws -> [UInt8] {
+    private func base(_ number: Int, _ onHold: Set<Int> = [], urls: [String] = ["http://h/Office CA+.crl"]) throws
+        -> [UInt8]
+    {
         let time = start + Int64(number)
         return try signer.list(number: number, validity: time...time + 7 * Self.day, onHold: onHold, deltaURLs: urls)
     }
