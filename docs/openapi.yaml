@@ -7696,12 +7696,17 @@ paths:
                   type:
                     - string
                     - "null"
-                  description: "URL (http://HOST[:PORT]/PATH) from which the leader fetches the CRL, in DER or PEM. The request tries it immediately. If empty (default), you import the CRL manually."
+                  description: "HTTP or HTTPS URL from which the leader fetches the complete CRL. It also fetches the delta CRL that this announces. The request tries the URL immediately. If empty (default), you import the CRL manually."
                 crl_refresh_seconds:
                   type:
                     - integer
                     - "null"
                   description: "Interval between CRL fetches in seconds, 10 to 604800. Default: 3600. The CRL is fetched sooner when its nextUpdate is near."
+                crl_ca:
+                  type:
+                    - string
+                    - "null"
+                  description: "CA certificate (PEM) for verifying the CRL's HTTPS server. If empty, the system CAs are used."
               additionalProperties: false
               required:
                 - certificate
@@ -7910,12 +7915,17 @@ paths:
                   type:
                     - string
                     - "null"
-                  description: "URL (http://HOST[:PORT]/PATH) from which the leader fetches the CRL, in DER or PEM. The request tries it immediately. If empty (default), you import the CRL manually."
+                  description: "HTTP or HTTPS URL from which the leader fetches the complete CRL. It also fetches the delta CRL that this announces. The request tries the URL immediately. If empty (default), you import the CRL manually."
                 crl_refresh_seconds:
                   type:
                     - integer
                     - "null"
                   description: "Interval between CRL fetches in seconds, 10 to 604800. Default: 3600. The CRL is fetched sooner when its nextUpdate is near."
+                crl_ca:
+                  type:
+                    - string
+                    - "null"
+                  description: "CA certificate (PEM) for verifying the CRL's HTTPS server. If empty, the system CAs are used."
               additionalProperties: false
       responses:
         "200":
@@ -8092,7 +8102,7 @@ paths:
       operationId: importCRL
       tags:
         - authorities
-      summary: "Import the CA's CRL, in DER or PEM. It is committed before the response, and every member enforces it within max_staleness"
+      summary: "Import the CA's complete CRL, its delta CRL or both, in DER, PEM or base64. It is committed before the response, and every member enforces it within max_staleness"
       x-credence-scope: admin
       security:
         -
@@ -15581,6 +15591,7 @@ components:
             - missing
             - current
             - overdue
+            - delta_missing
           description: "The CA's revocations are fully enforced only while this is current."
         siblings:
           type: array
@@ -15592,6 +15603,9 @@ components:
           items:
             "$ref": "#/components/schemas/AuthorityProblem"
           description: "The most important one comes first."
+        crl_ca:
+          type: string
+          description: "CA certificate (PEM) for verifying the CRL's HTTPS server. If empty, the system CAs are used."
         warnings:
           type: array
           items:
@@ -15617,6 +15631,7 @@ components:
             - crl_overdue
             - crl_due
             - crl_fetch_failed
+            - crl_delta_missing
         outcome:
           type: string
           x-extensible-enum:
@@ -15821,6 +15836,7 @@ components:
         next_update:
           type: string
           format: date-time
+          description: "With a delta CRL: the later of their two times."
         entries:
           type: integer
           format: int64
@@ -15851,6 +15867,8 @@ components:
           items:
             "$ref": "#/components/schemas/MemberEffect"
           description: "Present if the response to a change waited for the members."
+        delta:
+          "$ref": "#/components/schemas/DeltaCRL"
         warnings:
           type: array
           items:
@@ -16617,6 +16635,26 @@ components:
           type: string
           description: "The command that revokes exactly this match."
       description: "A credential or an owner that a text identifies."
+    DeltaCRL:
+      type: object
+      required:
+        - number
+        - this_update
+        - next_update
+        - sha256
+      properties:
+        number:
+          type: string
+          description: "The CRL number in hexadecimal."
+        this_update:
+          type: string
+          format: date-time
+        next_update:
+          type: string
+          format: date-time
+        sha256:
+          type: string
+      description: "The delta CRL that is applied to a complete CRL."
     EditedAPIKey:
       type: object
       required:

@@ -161,6 +161,16 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, name: b }
             exp_annotations: { summary: "The CRL of b is missing, overdue or due soon", alarm: an-authoritys-crl }
+  - name: CredenceListDue covers a delta CRL
+    interval: 1m
+    input_series:
+      - { series: "credence_authority_problem{instance=\"a\", name=\"b\", kind=\"crl_delta_missing\"}", values: "1x20" }
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CredenceListDue
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a, name: b }
+            exp_annotations: { summary: "The CRL of b is missing, overdue or due soon", alarm: an-authoritys-crl }
   - name: CredenceListNotFetched follows the status
     interval: 1m
     input_series:
