@@ -53,7 +53,9 @@ extension Certificate {
         guard let keyID = unsafe ASN1_OCTET_STRING_new() else { throw OpenSSLErrorQueue.drain("certificate") }
         defer { unsafe ASN1_OCTET_STRING_free(keyID) }
         let keepsExisting = CUnsignedLong(X509V3_ADD_KEEP_EXISTING)
-        guard unsafe ASN1_OCTET_STRING_set(keyID, [1], 1) == 1,
+        // OpenSSL does not copy an identifier of a single byte.
+        let bytes = [UInt8](repeating: 1, count: 20)
+        guard unsafe ASN1_OCTET_STRING_set(keyID, bytes, CInt(bytes.count)) == 1,
             unsafe X509_add1_ext_i2d(certificate, NID_subject_key_identifier, keyID, 0, keepsExisting) == 1
         else { throw OpenSSLErrorQueue.drain("certificate") }
     }

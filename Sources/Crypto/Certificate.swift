@@ -129,6 +129,8 @@ internal import Notation
         return unsafe X509_get_pathlen(x509) >= 0 || X509_get_ext_by_NID(x509, NID_name_constraints, -1) >= 0
     }
 
+    package var hasPolicyConstraints: Bool { unsafe X509_get_ext_by_NID(x509, NID_policy_constraints, -1) >= 0 }
+
     /// How many CAs a chain may have below this one. Nil if there is no limit.
     package var pathLengthMax: Int? {
         defer { OpenSSLErrorQueue.clear() }

@@ -28,7 +28,7 @@ package enum RevocationListError: Error, Equatable, Sendable {
 extension RevocationListError: CustomStringConvertible {
     package var description: String {
         switch self {
-        case .malformed: "the data contains no CRL in DER or PEM format"
+        case .malformed: "the data contains no CRL in DER or PEM format, or is damaged"
         case .tooLarge: "the CRL is larger than the limit of \(RevocationList.derBytesMax) bytes"
         case .wrongIssuer: "the CRL's issuer does not match the CA's subject; indirect CRLs are not supported, so use the CRL that this CA issued itself"
         case .mayNotSign: "the CA certificate does not allow signing CRLs (keyUsage cRLSign)"

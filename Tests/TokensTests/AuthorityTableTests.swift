@@ -133,6 +133,34 @@ struct AuthorityTableTests {
         #expect(try !accepts(Case(name: "no CA:TRUE", sent: [], root: "silent", isAccepted: false), shop, level: 7, at: now))
     }
 
+    @Test("clients without key identifiers work under both keys of a rekeyed CA, and under no other")
+    func rekeyed() async throws {
+        let shop = try Shop()
+        for name in ["old", "new", "stranger"] {
+            try await shop.root(name, subject: "office")
+            try await shop.issue("under-\(name)", by: name, extensions: Shop.client + Self.noKeyIDs)
+        }
+        var world = AuthorityWorld(now: Int64(Date().timeIntervalSince1970))
+        world.apply(RaiseFeatureLevel(7))
+        for name in ["old", "new"] { world.trust(try shop.certificate(name)) }
+        for name in ["old", "new", "stranger"] {
+            #expect(try (world.refusal(shop.certificate("under-\(name)")) == nil) == (name != "stranger"), "\(name)")
+        }
+    }
+
+    @Test("removing a root is reported if it would lift the policy constraints of a CA below it")
+    func freedFromPolicy() async throws {
+        let shop = try Shop()
+        try await shop.root("root")
+        try await shop.issue("plain", by: "root", extensions: Shop.authority)
+        try await shop.issue("policed", by: "root", extensions: Shop.authority + ["policyConstraints=requireExplicitPolicy:0"])
+        var world = AuthorityWorld(now: Int64(Date().timeIntervalSince1970))
+        world.apply(RaiseFeatureLevel(7))
+        for name in ["root", "plain", "policed"] { world.trust(try shop.certificate(name)) }
+        let removal = world.view.removal(ofAuthority: try shop.certificate("root").fingerprint, at: world.now)
+        #expect(try removal.freed == [shop.certificate("policed").fingerprint])
+    }
+
     private func prepare(_ shop: Shop) async throws {
         func leaf(_ name: String, _ issuer: String, days: Int = 30, _ extensions: [String] = Shop.client) async throws {
             try await shop.issue(name, by: issuer, days: days, extensions: extensions)

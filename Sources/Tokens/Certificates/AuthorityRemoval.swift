@@ -63,8 +63,9 @@ extension TokenView {
             removal.successors = authorities.successors(of: fingerprint, includingEqual: endsList)
         }
         let siblings: [Certificate] = authorities.siblings(of: fingerprint).compactMap(authorities.certificate)
-        if (chain + siblings).contains(where: { restrictsIssuedCAs($0, at: now) }) {
-            removal.freed = authorities.dependents(on: fingerprint).filter { revocation(ofCertificate: $0) == nil }
+        let restricts: Bool = (chain + siblings).contains { restrictsIssuedCAs($0, at: now) }
+        removal.freed = authorities.dependents(on: fingerprint).filter { dependent in
+            revocation(ofCertificate: dependent) == nil && (restricts || isUnderPolicyConstraints(dependent))
         }
         let after: TokenView = applying([removal.change(removing: fingerprint)], at: now)
         if removal.heir != nil {
@@ -73,6 +74,14 @@ extension TokenView {
         }
         addEntriesRejectedOnlyByCRL(comparingWith: after, to: &removal, at: now)
         return removal
+    }
+
+    /// The policy constraints of a trust anchor do not apply, so a CA loses even its own when it becomes one.
+    private func isUnderPolicyConstraints(_ fingerprint: String) -> Bool {
+        guard state.supports(.standardChains) else { return false }
+        return keys.authorities.certificates(from: fingerprint).contains {
+            $0.hasPolicyConstraints && !keys.authorities.anchorFingerprints.contains($0.fingerprint)
+        }
     }
 
     /// The revocation or the overdue CRL of this certificate, if it would stop applying to the CA's other certificates.

@@ -82,6 +82,8 @@ package final class AuthoritySet: Sendable {
     let anchorFingerprints: Set<String>
     /// Whether any CA has `AuthorityRecord.requiresList`.
     let requiresList: Bool
+    /// Whether several trusted certificates have the same subject.
+    let hasNamesakes: Bool
     /// Each list begins with the certificate that expires last.
     private let fingerprintsByIdentity: [String: [String]]
     /// Filled on first use, because the set is created on the cluster loop.
@@ -116,6 +118,7 @@ package final class AuthoritySet: Sendable {
         self.authorities = authorities
         anchorFingerprints = Set(tops.map(\.fingerprint))
         requiresList = records.contains(where: \.requiresList)
+        hasNamesakes = Set(authorities.values.map(\.name)).count < authorities.count
         let latestFirst: [Certificate] = certificates.sorted { $0.notAfterAt > $1.notAfterAt }
         fingerprintsByIdentity = Dictionary(grouping: latestFirst, by: \.issuerIdentity).mapValues { $0.map(\.fingerprint) }
         anchors = tops.isEmpty ? nil : try? TrustAnchors(anchors: tops, helpers: others, rules: rules)

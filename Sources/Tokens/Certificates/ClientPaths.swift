@@ -56,10 +56,12 @@ final class ClientPaths: Sendable {
     }
 
     private func findAlternatives(at now: Int64) -> [VouchedPath] {
-        guard set.hasSiblings, let issuer: String = nearestTrustedIssuer else { return [] }
+        guard set.hasNamesakes, let issuer: String = nearestTrustedIssuer else { return [] }
         let chains: [AuthorityChain] = set.chains(ofIssuer: issuer)
-        // A client that violates a constraint gets no second chance. One whose CA has a defective certificate does.
-        if case .failure(.unknownCertificate) = first, chains.allSatisfy({ $0.flaw == nil }) { return [] }
+        // A client that violates a name constraint gets no second chance. One whose CA has a defective certificate does.
+        if case .failure(.unknownCertificate) = first, chains.allSatisfy({ $0.flaw == nil }) {
+            guard set.flaw(of: certificate, sent: sent, at: now)?.mayDependOnChoiceOfIssuer == true else { return [] }
+        }
         return chains.compactMap { $0.path(of: certificate, sent: sent, in: set, at: now) }
     }
 
