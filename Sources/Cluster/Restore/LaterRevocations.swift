@@ -110,7 +110,8 @@ struct LaterRevocations {
             latest.authorities[$0.fingerprint] != nil && identity($0.certificate) == issuer
         }
         guard !kept.isEmpty, backup.authorities[added.fingerprint] == nil else { return false }
-        let hasNewURL: Bool = added.listURL != nil && !kept.contains { $0.listURL == added.listURL }
+        let urls: [String] = [added.listURL, latest.authorities[added.fingerprint]?.listURL].compactMap(\.self)
+        let hasNewURL: Bool = urls.contains { url in !kept.contains { $0.listURL == url } }
         return hasNewURL || latest.revocationList(ofAuthority: added.fingerprint) != nil
     }
 

@@ -8,6 +8,7 @@ import { h } from './dom.js';
 import { openEditDialog } from './edit-dialog.js';
 import { forceField } from './fields.js';
 import { durationText, optional, seconds } from './input.js';
+import { refusingPrivateKey } from './secret-text.js';
 import { cleared, cli } from './shell.js';
 import { notice } from './widgets.js';
 
@@ -20,12 +21,12 @@ function presentImpact(result) {
 const crlFields = (authority = {}) => [
   { name: 'crlUrl', label: 'CRL URL', value: authority.crl_url, hint: 'Optional. The leader fetches the CRL from this HTTP or HTTPS URL.' },
   {
-    name: 'crlCa', label: 'CA of the CRL server (PEM)', type: 'textarea', value: authority.crl_ca?.trim(),
-    hint: 'Optional. Needed if the HTTPS server uses a private CA.',
-  },
-  {
     name: 'crlOverdue', label: 'When the CRL is overdue or missing', value: authority.crl_overdue,
     options: [['refuse', 'Reject the CA’s certificates'], ['warn', 'Accept them and warn']],
+  },
+  {
+    name: 'crlCa', label: 'CA of the CRL server (PEM)', type: 'textarea', value: authority.crl_ca?.trim(),
+    hint: 'Optional. Needed if the HTTPS server uses a private CA.',
   },
 ];
 
@@ -47,7 +48,7 @@ export const addAuthority = () => openDialog({
   button: 'Add CA',
   submit: (values, key) => post('/authorities', {
     name: values.name, certificate: values.certificate, type: values.type, ...accessBody(values),
-    crl_url: optional(values.crlUrl), crl_ca: optional(values.crlCa), crl_overdue: values.crlOverdue,
+    crl_url: optional(values.crlUrl), crl_ca: optional(refusingPrivateKey(values.crlCa)), crl_overdue: values.crlOverdue,
   }, key),
   then: presentImpact,
 });
@@ -69,7 +70,8 @@ export const editAuthority = ({ fingerprint }) => openEditDialog(path`/authoriti
   }, authority.fingerprint),
   submit: (_, key, changed) => save({
     name: changed.name, description: changed.description, ...accessChanges(changed),
-    crl_url: changed.crlUrl, crl_ca: changed.crlCa, crl_overdue: changed.crlOverdue, crl_refresh_seconds: seconds(changed.crlRefresh),
+    crl_url: changed.crlUrl, crl_ca: refusingPrivateKey(changed.crlCa),
+    crl_overdue: changed.crlOverdue, crl_refresh_seconds: seconds(changed.crlRefresh),
   }, key),
   then: presentImpact,
 }));

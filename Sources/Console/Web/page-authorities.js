@@ -58,6 +58,7 @@ async function details(view) {
         'Next update': timestamp(crl?.next_update),
         'Delta CRL issued': crl?.delta && timestamp(crl.delta.this_update),
         Source: source ? `${source.crl_url}, every ${duration(source.crl_refresh_seconds * 1000)}` : 'Imported manually',
+        'Server verified by': source?.crl_url.startsWith('https:') && (source.crl_ca ? 'A private CA' : 'The system CAs'),
         'Last fetch error': authority.crl_fetch?.error,
         'When overdue': authority.crl_overdue === 'warn' ? 'Accept certificates and warn' : 'Reject certificates',
       })),

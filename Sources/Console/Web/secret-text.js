@@ -52,3 +52,9 @@ export function couldBeSecret(text) {
   const words = text.split(/\s+/);
   return words.some(looksRandom) || mixesLettersAndDigits(words.join(''));
 }
+
+/** Throws instead of letting a private key leave the browser with a certificate. */
+export function refusingPrivateKey(text) {
+  if (privateKey.test(text ?? '')) throw new Error('This text contains a private key. Paste only the certificate.');
+  return text;
+}

@@ -158,8 +158,12 @@ struct AuthorityReview {
         guard let failure = status.fetchFailure, let source = status.source, let url = source.listURL else {
             return nil
         }
+        var advice: String = "If the URL is wrong, run \(words.command("edit", source, "--crl-url URL"))."
+        if url.hasPrefix("https://") {
+            advice += " If its server is not trusted, run \(words.command("edit", source, "--crl-ca FILE"))."
+        }
         return AuthorityProblem(
             kind: .fetchFailed, detail: "member \(failure.member) cannot fetch its CRL from \(url): \(failure.error)",
-            advice: "If the URL is wrong, run \(words.command("edit", source, "--crl-url URL")).")
+            advice: advice)
     }
 }

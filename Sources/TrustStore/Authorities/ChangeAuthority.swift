@@ -56,8 +56,14 @@ package struct ChangeAuthority: AppliedChange, ConditionalChange {
     private func narrows(from before: TrustState, to after: TrustState) -> Bool {
         guard let old = before.authorities[fingerprint], let new = after.authorities[fingerprint] else { return false }
         let losesProjects = new.isRestricted && (!old.isRestricted || new.projects.lacksAny(of: old.projects))
-        let changesRevocationChecks = new.overdue != old.overdue || new.listURL != old.listURL
+        let changesRevocationChecks =
+            new.overdue != old.overdue || new.listURL != old.listURL
+            || new.listServerAuthorities != old.listServerAuthorities
         return losesProjects || changesRevocationChecks
+    }
+
+    func summarize(to writer: inout RecordWriter) {
+        if let listServerAuthorities { writer.put("crl_ca_count", Int64(listServerAuthorities.count)) }
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("authorities", fingerprint) }

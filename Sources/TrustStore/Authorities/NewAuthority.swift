@@ -61,6 +61,10 @@ package struct NewAuthority: AppliedChange {
             since: Feature.secureRevocationListURLs.level)
     }
 
+    func summarize(to writer: inout RecordWriter) {
+        if let listServerAuthorities { writer.put("crl_ca_count", Int64(listServerAuthorities.count)) }
+    }
+
     func subject(_ result: CommandResult?) -> Subject { Subject("authorities", fingerprint) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {

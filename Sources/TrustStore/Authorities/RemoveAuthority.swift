@@ -62,9 +62,13 @@ package struct RemoveAuthority: AppliedChange, ConditionalChange {
         if successor.listURL == nil {
             updated.authority.listURL = record.listURL
             updated.authority.listRefreshSeconds = successor.listRefreshSeconds ?? record.listRefreshSeconds
-            updated.authority.listServerAuthorities = successor.listServerAuthorities ?? record.listServerAuthorities
             updated.fetchFailure = record.fetchFailure
             updated.deltaFetchError = record.deltaFetchError
+            updated.version = step.index
+        }
+        if updated.listURL == record.listURL, updated.listServerAuthorities == nil, record.listServerAuthorities != nil
+        {
+            updated.authority.listServerAuthorities = record.listServerAuthorities
             updated.version = step.index
         }
         step.put(updated)
