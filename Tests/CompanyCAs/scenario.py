@@ -54,7 +54,7 @@ class Scenario(unittest.TestCase):
         return file
 
     def authority(self, *arguments: str | Path, exit_code: int = 0) -> str:
-        """Runs `credence authority` and returns its messages. The leader could be busy with a scheduled fetch."""
+        """Runs `credence authority` on a follower, and returns its messages."""
         leader = self.cluster.leader
         follower = next(member for member in self.cluster.members if member is not leader)
         done = subprocess.run(

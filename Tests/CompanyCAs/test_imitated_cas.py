@@ -116,6 +116,27 @@ class ADCS(GeneratedScenario):
         self.expect_revoked(self.laptop)
         self.expect_accepted(self.phone)
 
+    def test_new_base_does_not_wait_for_its_delta(self) -> None:
+        self.publish_and_trust(self.base(1, {}), self.delta(2, {}))
+        numbers = []
+        self.web.before_response[self.DELTA_PATH] = lambda: numbers.append(self.record()["crl"]["number"])
+        self.web.publish(self.BASE_PATH, self.base(3, {self.laptop: REVOKED}))
+        self.fetch_crl()
+        self.assertEqual(numbers, ["3"])
+
+    def test_four_locations_are_tried_for_a_current_delta(self) -> None:
+        urls = [self.web.url(f"/{number}.crl") for number in range(1, 6)]
+        base = self.ca.crl(1, {}, x509.FreshestCRL(distribution_points(*urls)))
+        self.web.publish("/1.crl", self.ca.crl(2, {}, x509.DeltaCRLIndicator(1), lifetime=timedelta(0)))
+        delta = self.delta(3, {self.laptop: REVOKED})
+        self.web.publish("/5.crl", delta)
+        self.trust(self.ca.file, "--crl-url", self.web.publish(self.BASE_PATH, base))
+        self.expect_missing_delta()
+
+        self.web.publish("/4.crl", delta)
+        self.fetch_crl()
+        self.expect_revoked(self.laptop)
+
     def test_delta_is_imported_with_its_base_or_alone(self) -> None:
         self.trust(self.ca.file)
         self.import_crl(as_pem(self.base(1, {})) + as_pem(self.delta(2, {self.laptop: REVOKED})))

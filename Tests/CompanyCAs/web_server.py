@@ -2,6 +2,7 @@
 
 import ssl
 import threading
+from collections.abc import Callable
 from dataclasses import dataclass
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
@@ -24,6 +25,7 @@ class WebServer(ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), Handler)
         self.responses: dict[str, Response] = {}
         self.log: list[tuple[str, int]] = []
+        self.before_response: dict[str, Callable[[], None]] = {}
         self.scheme = "https" if identity else "http"
         if identity:
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
@@ -55,6 +57,8 @@ class Handler(BaseHTTPRequestHandler):
     server: WebServer
 
     def do_GET(self) -> None:
+        if self.path in self.server.before_response:
+            self.server.before_response[self.path]()
         response = self.server.responses.get(self.path, Response(404, {}))
         if self.client_has(response):
             response = Response(304, response.headers)

@@ -10,7 +10,7 @@ package struct FetchedRevocationList: Sendable {
     /// The CRL that is active now.
     package let list: RevocationListRecord?
     /// False if it was active already.
-    package let isNew: Bool
+    package internal(set) var isNew: Bool
     /// Why a delta CRL in an imported file was left out.
     var deltaRefusal: DeltaRefusal?
     /// Why the delta CRL could not be fetched. The CA's status reports it.

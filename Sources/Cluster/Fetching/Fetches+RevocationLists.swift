@@ -6,17 +6,23 @@ import Tokens
 import TrustStore
 
 extension Fetches {
-    /// Fetches an authority's CRL from here, and puts it in force if it is another one than is held. One fetch of an authority at
-    /// a time on each member.
+    /// A fetch that a user asks for. It is never conditional, and does not wait for the leader's scheduled fetch.
+    /// Each member runs one at a time for each CA.
+    func fetchRevocationList(of fingerprint: String, by actor: TrustStore.Actor) async throws(RevocationListFetchError) -> FetchedRevocationList {
+        guard shared.fetchRecords.lists.withLock({ $0.begin(fingerprint) }) else { throw .underWay }
+        defer { shared.fetchRecords.lists.withLock { $0.end(fingerprint) } }
+        return try await fetchRevocationList(of: fingerprint, by: actor, cache: RevocationListCache())
+    }
+
+    /// Fetches a CA's CRL and its delta CRL from this member, and activates what is new.
     func fetchRevocationList(
-        of fingerprint: String, by actor: TrustStore.Actor, cache: RevocationListCache = RevocationListCache()
+        of fingerprint: String, by actor: TrustStore.Actor, cache: RevocationListCache
     ) async throws(RevocationListFetchError) -> FetchedRevocationList {
         guard let authority = shared.view.state.authorities[fingerprint] else { throw .noAuthority }
         guard authority.listURL != nil else { throw .noURL }
-        let isReal: Bool = Rehearsal.current == nil
-        if isReal, !shared.fetchRecords.lists.withLock({ $0.begin(fingerprint) }) { throw .underWay }
-        defer { if isReal { shared.fetchRecords.lists.withLock { $0.end(fingerprint) } } }
         var fetch = await RevocationListFetch(of: authority, by: self, cache: cache)
+        await fetch.storeIfNew(by: actor)
+        await fetch.downloadDelta()
         await fetch.store(under: fingerprint, by: actor)
         await note(fetch)
         if let error = fetch.error { throw error }

@@ -18,6 +18,7 @@ package struct FirstRevocationListFetch: Sendable {
     package init(for authority: AuthorityRecord, by member: Member) async {
         fetches = member.driver.fetches
         fetch = await RevocationListFetch(of: authority, by: fetches, timeout: RevocationListFetch.firstTimeout)
+        await fetch.downloadDelta()
     }
 
     /// The error, if the URL leads to something that is not supported. This changes nothing.

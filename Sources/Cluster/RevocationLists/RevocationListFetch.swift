@@ -4,14 +4,14 @@ import TrustStore
 
 /// One fetch of a CA's complete CRL and of the delta CRL that it announces. Each takes effect even if the other fails.
 struct RevocationListFetch: Sendable {
-    /// For each of the two: name, connection, redirects, and all of the list.
+    /// For the complete CRL: name, connection, redirects, and all of the list.
     static let timeout: Duration = .seconds(30)
 
     /// For the fetch that a change of the URL waits for. Clients wait 30 seconds for that change.
     static let firstTimeout: Duration = .seconds(10)
 
-    /// Around the time at which the stored CRL is due, clients may be waiting for the complete CRL. The server of the
-    /// delta CRL must not hold it up.
+    private static let deltaTimeout: Duration = .seconds(10)
+    /// While the stored CRL is overdue or nearly so, the server of the delta CRL must not hold up the next fetch.
     private static let urgentDeltaTimeout: Duration = .seconds(2)
     private static let urgentSeconds: Int64 = 60
     private static let deltaURLsMax: Int = 4
@@ -22,41 +22,55 @@ struct RevocationListFetch: Sendable {
     private(set) var error: RevocationListFetchError?
     private(set) var result = FetchedRevocationList(list: nil, isNew: false)
     private let fetches: Fetches
+    private let cache: RevocationListCache
 
-    /// Downloads and verifies the CRLs.
+    /// Downloads and verifies the complete CRL.
     init(of authority: AuthorityRecord, by fetches: Fetches, cache: RevocationListCache = RevocationListCache(), timeout: Duration = Self.timeout) async {
         self.authority = authority
         self.fetches = fetches
+        self.cache = cache
         do throws(RevocationListFetchError) {
             guard let url = authority.listURL.flatMap(RevocationListURL.init) else { throw .noURL }
-            file = try await download(.complete, cache, timeout).run(url)
+            file = try await download(.complete, timeout).run(url)
         } catch {
             self.error = error
         }
-        if fetches.newestView.state.supports(.deltaRevocationLists) { await downloadDelta(cache, timeout) }
     }
 
-    private func download(_ kind: RevocationListDownload.Kind, _ cache: RevocationListCache, _ timeout: Duration) -> RevocationListDownload {
+    private func download(_ kind: RevocationListDownload.Kind, _ timeout: Duration) -> RevocationListDownload {
         RevocationListDownload(kind: kind, authority: authority, cache: cache, timeout: timeout) { [time = fetches.shared.time] in time.roughSeconds }
     }
 
-    /// Only a complete CRL that the CA signed can name the locations. They are tried in order.
-    private mutating func downloadDelta(_ cache: RevocationListCache, _ usualTimeout: Duration) async {
+    /// Only a complete CRL that the CA signed can name the locations. They are tried in order, until one has a current delta CRL.
+    mutating func downloadDelta() async {
+        guard fetches.newestView.state.supports(.deltaRevocationLists) else { return }
         let stored: RevocationListContents? = fetches.currentList(of: authority.fingerprint)?.contents
         let announcing: RevocationListContents? = file.completeLists.first?.contents(in: fetches.newestView.state) ?? stored
         let urls = (announcing?.deltaURLs ?? []).prefix(Self.deltaURLsMax)
-        let isUrgent: Bool = stored.map { abs($0.nextUpdateAt - fetches.shared.time.roughSeconds) < Self.urgentSeconds } ?? false
-        let timeout: Duration = isUrgent ? Self.urgentDeltaTimeout : usualTimeout
+        let isUrgent: Bool = stored.map { $0.nextUpdateAt - fetches.shared.time.roughSeconds < Self.urgentSeconds } ?? false
+        let timeout: Duration = isUrgent ? Self.urgentDeltaTimeout : Self.deltaTimeout
         var firstError: String?
         for url in urls {
             do throws(RevocationListFetchError) {
-                file = file.addingDeltas(of: try await download(.delta, cache, timeout / urls.count).run(url))
-                return
+                file = file.addingDeltas(of: try await download(.delta, timeout / urls.count).run(url))
+                if hasCurrentDelta { return }
             } catch {
                 firstError = firstError ?? "\(error) (\(url.text))"
             }
         }
         result.deltaError = firstError
+    }
+
+    private var hasCurrentDelta: Bool { file.deltas.contains { $0.nextUpdateAt > fetches.shared.time.roughSeconds } }
+
+    /// Activates a new complete CRL at once, so that it does not wait for the delta CRL.
+    mutating func storeIfNew(by actor: TrustStore.Actor) async {
+        guard let complete: RevocationList = file.completeLists.first, complete.deltaPoints != nil,
+            complete.hash != fetches.currentList(of: authority.fingerprint)?.contents.hash
+        else { return }
+        // `store` tries again, and reports any error.
+        let stored = try? await fetches.importRevocationList(file, of: authority.fingerprint, by: actor)
+        result.isNew = stored?.isNew ?? false
     }
 
     /// Activates what was downloaded.
@@ -74,9 +88,10 @@ struct RevocationListFetch: Sendable {
 
     private mutating func store(_ part: RevocationListFile, under fingerprint: String, by actor: TrustStore.Actor) async -> RevocationListFetchError? {
         do throws(RevocationListFetchError) {
-            let downloadError: String? = result.deltaError
+            let earlier: FetchedRevocationList = result
             result = try await fetches.importRevocationList(part, of: fingerprint, by: actor)
-            result.deltaError = downloadError
+            result.deltaError = earlier.deltaError
+            result.isNew = result.isNew || earlier.isNew
             if let refusal: DeltaRefusal = result.deltaRefusal.take() { note(refusal) }
             return nil
         } catch {
@@ -86,8 +101,7 @@ struct RevocationListFetch: Sendable {
 
     /// After a new complete CRL, a CA may keep serving its last delta CRL until that is due.
     private mutating func note(_ refusal: DeltaRefusal) {
-        let isCurrent: Bool = file.deltas.contains { $0.nextUpdateAt > fetches.shared.time.roughSeconds }
-        if refusal == .outdated, isCurrent { return }
+        if refusal == .outdated, hasCurrentDelta { return }
         result.deltaError = refusal.description
     }
 }

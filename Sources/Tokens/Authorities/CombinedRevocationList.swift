@@ -65,6 +65,7 @@ struct CombinedRevocationList: Sendable {
         var rebased: CombinedRevocationList = self
         rebased.contents = complete
         rebased.contents.delta = contents.delta
+        if complete.hash != contents.hash { rebased.contents.delta?.isMerged = true }
         rebased.contents.nextUpdateAt = max(complete.nextUpdateAt, contents.delta?.nextUpdateAt ?? 0)
         return rebased
     }
@@ -72,6 +73,7 @@ struct CombinedRevocationList: Sendable {
     /// Both CRLs were verified with the same name and key, so their authority key identifiers are not compared.
     /// A delta CRL that is overdue is applied too, because it is still the newest information.
     func applying(_ delta: RevocationList) throws(DeltaRefusal) -> CombinedRevocationList {
+        if delta.hash == contents.delta?.hash { return self }
         guard hasScope(of: delta.contents) else { throw .otherScope }
         let hasLowerNumber: Bool = RevocationListContents.isNumber(delta.number, below: contents.latestNumber)
         guard let number: String = delta.number, !hasLowerNumber, delta.thisUpdateAt >= contents.latestUpdateAt else {
@@ -79,12 +81,13 @@ struct CombinedRevocationList: Sendable {
             let mayBeNewer: Bool = hasHigherNumber || delta.thisUpdateAt > contents.latestUpdateAt
             throw mayBeNewer ? .outOfOrder : .outdated
         }
-        guard !RevocationListContents.isNumber(contents.latestNumber, below: delta.baseNumber) else {
+        guard !RevocationListContents.isNumber(contents.number, below: delta.baseNumber) else {
             throw .needsBase(number: delta.baseNumber ?? "")
         }
         var combined: CombinedRevocationList = self
         combined.contents.delta = RevocationListDelta(
             number: number, thisUpdateAt: delta.thisUpdateAt, nextUpdateAt: delta.nextUpdateAt, hash: delta.hash)
+        combined.contents.delta?.isMerged = contents.delta != nil
         combined.contents.nextUpdateAt = max(contents.nextUpdateAt, delta.nextUpdateAt)
         // CRLs that are issued together share a number (RFC 5280 §5.2.3), so neither overrules the other.
         let mayRemove: Bool = number != contents.latestNumber

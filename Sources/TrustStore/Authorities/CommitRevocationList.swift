@@ -58,6 +58,12 @@ package struct CommitRevocationList: AppliedChange {
         }
         guard count == list.contents.count else { throw .invalid("list", "has not come whole") }
         try step.checkIsNotOlder(list.contents, thanListOf: list.authority)
+        // A new delta CRL leaves the complete CRL, and so its origin, as it is.
+        if let active = step.state.revocationList(ofAuthority: list.authority),
+            active.contents.hash == list.contents.hash
+        {
+            list.isInherited = active.isInherited
+        }
         if let amended {
             // Only the record is removed, so its serial numbers stay.
             step.remove(RevocationListRecord.self, amended.id)

@@ -7,6 +7,9 @@ package struct RevocationListDelta: Sendable, Equatable, Record {
     package var nextUpdateAt: Int64 = 0
     /// SHA-256 of its DER.
     package var hash: [UInt8] = []
+    /// True if the stored serial numbers also depend on other CRLs than this one and its complete CRL. They are computed
+    /// again when both files arrive together.
+    package var isMerged: Bool = false
 
     init() {}
 
@@ -22,5 +25,6 @@ package struct RevocationListDelta: Sendable, Equatable, Record {
         visit("this_update_at", &thisUpdateAt, .time)
         visit("next_update_at", &nextUpdateAt, .time)
         visit("hash", &hash, .hash)
+        visit("is_merged", &isMerged, absent: false)
     }
 }

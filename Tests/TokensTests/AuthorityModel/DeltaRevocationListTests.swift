@@ -70,8 +70,30 @@ struct DeltaRevocationListTests {
     @Test("a hold that the next delta CRL merely omits ends when the base comes with it")
     mutating func omittedHold() throws {
         try add(base(1, [1]), delta(2, of: 1, [2]))
+        try add(delta(3, of: 1))
         try add(base(1, [1]), delta(3, of: 1))
         #expect(try rejected() == [1])
+        #expect(try add(delta(3, of: 1))?.isNeeded == false && add(base(1, [1]))?.isNeeded == false)
+    }
+
+    @Test("a delta CRL waits for its complete CRL, even if the CA numbers them separately")
+    mutating func separateNumbers() throws {
+        try add(base(1), delta(10, of: 1, after: 1))
+        #expect(try add(delta(11, of: 2)) == nil)
+        try add(base(2, [1]))
+        #expect(try rejected() == [1])
+    }
+
+    @Test("a renewed CA may restart its numbering, also after another delta CRL of the old certificate")
+    mutating func renewal() throws {
+        try add(base(50))
+        let new = try signer.issue(to: signer, serial: 98, validity: start...start + 999 * Self.day, isAuthority: true)
+        cluster.trust(new, as: "new")
+        cluster.remove(authority)
+        try cluster.importList(delta(51, of: 50, [1]), of: new)
+        try cluster.importList(
+            signer.list(number: 1, validity: start + 60...start + Self.day, revoked: [1, 2]), of: new)
+        #expect(try rejected() == [1, 2])
     }
 
     @Test("a delta CRL with the number of its base releases nothing")
