@@ -57,6 +57,24 @@ extension ClusterTests {
             }
         }
 
+        @Test("a running member accepts a CA that fails the strict checks as soon as the feature level rises")
+        func featureLevel() async throws {
+            try await withCluster(["m1"], arguments: ["--hold-feature-level", "true"]) { cluster in
+                let company = try await Company(cluster)
+                let member = company.members[0]
+                try await company.run(
+                    "certify office office; credence authority add office.crt --restricted", says: "0.7.0")
+                try await company.expectAccepted([])
+                try await cluster.kill(member)
+                try await cluster.start(member)
+                _ = try await eventually("the feature level is 7") {
+                    try await company.shell.run("credence cluster status --format json | jq '.feature_level >= 7'")
+                        == "true" ? true : nil
+                }
+                try await company.expectAccepted(["laptop", "stolen"])
+            }
+        }
+
         @Test("a dry run names the clients that a change rejects, and changes nothing")
         func dryRuns() async throws {
             try await withCluster { cluster in

@@ -116,16 +116,35 @@ class ADCS(GeneratedScenario):
         self.expect_revoked(self.laptop)
         self.expect_accepted(self.phone)
 
-    def test_new_base_does_not_wait_for_its_delta(self) -> None:
+    def test_new_base_takes_effect_while_its_delta_hangs(self) -> None:
         self.publish_and_trust(self.base(1, {}), self.delta(2, {}))
         numbers = []
-        self.web.before_response[self.DELTA_PATH] = lambda: numbers.append(self.record()["crl"]["number"])
+
+        def hang() -> None:
+            numbers.append(self.record()["crl"]["number"])
+            self.wait_for_revocation(self.laptop)
+
+        self.web.before_response[self.DELTA_PATH] = hang
         self.web.publish(self.BASE_PATH, self.base(3, {self.laptop: REVOKED}))
+        self.web.publish(self.DELTA_PATH, self.delta(4, {self.phone: REVOKED}, base=3))
         self.fetch_crl()
-        self.assertEqual(numbers, ["3"])
+        self.assertEqual(numbers, ["1", "3"], "the delta is tried before the base takes effect, and again afterwards")
+        self.expect_revoked(self.laptop, self.phone)
+
+    def test_older_base_adds_no_rejected_log_entries(self) -> None:
+        older = self.ca.crl(1, {})
+        self.trust(self.ca.file)
+        self.import_crl(self.ca.crl(2, {}))
+        self.assertRegex(self.edit("--crl-url", self.web.publish(self.BASE_PATH, older)), "older")
+        self.record()
+        status, entries = self.cluster.leader.ask("GET", "/1.0/audit?kind=begin_revocation_list&limit=1000")
+        self.assertEqual(status, 200, entries)
+        self.assertIn(self.record()["fingerprint"], str(entries))
+        self.assertNotIn("revocation_list_older", str(entries))
 
     def test_four_locations_are_tried_for_a_current_delta(self) -> None:
         urls = [self.web.url(f"/{number}.crl") for number in range(1, 6)]
+        self.web.publish("/2.crl", self.delta(0, {}, base=0))
         base = self.ca.crl(1, {}, x509.FreshestCRL(distribution_points(*urls)))
         self.web.publish("/1.crl", self.ca.crl(2, {}, x509.DeltaCRLIndicator(1), lifetime=timedelta(0)))
         delta = self.delta(3, {self.laptop: REVOKED})

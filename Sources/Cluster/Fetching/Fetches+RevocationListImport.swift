@@ -17,6 +17,7 @@ package struct FetchedRevocationList: Sendable {
     var deltaError: String?
     fileprivate var skipped: [RevocationListError] = []
     fileprivate var awaitsUpgrade: Bool = false
+    fileprivate var isBehindDelta: Bool = false
 
     init(list: RevocationListRecord?, isNew: Bool) {
         self.list = list
@@ -28,6 +29,11 @@ package struct FetchedRevocationList: Sendable {
         var warnings: [String] = skipped.map { "A CRL in the file was skipped: \($0)." }
         if let refusal: DeltaRefusal = awaitsUpgrade ? .needsUpgrade : deltaRefusal {
             warnings.append("The delta CRL is not applied: \(refusal).")
+        }
+        if isBehindDelta {
+            warnings.append(
+                "The entries of the complete CRL are not applied, because the stored delta CRL is newer. To apply them, import both CRLs in one PEM file."
+            )
         }
         return warnings
     }
@@ -86,6 +92,7 @@ extension Fetches {
         let state: TrustState = newestView.state
         var result = FetchedRevocationList(list: state.revocationList(ofAuthority: plan.holder), isNew: isNew)
         result.deltaRefusal = plan.deltaRefusal
+        result.isBehindDelta = plan.contents.delta?.isMerged == true && plan.contents.hash != plan.active?.contents.hash
         result.skipped = file.skipped
         let hasDeltas: Bool = !file.deltas.isEmpty || file.completeLists.first?.deltaPoints != nil
         result.awaitsUpgrade = hasDeltas && !state.supports(.deltaRevocationLists)
@@ -93,9 +100,12 @@ extension Fetches {
     }
 
     private func upload(_ plan: RevocationListImport, by actor: TrustStore.Actor) async throws(ProposeError) {
-        let id: String = try await change(
-            BeginRevocationList(authority: plan.holder, contents: plan.contents), by: actor
-        ).result.id
+        let begin = BeginRevocationList(authority: plan.holder, contents: plan.contents)
+        if actor == .system, Rehearsal.current == nil {
+            // Otherwise, a server with an older CRL would add a rejected entry to the log at every fetch.
+            _ = try Rehearsal(startingFrom: shared.view).apply(begin, by: actor, at: shared.time.roughSeconds)
+        }
+        let id: String = try await change(begin, by: actor).result.id
         do throws(ProposeError) {
             // Another import may have finished since the plan was made. Any later one cancels this upload.
             guard newestView.state.revocationList(ofAuthority: plan.holder) == plan.active else {

@@ -21,9 +21,7 @@ extension Fetches {
         guard let authority = shared.view.state.authorities[fingerprint] else { throw .noAuthority }
         guard authority.listURL != nil else { throw .noURL }
         var fetch = await RevocationListFetch(of: authority, by: self, cache: cache)
-        await fetch.storeIfNew(by: actor)
-        await fetch.downloadDelta()
-        await fetch.store(under: fingerprint, by: actor)
+        await fetch.finish(by: actor)
         await note(fetch)
         if let error = fetch.error { throw error }
         return fetch.result

@@ -11,7 +11,7 @@ struct RevocationListFetch: Sendable {
     static let firstTimeout: Duration = .seconds(10)
 
     private static let deltaTimeout: Duration = .seconds(10)
-    /// While the stored CRL is overdue or nearly so, the server of the delta CRL must not hold up the next fetch.
+    /// The longest time for which a delta CRL may hold up a complete CRL.
     private static let urgentDeltaTimeout: Duration = .seconds(2)
     private static let urgentSeconds: Int64 = 60
     private static let deltaURLsMax: Int = 4
@@ -23,12 +23,15 @@ struct RevocationListFetch: Sendable {
     private(set) var result = FetchedRevocationList(list: nil, isNew: false)
     private let fetches: Fetches
     private let cache: RevocationListCache
+    /// The CA's CRL when the fetch began.
+    private let stored: RevocationListContents?
 
     /// Downloads and verifies the complete CRL.
     init(of authority: AuthorityRecord, by fetches: Fetches, cache: RevocationListCache = RevocationListCache(), timeout: Duration = Self.timeout) async {
         self.authority = authority
         self.fetches = fetches
         self.cache = cache
+        stored = fetches.currentList(of: authority.fingerprint)?.contents
         do throws(RevocationListFetchError) {
             guard let url = authority.listURL.flatMap(RevocationListURL.init) else { throw .noURL }
             file = try await download(.complete, timeout).run(url)
@@ -41,37 +44,46 @@ struct RevocationListFetch: Sendable {
         RevocationListDownload(kind: kind, authority: authority, cache: cache, timeout: timeout) { [time = fetches.shared.time] in time.roughSeconds }
     }
 
-    /// Only a complete CRL that the CA signed can name the locations. They are tried in order, until one has a current delta CRL.
-    mutating func downloadDelta() async {
-        guard fetches.newestView.state.supports(.deltaRevocationLists) else { return }
-        let stored: RevocationListContents? = fetches.currentList(of: authority.fingerprint)?.contents
-        let announcing: RevocationListContents? = file.completeLists.first?.contents(in: fetches.newestView.state) ?? stored
-        let urls = (announcing?.deltaURLs ?? []).prefix(Self.deltaURLsMax)
-        let isUrgent: Bool = stored.map { $0.nextUpdateAt - fetches.shared.time.roughSeconds < Self.urgentSeconds } ?? false
-        let timeout: Duration = isUrgent ? Self.urgentDeltaTimeout : Self.deltaTimeout
-        var firstError: String?
+    /// Downloads the delta CRL, and activates both CRLs.
+    mutating func finish(by actor: TrustStore.Actor) async {
+        let hasNewBase: Bool = file.completeLists.first.map { $0.hash != stored?.hash } ?? false
+        let holdsUpNextFetch: Bool = actor == .system && mayClientsBeWaiting
+        await downloadDelta(within: hasNewBase || holdsUpNextFetch ? Self.urgentDeltaTimeout : Self.deltaTimeout)
+        await store(under: authority.fingerprint, by: actor)
+        guard hasNewBase, result.deltaError != nil else { return }
+        // The complete CRL no longer waits, so a slow server gets its full time.
+        await downloadDelta()
+        await store(under: authority.fingerprint, by: actor)
+    }
+
+    private var mayClientsBeWaiting: Bool {
+        guard let stored, authority.overdue == .refuse else { return false }
+        return stored.nextUpdateAt - fetches.shared.time.roughSeconds < Self.urgentSeconds
+    }
+
+    /// Only a complete CRL that the CA signed can name the locations. They are tried in order, until one has a delta CRL
+    /// that is neither overdue nor outdated.
+    mutating func downloadDelta(within timeout: Duration = Self.deltaTimeout) async {
+        let state: TrustState = fetches.newestView.state
+        guard state.supports(.deltaRevocationLists), let base: RevocationListContents = file.completeLists.first?.contents(in: state) ?? stored else { return }
+        let known: RevocationListContents = stored.flatMap { base.isBehindDelta(of: $0) ? $0 : nil } ?? base
+        let urls = base.deltaURLs.prefix(Self.deltaURLsMax)
+        result.deltaError = nil
         for url in urls {
             do throws(RevocationListFetchError) {
                 file = file.addingDeltas(of: try await download(.delta, timeout / urls.count).run(url))
-                if hasCurrentDelta { return }
             } catch {
-                firstError = firstError ?? "\(error) (\(url.text))"
+                result.deltaError = result.deltaError ?? "\(error) (\(url.text))"
+                continue
+            }
+            if currentDeltas.contains(where: { !RevocationListContents.isNumber($0.number, below: known.latestNumber) }) {
+                result.deltaError = nil
+                return
             }
         }
-        result.deltaError = firstError
     }
 
-    private var hasCurrentDelta: Bool { file.deltas.contains { $0.nextUpdateAt > fetches.shared.time.roughSeconds } }
-
-    /// Activates a new complete CRL at once, so that it does not wait for the delta CRL.
-    mutating func storeIfNew(by actor: TrustStore.Actor) async {
-        guard let complete: RevocationList = file.completeLists.first, complete.deltaPoints != nil,
-            complete.hash != fetches.currentList(of: authority.fingerprint)?.contents.hash
-        else { return }
-        // `store` tries again, and reports any error.
-        let stored = try? await fetches.importRevocationList(file, of: authority.fingerprint, by: actor)
-        result.isNew = stored?.isNew ?? false
-    }
+    private var currentDeltas: [RevocationList] { file.deltas.filter { $0.nextUpdateAt > fetches.shared.time.roughSeconds } }
 
     /// Activates what was downloaded.
     ///
@@ -95,13 +107,19 @@ struct RevocationListFetch: Sendable {
             if let refusal: DeltaRefusal = result.deltaRefusal.take() { note(refusal) }
             return nil
         } catch {
-            return error
+            // The server is not at fault if another import has overtaken this fetch.
+            let current: RevocationListRecord? = fetches.currentList(of: fingerprint)
+            guard case .notCommitted(.refused(let refusal)) = error, refusal.code == .revocationListOlder,
+                let stored, current?.contents.hash != stored.hash
+            else { return error }
+            result = FetchedRevocationList(list: current, isNew: false)
+            return nil
         }
     }
 
     /// After a new complete CRL, a CA may keep serving its last delta CRL until that is due.
     private mutating func note(_ refusal: DeltaRefusal) {
-        if refusal == .outdated, hasCurrentDelta { return }
+        if refusal == .outdated, !currentDeltas.isEmpty { return }
         result.deltaError = refusal.description
     }
 }

@@ -81,7 +81,7 @@ struct CombinedRevocationList: Sendable {
             let mayBeNewer: Bool = hasHigherNumber || delta.thisUpdateAt > contents.latestUpdateAt
             throw mayBeNewer ? .outOfOrder : .outdated
         }
-        guard !RevocationListContents.isNumber(contents.number, below: delta.baseNumber) else {
+        guard !RevocationListContents.isNumber(contents.latestNumber, below: delta.baseNumber) else {
             throw .needsBase(number: delta.baseNumber ?? "")
         }
         var combined: CombinedRevocationList = self

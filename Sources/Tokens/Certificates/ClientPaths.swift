@@ -58,7 +58,7 @@ final class ClientPaths: Sendable {
     private func findAlternatives(at now: Int64) -> [VouchedPath] {
         guard set.hasNamesakes, let issuer: String = nearestTrustedIssuer else { return [] }
         let chains: [AuthorityChain] = set.chains(ofIssuer: issuer)
-        // A client that violates a name constraint gets no second chance. One whose CA has a defective certificate does.
+        // A client that OpenSSL rejected for a name constraint gets no second chance. One whose CA has a defective certificate does.
         if case .failure(.unknownCertificate) = first, chains.allSatisfy({ $0.flaw == nil }) {
             guard set.flaw(of: certificate, sent: sent, at: now)?.mayDependOnChoiceOfIssuer == true else { return [] }
         }

@@ -76,12 +76,14 @@ struct DeltaRevocationListTests {
         #expect(try add(delta(3, of: 1))?.isNeeded == false && add(base(1, [1]))?.isNeeded == false)
     }
 
-    @Test("a delta CRL waits for its complete CRL, even if the CA numbers them separately")
-    mutating func separateNumbers() throws {
+    @Test("a delta CRL that arrives before its complete CRL is applied, and both together give the exact result")
+    mutating func earlyDelta() throws {
         try add(base(1), delta(10, of: 1, after: 1))
-        #expect(try add(delta(11, of: 2)) == nil)
-        try add(base(2, [1]))
-        #expect(try rejected() == [1])
+        try add(delta(11, of: 2, [2]))
+        #expect(try rejected() == [2])
+        #expect(try add(base(2, [1]))?.contents.delta?.isMerged == true)
+        try add(base(2, [1]), delta(11, of: 2, [2]))
+        #expect(try rejected() == [1, 2])
     }
 
     @Test("a renewed CA may restart its numbering, also after another delta CRL of the old certificate")
