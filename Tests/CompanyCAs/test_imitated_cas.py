@@ -152,6 +152,7 @@ class ADCS(GeneratedScenario):
         self.trust(self.ca.file, "--crl-url", self.web.publish(self.BASE_PATH, base))
         self.expect_missing_delta()
 
+        self.web.publish("/3.crl", self.delta(2, {}))
         self.web.publish("/4.crl", delta)
         self.fetch_crl()
         self.expect_revoked(self.laptop)

@@ -28,6 +28,7 @@ struct RevocationListDifferenceTests {
         contents.deltaPoints = ["http://ca.example/b+.crl"]
         contents.delta = RevocationListDelta(
             number: "3", thisUpdateAt: 5, nextUpdateAt: 6, hash: Fixtures.secretHash(5))
+        contents.delta?.basis = .merged
         var commit = CommitRevocationList(id: "0000000000000003")
         commit.base = "0000000000000002"
         commit.toggled = [ToggledSerials(length: 1, bytes: [2, 3])]

@@ -17,7 +17,6 @@ package struct FetchedRevocationList: Sendable {
     var deltaError: String?
     fileprivate var skipped: [RevocationListError] = []
     fileprivate var awaitsUpgrade: Bool = false
-    fileprivate var isBehindDelta: Bool = false
 
     init(list: RevocationListRecord?, isNew: Bool) {
         self.list = list
@@ -29,11 +28,6 @@ package struct FetchedRevocationList: Sendable {
         var warnings: [String] = skipped.map { "A CRL in the file was skipped: \($0)." }
         if let refusal: DeltaRefusal = awaitsUpgrade ? .needsUpgrade : deltaRefusal {
             warnings.append("The delta CRL is not applied: \(refusal).")
-        }
-        if isBehindDelta {
-            warnings.append(
-                "The entries of the complete CRL are not applied, because the stored delta CRL is newer. To apply them, import both CRLs in one PEM file."
-            )
         }
         return warnings
     }
@@ -92,7 +86,6 @@ extension Fetches {
         let state: TrustState = newestView.state
         var result = FetchedRevocationList(list: state.revocationList(ofAuthority: plan.holder), isNew: isNew)
         result.deltaRefusal = plan.deltaRefusal
-        result.isBehindDelta = plan.contents.delta?.isMerged == true && plan.contents.hash != plan.active?.contents.hash
         result.skipped = file.skipped
         let hasDeltas: Bool = !file.deltas.isEmpty || file.completeLists.first?.deltaPoints != nil
         result.awaitsUpgrade = hasDeltas && !state.supports(.deltaRevocationLists)

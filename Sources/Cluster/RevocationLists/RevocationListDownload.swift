@@ -27,7 +27,11 @@ final class RevocationListCache: Sendable {
 
 /// Downloads and verifies one CRL. It runs in the outbound pool, so that a slow server delays neither requests nor heartbeats.
 struct RevocationListDownload: Sendable {
-    enum Kind: Sendable { case complete, delta }
+    enum Kind: Sendable, Hashable {
+        case complete
+        /// With the position of its URL among those in the complete CRL.
+        case delta(position: Int)
+    }
 
     /// A server that wrongly reports "not modified" can hide a revocation for at most this long.
     private static let validatorAgeMax: Duration = .seconds(1_800)
@@ -48,7 +52,7 @@ struct RevocationListDownload: Sendable {
         do throws(RevocationListRefusal) {
             let file: RevocationListFile = try entry.file.get()
             if kind == .complete, file.completeLists.isEmpty { throw .notComplete }
-            if kind == .delta, file.deltas.isEmpty { throw .notDelta }
+            if kind != .complete, file.deltas.isEmpty { throw .notDelta }
             try file.check(at: now())
             return file
         } catch {

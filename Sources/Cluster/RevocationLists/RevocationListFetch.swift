@@ -50,37 +50,35 @@ struct RevocationListFetch: Sendable {
         let holdsUpNextFetch: Bool = actor == .system && mayClientsBeWaiting
         await downloadDelta(within: hasNewBase || holdsUpNextFetch ? Self.urgentDeltaTimeout : Self.deltaTimeout)
         await store(under: authority.fingerprint, by: actor)
-        guard hasNewBase, result.deltaError != nil else { return }
+        guard hasNewBase, result.deltaError != nil, error == nil || !holdsUpNextFetch else { return }
         // The complete CRL no longer waits, so a slow server gets its full time.
         await downloadDelta()
         await store(under: authority.fingerprint, by: actor)
     }
 
+    /// This ends soon after `nextUpdate`, because a slow delta CRL may then be the only way to make the CRL current.
     private var mayClientsBeWaiting: Bool {
         guard let stored, authority.overdue == .refuse else { return false }
-        return stored.nextUpdateAt - fetches.shared.time.roughSeconds < Self.urgentSeconds
+        return abs(stored.nextUpdateAt - fetches.shared.time.roughSeconds) < Self.urgentSeconds
     }
 
-    /// Only a complete CRL that the CA signed can name the locations. They are tried in order, until one has a delta CRL
-    /// that is neither overdue nor outdated.
+    /// Only a complete CRL that the CA signed can name the locations. All are asked at once, because any may be stale or slow.
     mutating func downloadDelta(within timeout: Duration = Self.deltaTimeout) async {
         let state: TrustState = fetches.newestView.state
         guard state.supports(.deltaRevocationLists), let base: RevocationListContents = file.completeLists.first?.contents(in: state) ?? stored else { return }
-        let known: RevocationListContents = stored.flatMap { base.isBehindDelta(of: $0) ? $0 : nil } ?? base
         let urls = base.deltaURLs.prefix(Self.deltaURLsMax)
-        result.deltaError = nil
-        for url in urls {
-            do throws(RevocationListFetchError) {
-                file = file.addingDeltas(of: try await download(.delta, timeout / urls.count).run(url))
-            } catch {
-                result.deltaError = result.deltaError ?? "\(error) (\(url.text))"
-                continue
-            }
-            if currentDeltas.contains(where: { !RevocationListContents.isNumber($0.number, below: known.latestNumber) }) {
-                result.deltaError = nil
-                return
+        let downloads: [Task<RevocationListFile, any Error>] = urls.enumerated().map { position, url in
+            Task { [download = download(.delta(position: position), timeout)] in try await download.run(url) }
+        }
+        var errors: [String] = []
+        for (url, download) in zip(urls, downloads) {
+            switch await download.result {
+            case .success(let found): file = file.addingDeltas(of: found)
+            case .failure(let error): errors.append("\(error) (\(url.text))")
             }
         }
+        let hasUsableDelta: Bool = currentDeltas.contains { !RevocationListContents.isNumber($0.number, below: base.number) }
+        result.deltaError = hasUsableDelta ? nil : errors.first
     }
 
     private var currentDeltas: [RevocationList] { file.deltas.filter { $0.nextUpdateAt > fetches.shared.time.roughSeconds } }

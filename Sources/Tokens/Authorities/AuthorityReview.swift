@@ -21,7 +21,7 @@ struct AuthorityReview {
         var problems: [AuthorityProblem] = [rejection, defect, revocationByParent, expiry].compactMap(\.self)
         if let list, !problems.contains(where: { $0.kind == list.kind }) { problems.append(list) }
         if let fetch { problems.append(fetch) }
-        if let delta { problems.append(delta) }
+        if let problem: AuthorityProblem = delta ?? deltaWithoutBase { problems.append(problem) }
         return problems
     }
 
@@ -136,6 +136,16 @@ struct AuthorityReview {
             kind: .deltaMissing,
             detail: "its revocations after \(RFC3339.text(contents.latestUpdateAt)) are not enforced, because \(cause)",
             advice: advice)
+    }
+
+    private var deltaWithoutBase: AuthorityProblem? {
+        guard status.list?.contents.delta?.basis == .older else { return nil }
+        let importing: String =
+            "Put both current CRLs into one PEM file, and run \(words.command("import-crl", status.record, "FILE"))."
+        return AuthorityProblem(
+            kind: .deltaMissing,
+            detail: "some revocations may not be enforced, because its delta CRL arrived before its complete CRL",
+            advice: status.source == nil ? importing : words.adviceForList(ofIssuer: status.issuer))
     }
 
     private func causeOfMissingDelta(of contents: RevocationListContents) -> String? {

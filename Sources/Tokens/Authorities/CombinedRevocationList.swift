@@ -65,7 +65,7 @@ struct CombinedRevocationList: Sendable {
         var rebased: CombinedRevocationList = self
         rebased.contents = complete
         rebased.contents.delta = contents.delta
-        if complete.hash != contents.hash { rebased.contents.delta?.isMerged = true }
+        if complete.hash != contents.hash { rebased.contents.delta?.basis = .older }
         rebased.contents.nextUpdateAt = max(complete.nextUpdateAt, contents.delta?.nextUpdateAt ?? 0)
         return rebased
     }
@@ -87,12 +87,18 @@ struct CombinedRevocationList: Sendable {
         var combined: CombinedRevocationList = self
         combined.contents.delta = RevocationListDelta(
             number: number, thisUpdateAt: delta.thisUpdateAt, nextUpdateAt: delta.nextUpdateAt, hash: delta.hash)
-        combined.contents.delta?.isMerged = contents.delta != nil
+        combined.contents.delta?.basis = basis(for: delta)
         combined.contents.nextUpdateAt = max(contents.nextUpdateAt, delta.nextUpdateAt)
         // CRLs that are issued together share a number (RFC 5280 §5.2.3), so neither overrules the other.
         let mayRemove: Bool = number != contents.latestNumber
         combined.newDelta = (delta.serials.packed, mayRemove ? delta.removedSerials.packed : [])
         return combined
+    }
+
+    private func basis(for delta: RevocationList) -> RevocationListDelta.Basis {
+        guard let earlier: RevocationListDelta = contents.delta else { return .complete }
+        let needsNewerBase: Bool = RevocationListContents.isNumber(contents.number, below: delta.baseNumber)
+        return needsNewerBase || earlier.basis == .older ? .older : .merged
     }
 
     private func hasScope(of other: RevocationListContents) -> Bool { contents.covers(other) && other.covers(contents) }

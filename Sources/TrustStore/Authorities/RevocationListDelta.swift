@@ -1,5 +1,16 @@
 /// The metadata of the delta CRL (RFC 5280 §5.2.4) whose entries a stored CRL includes.
 package struct RevocationListDelta: Sendable, Equatable, Record {
+    /// The serial numbers to which the delta CRL was applied. They are computed again when both CRLs arrive together.
+    package enum Basis: String, Sendable, FieldValue {
+        /// Those of its complete CRL.
+        case complete
+        /// Those of its complete CRL and of earlier delta CRLs.
+        case merged
+        /// Those of an older complete CRL and its delta CRLs. If the CA numbers the two kinds separately, revocations can
+        /// be missing.
+        case older
+    }
+
     /// The CRL number in lowercase hexadecimal without leading zeros.
     package var number: String = ""
     /// Unix seconds.
@@ -7,9 +18,7 @@ package struct RevocationListDelta: Sendable, Equatable, Record {
     package var nextUpdateAt: Int64 = 0
     /// SHA-256 of its DER.
     package var hash: [UInt8] = []
-    /// True if the stored serial numbers also depend on other CRLs than this one and its complete CRL. They are computed
-    /// again when both files arrive together.
-    package var isMerged: Bool = false
+    package var basis: Basis = .complete
 
     init() {}
 
@@ -25,6 +34,6 @@ package struct RevocationListDelta: Sendable, Equatable, Record {
         visit("this_update_at", &thisUpdateAt, .time)
         visit("next_update_at", &nextUpdateAt, .time)
         visit("hash", &hash, .hash)
-        visit("is_merged", &isMerged, absent: false)
+        visit("basis", &basis, absent: .complete)
     }
 }

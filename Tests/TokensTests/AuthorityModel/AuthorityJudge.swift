@@ -226,7 +226,7 @@ struct AuthorityJudge {
         }
         if let delta = known.lastDelta {
             counts["deltas", default: 0] += 1
-            let isReported = status.problems.contains { $0.kind == .deltaMissing }
+            let isReported = status.problems.contains { $0.kind == .deltaMissing && $0.detail.contains("overdue") }
             require(
                 isReported == (oracle.now >= delta.validity.upperBound), rule: 3,
                 "the delta CRL of \(facts.name) is misreported")

@@ -80,10 +80,12 @@ struct DeltaRevocationListTests {
     mutating func earlyDelta() throws {
         try add(base(1), delta(10, of: 1, after: 1))
         try add(delta(11, of: 2, [2]))
-        #expect(try rejected() == [2])
-        #expect(try add(base(2, [1]))?.contents.delta?.isMerged == true)
-        try add(base(2, [1]), delta(11, of: 2, [2]))
-        #expect(try rejected() == [1, 2])
+        #expect(try rejected() == [2] && problem?.contains("arrived before") == true)
+        try add(base(2, [1]))
+        try add(delta(12, of: 2, [2]))
+        #expect(problem?.contains("arrived before") == true)
+        try add(base(2, [1]), delta(12, of: 2, [2]))
+        #expect(try rejected() == [1, 2] && problem == nil)
     }
 
     @Test("a renewed CA may restart its numbering, also after another delta CRL of the old certificate")
