@@ -157,6 +157,10 @@ class ADCS(GeneratedScenario):
         self.fetch_crl()
         self.expect_revoked(self.laptop)
 
+        # The remaining locations lag, so they must not hide this failure.
+        self.web.remove("/4.crl")
+        self.assertRegex(self.fetch_crl(), r"\b404\b")
+
     def test_delta_is_imported_with_its_base_or_alone(self) -> None:
         self.trust(self.ca.file)
         self.import_crl(as_pem(self.base(1, {})) + as_pem(self.delta(2, {self.laptop: REVOKED})))

@@ -21,6 +21,8 @@ struct RevocationListFetch: Sendable {
     /// Why the complete CRL is not active.
     private(set) var error: RevocationListFetchError?
     private(set) var result = FetchedRevocationList(list: nil, isNew: false)
+    /// True if a location of the delta CRL failed, even though another one may have responded.
+    private var hasFailedLocation: Bool = false
     private let fetches: Fetches
     private let cache: RevocationListCache
     /// The CA's CRL when the fetch began.
@@ -50,7 +52,7 @@ struct RevocationListFetch: Sendable {
         let holdsUpNextFetch: Bool = actor == .system && mayClientsBeWaiting
         await downloadDelta(within: hasNewBase || holdsUpNextFetch ? Self.urgentDeltaTimeout : Self.deltaTimeout)
         await store(under: authority.fingerprint, by: actor)
-        guard hasNewBase, result.deltaError != nil, error == nil || !holdsUpNextFetch else { return }
+        guard hasNewBase, hasFailedLocation || result.deltaError != nil, error == nil || !holdsUpNextFetch else { return }
         // The complete CRL no longer waits, so a slow server gets its full time.
         await downloadDelta()
         await store(under: authority.fingerprint, by: actor)
@@ -77,7 +79,9 @@ struct RevocationListFetch: Sendable {
             case .failure(let error): errors.append("\(error) (\(url.text))")
             }
         }
-        let hasUsableDelta: Bool = currentDeltas.contains { !RevocationListContents.isNumber($0.number, below: base.number) }
+        hasFailedLocation = !errors.isEmpty
+        let known: RevocationListContents = stored.flatMap { base.isBehindDelta(of: $0) ? $0 : nil } ?? base
+        let hasUsableDelta: Bool = currentDeltas.contains { !RevocationListContents.isNumber($0.number, below: known.latestNumber) }
         result.deltaError = hasUsableDelta ? nil : errors.first
     }
 

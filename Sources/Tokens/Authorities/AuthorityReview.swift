@@ -140,12 +140,13 @@ struct AuthorityReview {
 
     private var deltaWithoutBase: AuthorityProblem? {
         guard status.list?.contents.delta?.basis == .older else { return nil }
+        let fetchesBoth: Bool = status.source != nil && status.list?.contents.deltaURLs.isEmpty == false
         let importing: String =
             "Put both current CRLs into one PEM file, and run \(words.command("import-crl", status.record, "FILE"))."
         return AuthorityProblem(
             kind: .deltaMissing,
             detail: "some revocations may not be enforced, because its delta CRL arrived before its complete CRL",
-            advice: status.source == nil ? importing : words.adviceForList(ofIssuer: status.issuer))
+            advice: fetchesBoth ? words.adviceForList(ofIssuer: status.issuer) : importing)
     }
 
     private func causeOfMissingDelta(of contents: RevocationListContents) -> String? {
