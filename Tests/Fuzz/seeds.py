@@ -76,7 +76,7 @@ def der():
 
 
 def crls():
-    lists = released(r"\.crl$")
+    lists = [base64.b64decode(text.split(b"-----")[2]) for text in released(r"\.crl$")]
     encoded = [base64.b64encode(crl) for crl in lists]
     return lists + encoded + [b'{"success":true,"result":"' + text + b'"}' for text in encoded]
 
