@@ -99,6 +99,7 @@ struct AuthorityTableTests {
         let refusal = world.refusal(leaf, sent: sent)
         let explained = CertificateExplainer.explain(leaf, sent: sent, in: world.view, now: now)
         #expect(explained.reason == refusal && explained.steps.contains { $0.outcome == .fail } == (refusal != nil), "\(one.name): \(explained)")
+        if one.atLevel7 == false, level == 7 { #expect("\(explained)".contains("requires a certificate policy"), "\(explained)") }
         return refusal == nil
     }
 

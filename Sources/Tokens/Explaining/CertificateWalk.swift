@@ -259,6 +259,10 @@ struct CertificateWalk {
                 "weak",
                 "RSA keys need at least 2048 bits, elliptic curve keys 256 bits, and signatures SHA-256 or stronger; issue a new certificate"
             ),
+            (
+                "explicit policy",
+                "a CA in the chain requires a certificate policy; the client and every CA below the root need a common one in certificatePolicies"
+            ),
             ("subtree", "the CA is not allowed to issue certificates for this name; check its nameConstraints"),
             (
                 "path length",
