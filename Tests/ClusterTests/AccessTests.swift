@@ -96,9 +96,10 @@ extension ClusterTests {
                 try await openssl(
                     ["req", "-x509"] + key + [
                         "-subj", "/CN=Old CA", "-keyout", "\(folder)/old.key", "-out", "\(folder)/old.crt",
+                        "-addext", "extendedKeyUsage=serverAuth",
                     ])
                 let added = try await member.operate("authority", "add", "\(folder)/old.crt")
-                #expect(added.exitCode == 0 && added.errorOutput.contains("key usage"), "\(added.transcript)")
+                #expect(added.exitCode == 0 && added.errorOutput.contains("purpose"), "\(added.transcript)")
                 try await openssl(
                     ["req"] + key.dropLast(2) + [
                         "-subj", "/CN=eve", "-keyout", "\(folder)/eve.key", "-out", "\(folder)/eve.csr",
