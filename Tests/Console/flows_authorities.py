@@ -35,5 +35,7 @@ def blocked_authority(desk, cluster):
     page.sees("accepted again")
     page.press("Done")
     page.sees("Fetch failed")
+    # The CA's page refreshes itself, and would request the removed CA.
+    desk.go(page, "settings")
     first.command("authority", "remove", "plant")
     first.command("trust", "remove", "valve")
