@@ -44,7 +44,7 @@ def main():
                 assert not complaints, "\n".join(complaints)
                 print(f"passed  {claim} ({time.monotonic() - begun:.1f} s)", flush=True)
             except Exception as error:
-                failed.append(claim)
+                failed.append((claim, str(error).partition("\n")[0]))
                 print(f"FAILED  {claim}\n{error}", flush=True)
                 if not isinstance(error, AssertionError):
                     traceback.print_exc()
@@ -53,6 +53,9 @@ def main():
                         page.picture(f"{folder}/failed-{len(failed)}-{number}.png")
             finally:
                 desk.close()
+    # The summary of cluster/test shows only the last lines of this output.
+    for claim, reason in failed:
+        print(f"FAILED  {claim}: {reason}")
     print(f"{len(chosen) - len(failed)} passed, {len(failed)} failed")
     sys.exit(1 if failed else 0)
 
