@@ -206,6 +206,16 @@ class FreeIPA(GeneratedScenario):
         self.expect_revoked(self.laptop)
         self.expect_accepted(self.phone)
 
+    def test_schedule_follows_a_crl_that_was_fetched_by_hand(self) -> None:
+        first = self.ca.crl(1, {}, lifetime=timedelta(hours=4))
+        self.trust(self.ca.file, "--crl-url", self.web.publish(self.PATH, first))
+        self.wait_until("a fetch is planned", lambda: (self.record()["crl_fetch"] or {}).get("next_at"))
+
+        self.web.publish(self.PATH, self.ca.crl(2, {}, lifetime=timedelta(seconds=20)))
+        self.fetch_crl()
+        self.web.publish(self.PATH, self.ca.crl(3, {}, lifetime=timedelta(hours=4)))
+        self.wait_until("the leader fetches the next CRL", lambda: self.record()["crl"]["number"] == "3")
+
 
 class StepCA(GeneratedScenario):
     def test_https_with_a_critical_issuing_point(self) -> None:

@@ -58,6 +58,16 @@ struct RevocationListScheduleTests {
         }
     }
 
+    @Test("a CRL that arrives between fetches can make the next one earlier, but never later")
+    func arrivalBetweenFetches() {
+        var schedule = schedule()
+        schedule.ended(source(), succeeded: true, now: start, chance: 0)
+        schedule.bringForward("a", expiries: [1_000_000], now: after(10))
+        #expect(schedule.dueAt("a") == after(3_600))
+        schedule.bringForward("a", expiries: [100], now: after(10))
+        #expect(schedule.dueAt("a") == after(60))
+    }
+
     @Test("failures are tried again after ten seconds, twice as long each time, and no later than the interval")
     func backoff() {
         var schedule = schedule()

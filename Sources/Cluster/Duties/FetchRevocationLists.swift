@@ -21,11 +21,13 @@ struct FetchRevocationLists: Duty {
     private var schedule = FetchSchedule<Settings>()
     private var caches: [String: RevocationListCache] = [:]
     private var isFirstRound: Bool = true
+    private var haveListsChanged: Bool = false
 
     mutating func perform(_ round: inout Round) {
         schedule.follow(round.state.authorities.values.compactMap { source(of: $0, round) }, now: round.now)
         isFirstRound = false
         caches = caches.filter { round.state.authorities[$0.key]?.listURL != nil }
+        followChangedLists(&round)
 
         for source in schedule.begin(now: round.now) {
             let cache: RevocationListCache = caches[source.name] ?? RevocationListCache()
@@ -35,12 +37,32 @@ struct FetchRevocationLists: Duty {
                 let fetched = try? await context.fetches.fetchRevocationList(of: source.name, by: .system, cache: cache)
                 let succeeded: Bool = fetched != nil && fetched?.deltaError == nil
                 return { duties, now in
-                    duties.with(Self.self) { $0.scheduleNextFetch(source, succeeded: succeeded, context, now: now) }
+                    duties.with(Self.self) { duty in
+                        duty.schedule.ended(source, succeeded: succeeded, now: now, chance: .random(in: 0..<1))
+                        duty.scheduleForExpiry(of: source.name, context, now: now)
+                    }
                     return []
                 }
             }
             if !isSent { schedule.putOff(source) }
         }
+    }
+
+    /// A CRL that a user imported or fetched can expire before the next scheduled fetch.
+    private mutating func followChangedLists(_ round: inout Round) {
+        if round.changed.contains(.revocationLists) { haveListsChanged = true }
+        guard haveListsChanged else { return }
+        let names: [String] = round.state.authorities.values.filter { $0.listURL != nil }.map(\.fingerprint)
+        guard !names.isEmpty else { return }
+        let isSent: Bool = round.send("schedule CRL fetches") { context in
+            return { duties, now in
+                duties.with(Self.self) { duty in
+                    for name in names { duty.scheduleForExpiry(of: name, context, now: now) }
+                }
+                return []
+            }
+        }
+        if isSent { haveListsChanged = false }
     }
 
     /// Returns nil for a CA whose CRL is imported manually.
@@ -67,15 +89,12 @@ struct FetchRevocationLists: Duty {
     }
 
     /// Also publishes the time of the next fetch, so that the member can show it.
-    private mutating func scheduleNextFetch(
-        _ source: Source, succeeded: Bool, _ context: JobContext, now: MonotonicInstant
-    ) {
+    private mutating func scheduleForExpiry(of name: String, _ context: JobContext, now: MonotonicInstant) {
         let time: Int64 = context.shared.time.roughSeconds
-        let stored: RevocationListContents? = context.fetches.currentList(of: source.name)?.contents
+        let stored: RevocationListContents? = context.fetches.currentList(of: name)?.contents
         let dueTimes: [Int64] = [stored?.nextUpdateAt, stored?.delta?.nextUpdateAt].compactMap(\.self)
-        schedule.ended(
-            source, succeeded: succeeded, expiries: dueTimes.map { $0 - time }, now: now, chance: .random(in: 0..<1))
-        let nextFetchAt: Int64? = schedule.dueAt(source.name).map { time + max(0, ($0 - now).components.seconds) }
-        context.shared.fetchRecords.lists.withLock { $0.next(source.name, at: nextFetchAt) }
+        schedule.bringForward(name, expiries: dueTimes.map { $0 - time }, now: now)
+        let nextFetchAt: Int64? = schedule.dueAt(name).map { time + max(0, ($0 - now).components.seconds) }
+        context.shared.fetchRecords.lists.withLock { $0.next(name, at: nextFetchAt) }
     }
 }

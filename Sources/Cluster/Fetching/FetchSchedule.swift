@@ -68,8 +68,17 @@ struct FetchSchedule<Version: Equatable & Sendable> {
         entry.failures = succeeded ? 0 : entry.failures + 1
         let usual: Duration = FetchTiming.delay(
             refreshSeconds: source.refreshSeconds, failures: entry.failures, chance: chance)
-        entry.dueAt = now + expiries.map(FetchTiming.delay(secondsUntilExpiry:)).reduce(usual, min)
+        entry.dueAt = now + usual
         entries[source.name] = entry
+        bringForward(source.name, expiries: expiries, now: now)
+    }
+
+    /// Makes the next fetch earlier if the stored data expires too soon for it.
+    mutating func bringForward(_ name: String, expiries: [Int64], now: MonotonicInstant) {
+        guard let dueAt: MonotonicInstant = entries[name]?.dueAt,
+            let delay: Duration = expiries.map(FetchTiming.delay(secondsUntilExpiry:)).min()
+        else { return }
+        entries[name]?.dueAt = min(dueAt, now + delay)
     }
 }
 

@@ -33,6 +33,7 @@ package struct StateCollection: Sendable, Hashable {
     package static let signingKeys = SigningKeyRecord.collection
     package static let importedKeys = ImportedKeyRecord.collection
     package static let authorities = AuthorityRecord.collection
+    package static let revocationLists: StateCollection = RevocationListRecord.collection
     package static let issuedCertificates = IssuedCertificateRecord.collection
     package static let clusterList = ClusterListRecord.collection
     package static let clusterListEntries: StateCollection = ClusterListEntry.collection
