@@ -3,7 +3,7 @@
 from cryptography import x509
 from cryptography.hazmat.primitives.serialization import Encoding
 from cryptography.x509 import ocsp
-from generated import REVOKED, GeneratedCA, issuing_point
+from generated import REVOKED, GeneratedCA, as_pem, issuing_point
 from scenario import GeneratedScenario
 
 
@@ -127,6 +127,17 @@ class Unsupported(GeneratedScenario):
         self.expect_add_fails(url, "(?i)indirect")
         self.expect_edit_fails(url, "(?i)indirect")
         self.expect_import_fails(crl, "(?i)indirect")
+
+    def test_crl_of_another_signer_changes_nothing(self) -> None:
+        signer = GeneratedCA(self.directory, "CRL Signer")
+        url = self.web.publish("/2.crl", signer.crl(2, {}, issuing_point(self.web.url("/2.crl"), indirect=True)))
+        self.expect_add_fails(url, "(?i)indirect")
+        self.expect_edit_fails(url, "(?i)indirect")
+
+    def test_file_with_empty_partitions_changes_nothing(self) -> None:
+        self.trust(self.ca.file)
+        partitions = [self.ca.crl(number, {}, issuing_point(self.web.url(f"/{number}.crl"))) for number in (1, 2)]
+        self.expect_import_fails(b"".join(map(as_pem, partitions)), "(?i)partition")
 
     def test_second_partition_changes_nothing(self) -> None:
         crl = self.ca.crl(2, {self.phone: REVOKED}, issuing_point(self.web.url("/2.crl")))

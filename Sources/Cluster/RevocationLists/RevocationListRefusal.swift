@@ -59,7 +59,10 @@ extension RevocationListFile {
         }
         guard let list: RevocationList = completeLists.first else { return }
         guard list.nextUpdateAt > now else { throw .nextUpdatePassed(list.nextUpdateAt) }
-        let omitsRevocations: Bool = completeLists.contains { $0.serials.count > 0 && !list.contents.covers($0.contents) }
-        guard !omitsRevocations else { throw .severalPartitions }
+        let omitsPartition: Bool = completeLists.contains { other in
+            let isObsolete: Bool = other.serials.count == 0 && other.nextUpdateAt <= now
+            return !isObsolete && !list.contents.covers(other.contents)
+        }
+        guard !omitsPartition else { throw .severalPartitions }
     }
 }
