@@ -176,8 +176,9 @@ class Vault(RealCA):
         self.expect_accepted(self.phone)
 
     def test_delta_revokes_with_automatic_rebuilds(self) -> None:
+        self.vault_write("pki/config/crl", "auto_rebuild=true", "enable_delta=true", "delta_rebuild_interval=1m")
         self.vault_write("pki/config/urls", f"delta_crl_distribution_points={self.crl_url}/delta")
-        self.vault_write("pki/config/crl", "auto_rebuild=true", "enable_delta=true")
+        self.call("vault", "read", "pki/crl/rotate")
         self.trust(self.ca_file, "--crl-url", self.crl_url, "--crl-ca", self.server_ca)
         self.expect_accepted(self.laptop, self.phone)
 
