@@ -18,7 +18,7 @@ struct AuthorityRevocation {
         guard revocation.roles == nil else { return }
         let holder: Match = revocation.holder
         if holder.kind == .certificate, let record: AuthorityRecord = view.state.authorities[holder.id] {
-            addClients(of: record, in: view, at: now)
+            addClients(of: record, for: revocation, in: view, at: now)
         } else if let certificate = holder.certificate, certificate.isAuthority,
             view.state.certificates[holder.id] == nil
         {
@@ -41,7 +41,9 @@ struct AuthorityRevocation {
             + "To reject them, run `\(Remedy.revoke(trusted.fingerprint).command)`."
     }
 
-    private mutating func addClients(of record: AuthorityRecord, in view: TokenView, at now: Int64) {
+    private mutating func addClients(
+        of record: AuthorityRecord, for revocation: AccessRevocation, in view: TokenView, at now: Int64
+    ) {
         let words = AuthorityWords(in: view, at: now)
         let after: TokenView = view.applying(
             [Revoke(.certificate(fingerprint: record.fingerprint), reason: nil)], at: now)
@@ -54,7 +56,9 @@ struct AuthorityRevocation {
         stops += ([record] + impact.stopped).map {
             PlanEntry(
                 kind: Self.clientsKind, id: $0.fingerprint,
-                summary: "All clients of the CA \(words.label(of: $0)) without a trust store entry, and their tokens")
+                summary:
+                    "All clients of the CA \(words.label(of: $0)) without a trust store entry, and the tokens that they obtained for themselves"
+            )
         }
         warnings = impact.entryWarnings
         if !view.keys.authorities.siblings(of: record.fingerprint).isEmpty {
@@ -62,8 +66,26 @@ struct AuthorityRevocation {
                 "The revocation also applies to this CA's other certificates. To retire only this one, run \(words.command("remove", record)) instead."
             )
         }
+        addDescendants(ofClientsOf: [record] + impact.stopped, for: revocation)
         addCrossSigned(below: record, in: after, at: now)
         addEntries(below: record, in: after, at: now)
+    }
+
+    /// An issuance trace names the client, and not the CA that admitted it.
+    private mutating func addDescendants(ofClientsOf records: [AuthorityRecord], for revocation: AccessRevocation) {
+        if records.contains(where: { $0.access == .administrator }) {
+            stillWorks.append(
+                PlanEntry(
+                    kind: "authority_descendants",
+                    summary:
+                        "Any tokens, API keys and other credentials that the CA's clients issued as administrators",
+                    remedy: .review(since: revocation.since)))
+        }
+        guard revocation.extent != .own else { return }
+        let remedy = Remedy.revoke("FINGERPRINT", kind: .certificate, options: ["--unseen", "--with-descendants"])
+        warnings.append(
+            "What a CA's clients issued does not descend from the CA. For each client that acted as an administrator, "
+                + "take its fingerprint from the audit log, and run `\(remedy.command)`.")
     }
 
     private mutating func addCrossSigned(below record: AuthorityRecord, in view: TokenView, at now: Int64) {

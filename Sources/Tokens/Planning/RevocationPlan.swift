@@ -165,7 +165,8 @@ package struct RevocationPlan: Sendable {
                 : "All tokens that the listed certificates and clients signed, obtained or are bound to"
             add("derived_tokens", summary)
         }
-        if revocation.extent != .own, !graph.sources.isEmpty {
+        let isOnlyAuthority: Bool = state.authorities[holder.id] != nil && state.certificates[holder.id] == nil
+        if revocation.extent != .own, !graph.sources.isEmpty, !isOnlyAuthority {
             let period: String = revocation.since > 0 ? " since \(RFC3339.text(revocation.since))" : ""
             add(
                 "descendant_tokens",

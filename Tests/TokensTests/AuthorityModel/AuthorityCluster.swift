@@ -84,9 +84,9 @@ struct AuthorityCluster {
     }
 
     /// Revokes what a name or a fingerprint identifies, and returns the plans.
-    mutating func revoke(_ text: String) -> [RevocationPlan] {
+    mutating func revoke(_ text: String, extent: AccessRevocation.Extent = .own) -> [RevocationPlan] {
         Resolver(in: view, at: now).resolve(text, acceptsUnseen: true).map { match in
-            var revocation = AccessRevocation(of: match, extent: .own)
+            var revocation = AccessRevocation(of: match, extent: extent)
             let plan = RevocationPlan(of: revocation, in: view, at: now)
             for action in revocation.nextRound(in: view, at: now, plan: plan) { apply(action.change) }
             return plan
