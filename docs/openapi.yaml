@@ -15632,6 +15632,7 @@ components:
             - crl_due
             - crl_fetch_failed
             - crl_delta_missing
+            - overridden
         outcome:
           type: string
           x-extensible-enum:

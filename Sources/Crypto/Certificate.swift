@@ -114,6 +114,12 @@ internal import Notation
         return String(UInt64(unsafe X509_NAME_hash_ex(subject, nil, nil, nil)), radix: 16)
     }
 
+    /// Whether its issuer's name is that of the CA with this `issuerIdentity`. No signature is checked.
+    package func namesAsIssuer(_ identity: String) -> Bool {
+        guard let issuer = unsafe X509_get_issuer_name(x509) else { return false }
+        return identity.hasPrefix(String(UInt64(unsafe X509_NAME_hash_ex(issuer, nil, nil, nil)), radix: 16) + ":")
+    }
+
     /// Whether nobody but the holder of its key signed it, so that it leads to no authority.
     package var isSelfSigned: Bool {
         defer { OpenSSLErrorQueue.clear() }

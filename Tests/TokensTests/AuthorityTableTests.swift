@@ -162,6 +162,22 @@ struct AuthorityTableTests {
         #expect(try removal.freed == [shop.certificate("policed").fingerprint])
     }
 
+    @Test("adding a root says that the policy constraints of a CA below it begin to apply")
+    func boundByPolicy() async throws {
+        let shop = try Shop()
+        try await shop.root("root")
+        try await shop.issue("policed", by: "root", extensions: Shop.authority + ["policyConstraints=requireExplicitPolicy:1"])
+        var world = AuthorityWorld(now: Int64(Date().timeIntervalSince1970))
+        world.apply(RaiseFeatureLevel(7))
+        var mentions: [Bool] = []
+        for name in ["policed", "root"] {
+            let before = world.view
+            world.trust(try shop.certificate(name))
+            mentions.append(AuthorityImpact(from: before, to: world.view, at: world.now).warnings.joined().contains("policy constraints"))
+        }
+        #expect(mentions == [false, true])
+    }
+
     private func prepare(_ shop: Shop) async throws {
         func leaf(_ name: String, _ issuer: String, days: Int = 30, _ extensions: [String] = Shop.client) async throws {
             try await shop.issue(name, by: issuer, days: days, extensions: extensions)

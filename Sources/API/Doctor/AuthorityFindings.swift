@@ -23,6 +23,7 @@ enum AuthorityFindings {
         var detail: String = "its clients are accepted until \(RFC3339.text(until))"
         if status.standing == .expired { detail += ", through another certificate of this CA" }
         if status.listState == .none { detail += "; it has no CRL" }
+        for limit in status.limits { detail += "; \(limit.detail)" }
         return [Finding(check: check, outcome: .good, detail: detail)]
     }
 

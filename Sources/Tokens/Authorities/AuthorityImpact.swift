@@ -102,11 +102,33 @@ package struct AuthorityImpact {
         if old?.list != nil, new.list == nil {
             texts.append("its CRL is deleted, so its revocations are not enforced.")
         }
-        if new.acceptsClients {
-            let oldLimits: [String] = limits(ofIssuer: new.issuer, in: before)
-            texts += limits(ofIssuer: new.issuer, in: after).filter { !oldLimits.contains($0) }
+        if let old, new.acceptsClients, new.record == new.deciding {
+            texts += [lostAccess(from: old, to: new), droppedRevocations(from: old, to: new)].compactMap(\.self)
+        }
+        let oldLimits: [AuthorityLimit] = before.limits(ofIssuer: new.issuer, at: now)
+        for limit in new.limits where !oldLimits.contains(where: { $0.detail == limit.detail }) {
+            texts.append("\(limit.detail). \(limit.advice)")
         }
         for text in texts { add(text, about: new.record, in: after) }
+    }
+
+    private func lostAccess(from old: AuthorityStatus, to new: AuthorityStatus) -> String? {
+        let oldAccess = ClientAccess(of: old.deciding)
+        let newAccess = ClientAccess(of: new.deciding)
+        guard !newAccess.includes(oldAccess) else { return nil }
+        return "its clients have \(newAccess), instead of \(oldAccess)."
+    }
+
+    /// The cluster does not know the clients without an entry, so it can only count them.
+    private func droppedRevocations(from old: AuthorityStatus, to new: AuthorityStatus) -> String? {
+        guard let oldList: RevocationListRecord = old.list, let newList: RevocationListRecord = new.list,
+            oldList.id != newList.id, after.state.revocationLists[oldList.id] == nil
+        else { return nil }
+        let listed: [PackedSerials] = after.state.serials(of: newList).groups
+        let count: Int = before.state.serials(of: oldList).groups.subtracting(listed).serialCount
+        guard count > 0 else { return nil }
+        return "the new CRL undoes \(AuthorityWords.count(count, "revocation")). "
+            + "That is normal for a certificate that has expired or was on hold."
     }
 
     private func hasRevokedNamesake(_ record: AuthorityRecord) -> Bool {
@@ -114,35 +136,6 @@ package struct AuthorityImpact {
             return false
         }
         return after.state.broadRevocations[RevocationTarget.name(ofFormerAuthority: name)] != nil
-    }
-
-    /// Describes the clients that are rejected or unchecked, although the CA's other clients are accepted.
-    private func limits(ofIssuer issuer: String, in view: TokenView) -> [String] {
-        func rejects(_ links: [AuthoritySet.Link], on chains: [AuthorityChain]) -> Bool {
-            !chains.isEmpty
-                && chains.allSatisfy {
-                    view.listObstacle(on: links + $0.path.links, admittedBy: $0.path.authority, at: now) != nil
-                }
-        }
-        let chains: [AuthorityChain] = view.workingChains(ofIssuer: issuer, at: now)
-        var limits: [String] = []
-        let throughIntermediate: [AuthoritySet.Link] = [
-            .init(unlistedBy: ""), .init(unlistedBy: issuer, isSubordinate: true),
-        ]
-        if rejects(throughIntermediate, on: chains.filter { $0.allowsIntermediates(count: 1) }) {
-            limits.append(
-                "if it has intermediate CAs that you have not added, their clients are rejected for lack of a CRL.")
-        }
-        let lists: [RevocationListContents] = view.activeLists(ofIssuer: issuer).map(\.contents).filter {
-            now < $0.nextUpdateAt
-        }
-        if !lists.isEmpty, lists.allSatisfy({ !$0.points.isEmpty }) {
-            let scope: String = Set(lists.map(AuthorityWords.scope)).sorted().joined(separator: " and ")
-            let isRejected: Bool = rejects([.init(unlistedBy: issuer, points: [""])], on: chains)
-            let outcome: String = isRejected ? "rejected, unless they have a trust store entry" : "not checked"
-            limits.append("its CRL covers only \(scope). Clients with another distribution point are \(outcome).")
-        }
-        return limits
     }
 
     // MARK: Trust store entries

@@ -1,4 +1,5 @@
 internal import Crypto
+internal import HashTreeCollections
 internal import Notation
 internal import TrustStore
 
@@ -18,10 +19,12 @@ struct AuthorityReview {
     let now: Int64
 
     var problems: [AuthorityProblem] {
-        var problems: [AuthorityProblem] = [rejection, defect, revocationByParent, expiry].compactMap(\.self)
+        var problems: [AuthorityProblem] = [rejection, defect, revocationByParent ?? revocationByRemovedParent, expiry]
+            .compactMap(\.self)
         if let list, !problems.contains(where: { $0.kind == list.kind }) { problems.append(list) }
         if let fetch { problems.append(fetch) }
         if let problem: AuthorityProblem = delta ?? deltaWithoutBase { problems.append(problem) }
+        if let overriddenSettings { problems.append(overriddenSettings) }
         return problems
     }
 
@@ -32,6 +35,7 @@ struct AuthorityReview {
         let kind: AuthorityProblem.Kind =
             switch obstacle {
             case _ where status.standing == .revoked: .revoked
+            case .revoked: .revoked
             case .listOverdue(status.issuer): .listOverdue
             case .listMissing(status.issuer): .listMissing
             case .flawed: .defective
@@ -62,6 +66,45 @@ struct AuthorityReview {
                 "its issuer revoked this certificate, but its clients are accepted through another certificate with the same key",
             advice: "If the key is compromised, run `credence revoke \(status.record.fingerprint.prefix(12))`. "
                 + "Otherwise, run \(words.command("remove", status.record)).")
+    }
+
+    /// Without the parent's certificate, only its name is left to compare. That is not enough to reject clients.
+    private var revocationByRemovedParent: AuthorityProblem? {
+        guard status.acceptsClients,
+            let certificate: Certificate = view.keys.authorities.certificate(status.record.fingerprint),
+            view.keys.authorities.link(above: certificate) == nil
+        else { return nil }
+        let isListed: Bool = view.state.revocationLists.values.contains { list in
+            guard let parent: String = list.retainedFor, parent != status.issuer else { return false }
+            return certificate.namesAsIssuer(parent) && view.state.serials(of: list).contains(certificate.serial)
+        }
+        guard isListed, !certificate.isSelfSigned else { return nil }
+        return AuthorityProblem(
+            kind: .revoked,
+            detail: "the CRL of a removed CA with the name of its issuer lists it, but its clients are accepted",
+            advice: "To enforce that CRL, add the issuer again, or run \(words.command("remove", status.record)).")
+    }
+
+    private var overriddenSettings: AuthorityProblem? {
+        var details: [String] = []
+        var advice: [String] = []
+        let access = ClientAccess(of: status.deciding)
+        if access != ClientAccess(of: status.record) {
+            details.append("its clients have \(access), as set for \(otherCertificate(status.deciding))")
+            advice.append("Give both certificates the same restrictions with `credence authority edit`, or remove one.")
+        }
+        let refusing: AuthorityRecord? = view.authorities(ofIssuer: status.issuer).first { $0.overdue == .refuse }
+        if let refusing, status.record.overdue != .refuse {
+            details.append("--crl-overdue warn has no effect, because \(otherCertificate(refusing)) has refuse")
+            advice.append("To keep that setting, run \(words.command("edit", refusing, "--crl-overdue warn")).")
+        }
+        guard !details.isEmpty else { return nil }
+        return AuthorityProblem(
+            kind: .overridden, detail: details.joined(separator: ", and "), advice: advice.joined(separator: " "))
+    }
+
+    private func otherCertificate(_ record: AuthorityRecord) -> String {
+        "the CA's other certificate \(words.label(of: record))"
     }
 
     /// A certificate that has been renewed is not reported, because the chain that lasts longest decides.

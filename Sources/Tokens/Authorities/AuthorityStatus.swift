@@ -32,7 +32,11 @@ package struct AuthorityStatus: Sendable {
     /// The most important one comes first.
     package private(set) var problems: [AuthorityProblem] = []
 
+    package let limits: [AuthorityLimit]
+
     let issuer: String
+    /// The certificate of this CA whose type, restriction and projects apply to its clients.
+    let deciding: AuthorityRecord
     let obstacle: CertificateObstacle?
 
     /// Whether a valid client without a trust store entry is accepted.
@@ -52,6 +56,11 @@ package struct AuthorityStatus: Sendable {
         obstacle =
             certificate == nil ? .flawed("this member cannot read it") : view.obstacle(forClientsOf: issuer, at: now)
         acceptedUntil = obstacle == nil ? Self.firstRejection(ofClientsOf: issuer, in: view, after: now) : nil
+        limits = view.limits(ofIssuer: issuer, at: now)
+        let decidingFingerprint: String? = certificate.flatMap {
+            view.keys.authorities.conditions(below: [$0])?.authority
+        }
+        deciding = decidingFingerprint.flatMap { view.state.authorities[$0] } ?? record
 
         list = view.currentList(ofIssuer: issuer)
         source = ([record] + view.authorities(ofIssuer: issuer)).first { $0.listURL != nil }
@@ -86,7 +95,7 @@ package struct AuthorityStatus: Sendable {
 package struct AuthorityProblem: Sendable, Equatable {
     package enum Kind: String, Sendable, CaseIterable {
         case clientsRejected = "clients_rejected"
-        /// An administrator or the parent CA revoked this certificate.
+        /// An administrator revoked a certificate in its chain, or the parent CA revoked this one.
         case revoked
         /// Its chain is defective. That is no failure, because a CA can be trusted only for its CRL.
         case defective
@@ -96,6 +105,8 @@ package struct AuthorityProblem: Sendable, Equatable {
         case listDue = "crl_due"
         case fetchFailed = "crl_fetch_failed"
         case deltaMissing = "crl_delta_missing"
+        /// A setting of another certificate of the same CA applies instead of this one's.
+        case overridden
 
         /// False if the problem is only a warning.
         package var isFailure: Bool { [.clientsRejected, .listMissing, .listOverdue].contains(self) }

@@ -119,7 +119,7 @@ package struct AuthorityWords {
     static func count(_ count: Int, _ noun: String) -> String { count == 1 ? "1 \(noun)" : "\(count) \(noun)s" }
 
     /// Begins with a space, unless it is empty.
-    private func adviceToAccept(clientsOf issuer: String) -> String {
+    func adviceToAccept(clientsOf issuer: String) -> String {
         let refusing: [AuthorityRecord] = view.authorities(ofIssuer: issuer).filter { $0.overdue == .refuse }
         guard !refusing.isEmpty else { return "" }
         let commands: [String] = refusing.map { command("edit", $0, "--crl-overdue warn") }

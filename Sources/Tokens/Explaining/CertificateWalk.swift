@@ -86,17 +86,36 @@ struct CertificateWalk {
 
     /// Checks the certificate against the CRLs.
     private mutating func checkLists(of record: TrustedCertificateRecord) {
-        addListResult(view.listObstacle(ofEntry: record, at: now))
-    }
-
-    private mutating func addListResult(_ obstacle: CertificateObstacle?) {
-        guard let obstacle else { return add(.crl, .pass, "not listed in any of the cluster's CRLs") }
+        guard let obstacle: CertificateObstacle = view.listObstacle(ofEntry: record, at: now) else {
+            return passLists(at: view.keys.authorities.link(of: certificate))
+        }
         add(.crl, failing: obstacle)
     }
 
-    private mutating func add(_ check: CertificateExplanation.Check, failing obstacle: CertificateObstacle) {
+    /// Says so if the issuer's CRL is overdue or does not cover the certificate.
+    ///
+    /// - Parameter link: From the certificate to its issuer.
+    private mutating func passLists(at link: AuthoritySet.Link?) {
+        let detail: String = "not listed in any of the cluster's CRLs"
+        guard let link, let gap: CertificateObstacle = view.gap(at: link, at: now),
+            gap != .listMissing(issuer: link.issuer)
+        else { return add(.crl, .pass, detail) }
+        add(.crl, .pass, "\(detail), but \(AuthorityWords(in: view, at: now).cause(of: gap))")
+    }
+
+    /// - Parameter authority: The fingerprint of the trusted CA that would admit the client.
+    private mutating func add(
+        _ check: CertificateExplanation.Check, failing obstacle: CertificateObstacle, below authority: String? = nil
+    ) {
         let words = AuthorityWords(in: view, at: now)
-        add(check, .fail, words.cause(of: obstacle), hint: words.advice(for: obstacle))
+        var hint: String = words.advice(for: obstacle)
+        // An intermediate CA that is not trusted itself has the policy of the CA that admits its clients.
+        if case .listMissing(let issuer) = obstacle, view.authorities(ofIssuer: issuer).isEmpty,
+            let admitting: String = authority.flatMap(view.keys.authorities.identity(of:))
+        {
+            hint += words.adviceToAccept(clientsOf: admitting)
+        }
+        add(check, .fail, words.cause(of: obstacle), hint: hint)
     }
 
     /// The verifier's paths for a client that sends these intermediates. Nil if none of them counts.
@@ -168,6 +187,15 @@ struct CertificateWalk {
         }
     }
 
+    /// A hint if a trusted CA signed the certificate, but the certificate names another certificate of that CA.
+    private var renewalHint: String? {
+        guard let link: AuthoritySet.Link = view.keys.authorities.link(of: certificate), link.onlyRevokes else {
+            return nil
+        }
+        return "\(issuer) is trusted, but the authority key identifier names another certificate of that CA; "
+            + "add that one with `credence authority add FILE`, or issue a new client certificate"
+    }
+
     /// Most proxies forward only the client's own certificate, so the routes for proxies read no intermediates.
     private mutating func acceptChain() {
         let detail: String = "issued by \(issuer), and the chain leads to a trusted CA"
@@ -183,14 +211,15 @@ struct CertificateWalk {
 
     /// Runs the verifier on the whole certification path and reports its result.
     private mutating func checkPath(among paths: ClientPaths) {
-        let obstacle: CertificateObstacle? = try? paths.best(in: view, at: now).obstacle
+        let outcome: ClientPaths.Outcome? = try? paths.best(in: view, at: now)
+        let obstacle: CertificateObstacle? = outcome?.obstacle
         do throws(RejectionReason) {
             _ = try CertificateVerifier.vouched(certificate, by: paths, in: view, at: now)
             add(.revocation, .pass, "neither the certificate nor any CA in its chain is revoked")
-            addListResult(nil)
+            passLists(at: outcome?.path.links.first)
         } catch .crlOverdue {
             add(.revocation, .pass, "not revoked")
-            addListResult(obstacle)
+            if let obstacle { add(.crl, failing: obstacle, below: outcome?.path.authority) }
         } catch .certificateRevoked {
             if view.revocation(ofCertificate: certificate.fingerprint) != nil {
                 checkRevocation()
@@ -224,6 +253,7 @@ struct CertificateWalk {
 
     /// Translates an OpenSSL error message into advice for the person who issues the certificates.
     private func hint(for reason: String) -> String? {
+        if reason.contains("issuer certificate"), let renewalHint { return renewalHint }
         // The first match counts. Some fragments omit their first letter, so that they match it in either case.
         let hints: [(fragment: String, hint: String)] = [
             (

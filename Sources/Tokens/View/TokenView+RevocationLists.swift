@@ -49,7 +49,7 @@ extension TokenView {
     }
 
     /// Why no current CRL says that the certificate is not revoked. Nil if one does.
-    private func gap(at link: AuthoritySet.Link, at now: Int64) -> CertificateObstacle? {
+    func gap(at link: AuthoritySet.Link, at now: Int64) -> CertificateObstacle? {
         let lists: [RevocationListRecord] = activeLists(ofIssuer: link.issuer)
         guard !lists.isEmpty else { return .listMissing(issuer: link.issuer) }
         let covering = lists.lazy.filter { $0.contents.isAbout(link) }

@@ -116,6 +116,10 @@ struct AuthorityStatusTests {
         cluster.remove(old)
         #expect(cluster.warnings(since: before).joined().contains("serial number"))
         #expect([entry, client].map { cluster.view.refusal(of: $0, at: start) } == [nil, nil])
+        let direct = try naming.issue(
+            to: ModelSigner("till"), serial: 5, validity: start...start + Self.day, isAuthority: false)
+        let steps = CertificateExplainer.explain(direct, sent: [], in: cluster.view, now: start).steps
+        #expect(steps.first { $0.outcome == .fail }?.hint?.contains("names another certificate of that CA") == true)
         var revoked = cluster
         _ = revoked.revoke(new.fingerprint)
         #expect(revoked.view.refusal(of: client, at: start) == .certificateRevoked)

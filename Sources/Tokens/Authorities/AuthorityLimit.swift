@@ -1,0 +1,65 @@
+internal import Crypto
+internal import TrustStore
+
+/// Says which clients of a CA are rejected or unchecked, although its other clients are accepted. The cluster cannot
+/// know whether such clients exist, so a limit is not a problem.
+package struct AuthorityLimit: Sendable, Equatable {
+    /// A clause that follows the name of the CA.
+    package let detail: String
+    /// Whole sentences.
+    let advice: String
+}
+
+extension TokenView {
+    /// Empty if the CA's clients are all rejected.
+    func limits(ofIssuer issuer: String, at now: Int64) -> [AuthorityLimit] {
+        let chains: [AuthorityChain] = workingChains(ofIssuer: issuer, at: now)
+        guard !chains.isEmpty else { return [] }
+        let intermediates: AuthorityLimit? = limit(forIntermediatesOf: issuer, on: chains, at: now)
+        let partitions: AuthorityLimit? = limit(forPartitionsOf: issuer, on: chains, at: now)
+        return [intermediates, partitions, limit(forPoliciesOn: chains)].compactMap(\.self)
+    }
+
+    /// The policy constraints of a trust anchor do not apply.
+    private func limit(forPoliciesOn chains: [AuthorityChain]) -> AuthorityLimit? {
+        let isConstrained: Bool = chains.allSatisfy {
+            $0.certificates.dropLast().contains(where: \.hasPolicyConstraints)
+        }
+        guard isConstrained, state.supports(.standardChains) else { return nil }
+        return AuthorityLimit(
+            detail: "its chain has policy constraints, so clients that violate them are rejected",
+            advice: "Check a client with `credence trust explain FILE`.")
+    }
+
+    private func limit(forIntermediatesOf issuer: String, on chains: [AuthorityChain], at now: Int64)
+        -> AuthorityLimit?
+    {
+        let links: [AuthoritySet.Link] = [.init(unlistedBy: ""), .init(unlistedBy: issuer, isSubordinate: true)]
+        guard rejects(links, on: chains.filter { $0.allowsIntermediates(count: 1) }, at: now) else { return nil }
+        return AuthorityLimit(
+            detail: "if it has intermediate CAs that you have not added, their clients are rejected for lack of a CRL",
+            advice: "Add each of them with `credence authority add FILE`, and import its CRL."
+                + AuthorityWords(in: self, at: now).adviceToAccept(clientsOf: issuer))
+    }
+
+    private func limit(forPartitionsOf issuer: String, on chains: [AuthorityChain], at now: Int64) -> AuthorityLimit? {
+        let lists: [RevocationListContents] = activeLists(ofIssuer: issuer).map(\.contents).filter {
+            now < $0.nextUpdateAt
+        }
+        guard !lists.isEmpty, lists.allSatisfy({ !$0.points.isEmpty }) else { return nil }
+        let scope: String = Set(lists.map(AuthorityWords.scope)).sorted().joined(separator: " and ")
+        let isRejected: Bool = rejects([.init(unlistedBy: issuer, points: [""])], on: chains, at: now)
+        let outcome: String = isRejected ? "rejected, unless they have a trust store entry" : "not checked"
+        return AuthorityLimit(
+            detail: "its CRL covers only \(scope), so clients with another distribution point are \(outcome)",
+            advice: "If it has such clients, configure the CA to publish one complete CRL.")
+    }
+
+    /// Whether the CRL rules reject a client with these links on every chain.
+    private func rejects(_ links: [AuthoritySet.Link], on chains: [AuthorityChain], at now: Int64) -> Bool {
+        guard !chains.isEmpty else { return false }
+        return chains.allSatisfy {
+            listObstacle(on: links + $0.path.links, admittedBy: $0.path.authority, at: now) != nil
+        }
+    }
+}

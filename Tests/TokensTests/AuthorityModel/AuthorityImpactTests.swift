@@ -1,0 +1,159 @@
+import Crypto
+import Testing
+import TrustStore
+
+@testable import Tokens
+
+@Suite("What an operator is told about the clients of a CA")
+struct AuthorityImpactTests {
+    private static let start: Int64 = 1_800_000_000
+    private let validity = start...start + 400 * 86_400
+    private let root: ModelSigner
+    private let issuing: ModelSigner
+    private var cluster: AuthorityCluster
+
+    init() throws {
+        root = try ModelSigner("root")
+        issuing = try ModelSigner("issuing")
+        cluster = try AuthorityCluster(now: Self.start, featureLevel: 7)
+    }
+
+    private func authority(_ subject: ModelSigner, serial: Int = 1) throws -> Certificate {
+        try root.issue(to: subject, serial: serial, validity: validity, isAuthority: true)
+    }
+
+    private func client(of issuer: ModelSigner, partition: Int? = nil) throws -> Certificate {
+        try issuer.issue(
+            to: ModelSigner("laptop"), serial: 900, validity: validity, isAuthority: false, partition: partition)
+    }
+
+    private mutating func warnings(of change: (inout AuthorityCluster) throws -> Void) rethrows -> String {
+        let before = cluster.view
+        try change(&cluster)
+        return cluster.warnings(since: before).joined(separator: "\n")
+    }
+
+    private mutating func add(_ certificate: Certificate, as name: String, projects: [String]) -> String {
+        warnings {
+            $0.apply(
+                NewAuthority(
+                    fingerprint: certificate.fingerprint, certificate: certificate.der, isRestricted: true,
+                    projects: projects, name: name))
+        }
+    }
+
+    private func problems(of certificate: Certificate) -> [AuthorityProblem.Kind]? {
+        cluster.status(of: certificate)?.problems.map(\.kind)
+    }
+
+    private func listStep(for client: Certificate, sent: [Certificate] = []) -> CertificateExplanation.Step? {
+        CertificateExplainer.explain(client, sent: sent, in: cluster.view, now: Self.start).steps.first {
+            $0.check == .crl
+        }
+    }
+
+    @Test("a renewal with other projects names the certificate whose projects apply", arguments: [false, true])
+    mutating func renewalWithOtherProjects(newOneDecides: Bool) throws {
+        let certificates = try [1, 2].map { try authority(root, serial: $0) }.sorted { $0.fingerprint < $1.fingerprint }
+        let old = certificates[newOneDecides ? 1 : 0]
+        let new = certificates[newOneDecides ? 0 : 1]
+        #expect(add(old, as: "old", projects: ["a"]) == "")
+
+        let text = add(new, as: "new", projects: [])
+        let admitted = try CertificateVerifier.vouched(
+            client(of: root), sent: [], in: cluster.view, now: Self.start, paths: nil)
+        #expect(admitted.projects == (newOneDecides ? [] : ["a"]))
+        #expect(text.contains("other certificate \"\(newOneDecides ? "new" : "old")\""))
+        #expect(text.contains("without projects, instead of restricted access to the project \"a\"") == newOneDecides)
+        #expect(certificates.map(problems) == [[], [.overridden]])
+
+        #expect(warnings { $0.apply(ChangeAuthority(fingerprint: new.fingerprint, projects: ["a"])) } == "")
+        #expect(certificates.map(problems) == [[], []])
+    }
+
+    @Test("an edit reports the access that clients lose, and not what they gain")
+    mutating func edits() throws {
+        let fingerprint = try authority(root).fingerprint
+        cluster.trust(try authority(root), as: "root")
+        let restriction = ChangeAuthority(fingerprint: fingerprint, isRestricted: true, projects: ["a"])
+        #expect(warnings { $0.apply(restriction) }.contains("instead of administrator access"))
+        #expect(warnings { $0.apply(ChangeAuthority(fingerprint: fingerprint, projects: ["a", "b"])) } == "")
+        #expect(warnings { $0.apply(ChangeAuthority(fingerprint: fingerprint, projects: ["b"])) } != "")
+    }
+
+    @Test("a renewal says that it replaces the policy warn by refuse")
+    mutating func renewalWithOtherPolicy() throws {
+        let new = try authority(root, serial: 2)
+        cluster.trust(try authority(root), as: "old", overdue: .warn)
+        #expect(warnings { $0.trust(new, as: "new") }.contains("`credence authority edit new --crl-overdue warn`"))
+    }
+
+    @Test("a root's CRL names both ways to admit the clients of an intermediate that was not added")
+    mutating func unknownIntermediate() throws {
+        let top = try authority(root)
+        let list = try root.list(number: 1, validity: validity)
+        cluster.trust(top, as: "root")
+        let text = try warnings { try $0.importList(list, of: top) }
+        let hint = try listStep(for: client(of: issuing), sent: [authority(issuing, serial: 2)])?.hint ?? ""
+        for command in ["`credence authority add FILE`", "`credence authority edit root --crl-overdue warn`"] {
+            #expect(text.contains(command) && hint.contains(command))
+        }
+        #expect(cluster.status(of: top)?.limits.count == 1)
+        cluster.apply(ChangeAuthority(fingerprint: top.fingerprint, overdue: .warn))
+        #expect(cluster.status(of: top)?.limits == [])
+    }
+
+    @Test("the status and the explanation say that a CRL covers only one partition")
+    mutating func partition() throws {
+        let top = try authority(root)
+        cluster.trust(top, as: "root", overdue: .warn)
+        try cluster.importList(root.list(number: 1, validity: validity, partition: 1), of: top)
+        #expect(cluster.status(of: top)?.limits.first?.detail.hasSuffix("are not checked") == true)
+        let details = try [1, 2].map { try listStep(for: client(of: root, partition: $0))?.detail ?? "" }
+        #expect(details.map { $0.contains("covers only") } == [false, true])
+    }
+
+    @Test("an import counts the revocations that it undoes")
+    mutating func undoneRevocations() throws {
+        let top = try authority(root)
+        cluster.trust(top, as: "root", overdue: .warn)
+        var texts: [String] = []
+        for (number, revoked) in [(1, [7, 8]), (2, [7, 8, 9]), (3, [9, 10])] as [(Int, Set<Int>)] {
+            let list = try root.list(number: number, validity: validity, revoked: revoked)
+            texts.append(try warnings { try $0.importList(list, of: top) })
+        }
+        #expect(texts[0] == "" && texts[1] == "")
+        #expect(texts[2].contains("undoes 2 revocations"))
+    }
+
+    @Test("a CA below a revoked root is reported as revoked, which is no failure")
+    mutating func belowRevokedRoot() throws {
+        let below = try authority(issuing, serial: 2)
+        cluster.trust(try authority(root), as: "root")
+        cluster.trust(below, as: "issuing")
+        _ = cluster.revoke("root")
+        #expect(problems(of: below) == [.revoked])
+    }
+
+    @Test("adding a CA that its removed issuer had revoked gives a warning", arguments: [2, 3])
+    mutating func revokedByRemovedIssuer(serial: Int) throws {
+        let top = try authority(root)
+        let below = try authority(issuing, serial: serial)
+        cluster.trust(top, as: "root")
+        try cluster.importList(root.list(number: 1, validity: validity, revoked: [2]), of: top)
+        cluster.remove(top)
+        #expect(warnings { $0.trust(below, as: "issuing") }.contains("removed CA") == (serial == 2))
+    }
+
+    @Test("the plan for a CA does not claim to revoke what its clients issued", arguments: [false, true])
+    mutating func descendants(isRestricted: Bool) throws {
+        let top = try authority(root)
+        cluster.trust(top, as: "root")
+        cluster.apply(ChangeAuthority(fingerprint: top.fingerprint, isRestricted: isRestricted))
+        let plans = cluster.revoke("root", extent: .ownAndDescendants)
+        let plan = try #require(plans.first)
+        #expect(!plan.stops.contains { $0.kind == "descendant_tokens" })
+        #expect(plan.stillWorks.contains { $0.kind == "authority_descendants" } != isRestricted)
+        #expect(plan.warnings.contains { $0.contains("--with-descendants FINGERPRINT") })
+    }
+}
