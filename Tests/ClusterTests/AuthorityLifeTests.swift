@@ -114,6 +114,23 @@ extension ClusterTests {
             }
         }
 
+        @Test("apply does not warn about a state that its next change ends")
+        func applyToRenewedAuthority() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let company = try await Company(cluster)
+                try await company.run(
+                    """
+                    credence authority add office.crt --restricted --projects plant1
+                    authority office top -days 900
+                    credence authority add office.crt --name renewed --restricted --projects plant1
+                    credence export | sed s/plant1/plant2/ > trust.yaml
+                    credence apply -f trust.yaml --format table > output 2>&1
+                    cat output
+                    test "$(grep -c 'other certificate' output)" = 0
+                    """, says: "instead of restricted access", "Applied 2 changes")
+            }
+        }
+
         @Test("a restore keeps what was revoked through a CA certificate that the backup lacks")
         func restore() async throws {
             try await withCluster { cluster in

@@ -76,11 +76,13 @@ struct ApplyCommand: Verb {
         let count: String = "\(results.count) \(results.count == 1 ? "change" : "changes")"
         guard !results.isEmpty else { return say("No changes are needed.") }
         guard !dryRun else { return say("Dry run: \(count) would be applied.") }
+        var warnings = ApplyWarnings(of: plan)
         for (index, change) in plan.changes.enumerated() {
             let result: JSON
             do throws(CommandFailure) {
                 result = try await sender.send(change)
             } catch {
+                warnings.showAll()
                 throw CommandFailure(
                     status: error.status,
                     message:
@@ -88,7 +90,7 @@ struct ApplyCommand: Verb {
                 )
             }
             results[index]["applied"] = true
-            showWarnings(in: result, of: change, except: plan.notices)
+            warnings.add(in: result, to: change)
             if let id = result["client_id"]?.stringValue, let secret = result["client_secret"]?.stringValue {
                 results[index]["id"] = .string(id)
                 results[index]["client_secret"] = .string(secret)
@@ -97,13 +99,8 @@ struct ApplyCommand: Verb {
                 )
             }
         }
+        await warnings.showRemaining(at: sender.remote)
         say("Applied \(count).")
-    }
-
-    private func showWarnings(in response: JSON, of change: PlannedChange, except shown: [String]) {
-        for warning in response.warnings where !shown.contains(ConfigurationPlan.notice(predicting: warning)) {
-            Terminal.error("Warning: \(change.entry?.label ?? "settings"): \(Table.printable(warning))")
-        }
     }
 
     /// Prints text for a human reader. The formats JSON and YAML have only the final report.

@@ -9,6 +9,7 @@ struct ConfigurationPlan {
     private(set) var notices: [String] = []
     /// The credentials that would stop working. Nil unless a member has rehearsed the plan and counted them.
     private(set) var loss: LossPreview?
+    private(set) var isRehearsed: Bool = false
     /// The reasons why the file cannot be applied. One without a line of its own is reported on line 1.
     private var problems: [ConfigurationProblem] = []
     /// Collected separately, because they follow all other changes.
@@ -51,6 +52,7 @@ struct ConfigurationPlan {
         case .done(let outcomes, _, let loss, let warnings):
             notices += warnings.map(Self.notice(predicting:))
             self.loss = loss
+            isRehearsed = true
             for (position, change) in changes.enumerated() {
                 switch outcomes[position] {
                 case nil: break
