@@ -138,6 +138,7 @@ class Unsupported(GeneratedScenario):
         self.trust(self.ca.file)
         partitions = [self.ca.crl(number, {}, issuing_point(self.web.url(f"/{number}.crl"))) for number in (1, 2)]
         self.expect_import_fails(b"".join(map(as_pem, partitions)), "(?i)partition")
+        self.import_crl(as_pem(self.ca.crl(0, {})) + as_pem(partitions[0]))
 
     def test_second_partition_changes_nothing(self) -> None:
         crl = self.ca.crl(2, {self.phone: REVOKED}, issuing_point(self.web.url("/2.crl")))

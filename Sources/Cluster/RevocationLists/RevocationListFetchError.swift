@@ -47,7 +47,7 @@ extension RevocationListFetchError {
         }
     }
 
-    /// True if the URL leads to another CA's CRL, or to a kind of revocation data that is not supported, so that no retry can help.
+    /// True if the URL leads to another issuer's CRL, or to a kind of revocation data that is not supported, so that no retry can help.
     package var isUnsupportedSource: Bool {
         switch self {
         case .refused(.unfit(.ocsp)), .refused(.unfit(.indirect)), .refused(.unfit(.partial)), .refused(.severalPartitions),

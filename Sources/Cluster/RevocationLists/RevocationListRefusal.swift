@@ -60,8 +60,9 @@ extension RevocationListFile {
         guard let list: RevocationList = completeLists.first else { return }
         guard list.nextUpdateAt > now else { throw .nextUpdatePassed(list.nextUpdateAt) }
         let omitsPartition: Bool = completeLists.contains { other in
-            let isObsolete: Bool = other.serials.count == 0 && other.nextUpdateAt <= now
-            return !isObsolete && !list.contents.covers(other.contents)
+            if list.contents.covers(other.contents) { return false }
+            let isCurrentPartition: Bool = other.nextUpdateAt > now && !other.contents.covers(list.contents)
+            return other.serials.count > 0 || isCurrentPartition
         }
         guard !omitsPartition else { throw .severalPartitions }
     }
