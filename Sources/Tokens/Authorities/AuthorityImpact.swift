@@ -102,14 +102,20 @@ package struct AuthorityImpact {
         if old?.list != nil, new.list == nil {
             texts.append("its CRL is deleted, so its revocations are not enforced.")
         }
-        if let old, new.acceptsClients, new.record == new.deciding {
-            texts += [lostAccess(from: old, to: new), droppedRevocations(from: old, to: new)].compactMap(\.self)
-        }
-        let oldLimits: [AuthorityLimit] = before.limits(ofIssuer: new.issuer, at: now)
-        for limit in new.limits where !oldLimits.contains(where: { $0.detail == limit.detail }) {
-            texts.append("\(limit.detail). \(limit.advice)")
+        // These concern all certificates of the CA, so only one of them reports them.
+        if new.acceptsClients, new.record == new.deciding {
+            let loss: String? = old.flatMap { lostAccess(from: $0, to: new) }
+            texts += [loss, droppedRevocations(of: new)].compactMap(\.self)
+            texts += newLimits(from: old, to: new).map { "\($0.detail). \($0.advice)" }
         }
         for text in texts { add(text, about: new.record, in: after) }
+    }
+
+    private func newLimits(from old: AuthorityStatus?, to new: AuthorityStatus) -> [AuthorityLimit] {
+        guard let old else { return new.limits }
+        // A CA has no limits while its clients are rejected. They were reported when it got a CRL with this scope.
+        if !old.acceptsClients, let list = old.list, list.contents.points == new.list?.contents.points { return [] }
+        return new.limits.filter { limit in !old.limits.contains { $0.detail == limit.detail } }
     }
 
     private func lostAccess(from old: AuthorityStatus, to new: AuthorityStatus) -> String? {
@@ -120,12 +126,14 @@ package struct AuthorityImpact {
     }
 
     /// The cluster does not know the clients without an entry, so it can only count them.
-    private func droppedRevocations(from old: AuthorityStatus, to new: AuthorityStatus) -> String? {
-        guard let oldList: RevocationListRecord = old.list, let newList: RevocationListRecord = new.list,
-            oldList.id != newList.id, after.state.revocationLists[oldList.id] == nil
-        else { return nil }
-        let listed: [PackedSerials] = after.state.serials(of: newList).groups
-        let count: Int = before.state.serials(of: oldList).groups.subtracting(listed).serialCount
+    private func droppedRevocations(of new: AuthorityStatus) -> String? {
+        guard let list: RevocationListRecord = new.list else { return nil }
+        let earlier: [RevocationListRecord] =
+            before.activeLists(ofIssuer: new.issuer) + before.retainedLists(ofIssuer: new.issuer)
+        let replaced: [RevocationListRecord] = earlier.filter { after.state.revocationLists[$0.id] == nil }
+        guard !replaced.isEmpty else { return nil }
+        let wasListed: [PackedSerials] = replaced.reduce([]) { $0.union(before.state.serials(of: $1).groups) }
+        let count: Int = wasListed.subtracting(after.state.serials(of: list).groups).serialCount
         guard count > 0 else { return nil }
         return "the new CRL undoes \(AuthorityWords.count(count, "revocation")). "
             + "That is normal for a certificate that has expired or was on hold."

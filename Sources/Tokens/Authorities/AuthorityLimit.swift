@@ -36,10 +36,13 @@ extension TokenView {
     {
         let links: [AuthoritySet.Link] = [.init(unlistedBy: ""), .init(unlistedBy: issuer, isSubordinate: true)]
         guard rejects(links, on: chains.filter { $0.allowsIntermediates(count: 1) }, at: now) else { return nil }
+        var advice: String = "In that case, add each of them with `credence authority add FILE`, and import its CRL."
+        if let commands: String = AuthorityWords(in: self, at: now).commandsToWarn(ofIssuer: issuer) {
+            advice += " Alternatively, run \(commands), which also accepts all clients while a CRL is overdue."
+        }
         return AuthorityLimit(
             detail: "if it has intermediate CAs that you have not added, their clients are rejected for lack of a CRL",
-            advice: "Add each of them with `credence authority add FILE`, and import its CRL."
-                + AuthorityWords(in: self, at: now).adviceToAccept(clientsOf: issuer))
+            advice: advice)
     }
 
     private func limit(forPartitionsOf issuer: String, on chains: [AuthorityChain], at now: Int64) -> AuthorityLimit? {

@@ -91,11 +91,16 @@ struct AuthorityReview {
         let access = ClientAccess(of: status.deciding)
         if access != ClientAccess(of: status.record) {
             details.append("its clients have \(access), as set for \(otherCertificate(status.deciding))")
-            advice.append("Give both certificates the same restrictions with `credence authority edit`, or remove one.")
+            advice.append(
+                status.record.type == status.deciding.type
+                    ? "Give both certificates the same restrictions with `credence authority edit`, or remove one."
+                    : "Remove the certificate that has the wrong type with `credence authority remove --force`.")
         }
         let refusing: AuthorityRecord? = view.authorities(ofIssuer: status.issuer).first { $0.overdue == .refuse }
         if let refusing, status.record.overdue != .refuse {
-            details.append("--crl-overdue warn has no effect, because \(otherCertificate(refusing)) has refuse")
+            details.append(
+                "--crl-overdue warn does not apply to its own clients, because \(otherCertificate(refusing)) has refuse"
+            )
             advice.append("To keep that setting, run \(words.command("edit", refusing, "--crl-overdue warn")).")
         }
         guard !details.isEmpty else { return nil }

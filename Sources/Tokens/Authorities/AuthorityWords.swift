@@ -120,10 +120,14 @@ package struct AuthorityWords {
 
     /// Begins with a space, unless it is empty.
     func adviceToAccept(clientsOf issuer: String) -> String {
+        commandsToWarn(ofIssuer: issuer).map { " To accept clients without it, run \($0)." } ?? ""
+    }
+
+    /// The commands that give a CA the policy `warn`. Nil if it has that policy.
+    func commandsToWarn(ofIssuer issuer: String) -> String? {
         let refusing: [AuthorityRecord] = view.authorities(ofIssuer: issuer).filter { $0.overdue == .refuse }
-        guard !refusing.isEmpty else { return "" }
-        let commands: [String] = refusing.map { command("edit", $0, "--crl-overdue warn") }
-        return " To accept clients without it, run \(commands.joined(separator: " and "))."
+        guard !refusing.isEmpty else { return nil }
+        return refusing.map { command("edit", $0, "--crl-overdue warn") }.joined(separator: " and ")
     }
 
     private func name(ofIssuer issuer: String) -> String {

@@ -66,14 +66,22 @@ struct AuthorityRevocation {
                 "The revocation also applies to this CA's other certificates. To retire only this one, run \(words.command("remove", record)) instead."
             )
         }
-        addDescendants(ofClientsOf: [record] + impact.stopped, for: revocation)
+        addDescendants(ofClientsBelow: record, for: revocation, in: view)
         addCrossSigned(below: record, in: after, at: now)
         addEntries(below: record, in: after, at: now)
     }
 
     /// An issuance trace names the client, and not the CA that admitted it.
-    private mutating func addDescendants(ofClientsOf records: [AuthorityRecord], for revocation: AccessRevocation) {
-        if records.contains(where: { $0.access == .administrator }) {
+    private mutating func addDescendants(
+        ofClientsBelow record: AuthorityRecord, for revocation: AccessRevocation, in view: TokenView
+    ) {
+        let set: AuthoritySet = view.keys.authorities
+        let issuer: String? = set.identity(of: record.fingerprint)
+        let admitsAdministrators: Bool = view.state.authorities.values.contains { other in
+            let chain: [Certificate] = set.certificates(from: other.fingerprint)
+            return other.access == .administrator && chain.contains { $0.issuerIdentity == issuer }
+        }
+        if admitsAdministrators {
             stillWorks.append(
                 PlanEntry(
                     kind: "authority_descendants",

@@ -145,12 +145,36 @@ struct AuthorityImpactTests {
         #expect(warnings { $0.trust(below, as: "issuing") }.contains("removed CA") == (serial == 2))
     }
 
-    @Test("the plan for a CA does not claim to revoke what its clients issued", arguments: [false, true])
-    mutating func descendants(isRestricted: Bool) throws {
+    @Test("an import counts the retained revocations that it undoes")
+    mutating func undoneRetainedRevocations() throws {
         let top = try authority(root)
+        let empty = try root.list(number: 2, validity: validity)
         cluster.trust(top, as: "root")
-        cluster.apply(ChangeAuthority(fingerprint: top.fingerprint, isRestricted: isRestricted))
-        let plans = cluster.revoke("root", extent: .ownAndDescendants)
+        try cluster.importList(root.list(number: 1, validity: validity, revoked: [7]), of: top)
+        cluster.remove(top)
+        cluster.trust(top, as: "root")
+        #expect(try warnings { try $0.importList(empty, of: top) }.contains("undoes 1 revocation"))
+    }
+
+    @Test("a late CRL does not repeat the warning about intermediate CAs")
+    mutating func lateList() throws {
+        let top = try authority(root)
+        let next = try root.list(number: 2, validity: validity)
+        cluster.trust(top, as: "root")
+        try cluster.importList(root.list(number: 1, validity: Self.start...Self.start + 1), of: top)
+        cluster.history.now += 2
+        #expect(try warnings { try $0.importList(next, of: top) } == "CA \"root\": its clients are accepted again.")
+    }
+
+    @Test("the plan for a root does not claim to revoke what its clients issued", arguments: [false, true], [1, 2])
+    mutating func descendants(isRestricted: Bool, runs: Int) throws {
+        let below = try authority(issuing, serial: 2)
+        _ = add(try authority(root), as: "root", projects: [])
+        cluster.trust(below, as: "issuing")
+        cluster.apply(ChangeAuthority(fingerprint: below.fingerprint, isRestricted: isRestricted))
+        // The result of the command comes from a plan for the state after the revocation.
+        var plans: [RevocationPlan] = []
+        for _ in 0..<runs { plans = cluster.revoke(try authority(root).fingerprint, extent: .ownAndDescendants) }
         let plan = try #require(plans.first)
         #expect(!plan.stops.contains { $0.kind == "descendant_tokens" })
         #expect(plan.stillWorks.contains { $0.kind == "authority_descendants" } != isRestricted)
