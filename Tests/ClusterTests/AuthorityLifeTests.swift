@@ -128,6 +128,9 @@ extension ClusterTests {
                     cat output
                     test "$(grep -c 'other certificate' output)" = 0
                     """, says: "instead of restricted access", "Applied 2 changes")
+                try await company.run(
+                    "sed -i '0,/plant2/s//plant3/' trust.yaml; credence apply -f trust.yaml --format table",
+                    says: "other certificate")
             }
         }
 

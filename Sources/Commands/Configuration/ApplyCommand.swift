@@ -82,7 +82,7 @@ struct ApplyCommand: Verb {
             do throws(CommandFailure) {
                 result = try await sender.send(change)
             } catch {
-                warnings.showAll()
+                warnings.showHeldBack()
                 throw CommandFailure(
                     status: error.status,
                     message:
@@ -99,7 +99,6 @@ struct ApplyCommand: Verb {
                 )
             }
         }
-        await warnings.showRemaining(at: sender.remote)
         say("Applied \(count).")
     }
 

@@ -1,48 +1,30 @@
-import Bodies
 import JOSE
+import Tokens
 
 /// Prints the warnings in the responses to the changes of a plan.
 ///
-/// A renewal takes several changes, and a warning about a CA can be false after the next one. The rehearsal has
-/// predicted their combined effect, so such warnings are held back until the end.
+/// The certificates of a CA are changed one at a time, so their settings differ in between. The rehearsal has reported
+/// any difference that remains.
 struct ApplyWarnings {
-    private struct Warning {
-        let label: String
-        let text: String
-
-        func show() { Terminal.error("Warning: \(label): \(Table.printable(text))") }
-    }
-
-    /// `AuthorityImpact` begins its warnings about a CA with this text.
-    private static let authorityPrefix: String = "CA \""
-
     private let plan: ConfigurationPlan
-    private var heldBack: [Warning] = []
+    private var heldBack: [String] = []
 
     init(of plan: ConfigurationPlan) { self.plan = plan }
 
     mutating func add(in response: JSON, to change: PlannedChange) {
         for text in response.warnings where !plan.notices.contains(ConfigurationPlan.notice(predicting: text)) {
-            let warning = Warning(label: change.entry?.label ?? "settings", text: text)
-            if !plan.isRehearsed || !text.hasPrefix(Self.authorityPrefix) {
-                warning.show()
-            } else if !heldBack.contains(where: { $0.text == text }) {
-                heldBack.append(warning)
+            let line: String = "Warning: \(change.entry?.label ?? "settings"): \(Table.printable(text))"
+            let isAboutDifference: Bool = text.contains(AuthorityProblem.overridingCertificate + " \"")
+            if plan.isRehearsed, isAboutDifference {
+                heldBack.append(line)
+            } else {
+                Terminal.error(line)
             }
         }
     }
 
     /// For a plan that was applied only in part.
-    func showAll() {
-        for warning in heldBack { warning.show() }
-    }
-
-    /// Shows the problems that the CAs still have, although the rehearsal did not predict them.
-    func showRemaining(at remote: Remote) async {
-        guard !heldBack.isEmpty else { return }
-        guard let authorities = try? await remote.getAll("/1.0/authorities?recursion=1", of: AuthorityFields.self)
-        else { return showAll() }
-        let details: [String] = authorities.flatMap { $0.problems ?? [] }.map(\.detail)
-        for warning in heldBack where details.contains(where: { warning.text.contains($0) }) { warning.show() }
+    func showHeldBack() {
+        for line in heldBack { Terminal.error(line) }
     }
 }

@@ -93,8 +93,8 @@ struct AuthorityReview {
             details.append("its clients have \(access), as set for \(otherCertificate(status.deciding))")
             advice.append(
                 status.record.type == status.deciding.type
-                    ? "Give both certificates the same restrictions with `credence authority edit`, or remove one."
-                    : "Remove the certificate that has the wrong type with `credence authority remove --force`.")
+                    ? "Give both certificates the same restrictions with `credence authority edit NAME`, or remove one."
+                    : "Remove the certificate that has the wrong type with `credence authority remove NAME --force`.")
         }
         let refusing: AuthorityRecord? = view.authorities(ofIssuer: status.issuer).first { $0.overdue == .refuse }
         if let refusing, status.record.overdue != .refuse {
@@ -109,7 +109,7 @@ struct AuthorityReview {
     }
 
     private func otherCertificate(_ record: AuthorityRecord) -> String {
-        "the CA's other certificate \(words.label(of: record))"
+        "\(AuthorityProblem.overridingCertificate) \(words.label(of: record))"
     }
 
     /// A certificate that has been renewed is not reported, because the chain that lasts longest decides.

@@ -116,6 +116,9 @@ package struct AuthorityProblem: Sendable, Equatable {
         }
     }
 
+    /// Precedes a quoted name in the detail of each `overridden` problem, and in no other warning.
+    package static let overridingCertificate: String = "the CA's other certificate"
+
     package let kind: Kind
     /// A clause that follows the name of the CA.
     package let detail: String
