@@ -106,16 +106,10 @@ package struct AuthorityImpact {
         if new.acceptsClients, new.record == new.deciding {
             let loss: String? = old.flatMap { lostAccess(from: $0, to: new) }
             texts += [loss, droppedRevocations(of: new)].compactMap(\.self)
-            texts += newLimits(from: old, to: new).map { "\($0.detail). \($0.advice)" }
+            let known: [String] = old?.limits.map(\.detail) ?? []
+            texts += new.limits.filter { !known.contains($0.detail) }.map { "\($0.detail). \($0.advice)" }
         }
         for text in texts { add(text, about: new.record, in: after) }
-    }
-
-    private func newLimits(from old: AuthorityStatus?, to new: AuthorityStatus) -> [AuthorityLimit] {
-        guard let old else { return new.limits }
-        // A CA has no limits while its clients are rejected. They were reported when it got a CRL with this scope.
-        if !old.acceptsClients, let list = old.list, list.contents.points == new.list?.contents.points { return [] }
-        return new.limits.filter { limit in !old.limits.contains { $0.detail == limit.detail } }
     }
 
     private func lostAccess(from old: AuthorityStatus, to new: AuthorityStatus) -> String? {

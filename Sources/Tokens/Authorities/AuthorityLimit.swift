@@ -38,7 +38,7 @@ extension TokenView {
         guard rejects(links, on: chains.filter { $0.allowsIntermediates(count: 1) }, at: now) else { return nil }
         var advice: String = "In that case, add each of them with `credence authority add FILE`, and import its CRL."
         if let commands: String = AuthorityWords(in: self, at: now).commandsToWarn(ofIssuer: issuer) {
-            advice += " Alternatively, run \(commands), which also accepts all clients while a CRL is overdue."
+            advice += " Alternatively, run \(commands), which also accepts its clients while its CRL is overdue."
         }
         return AuthorityLimit(
             detail: "if it has intermediate CAs that you have not added, their clients are rejected for lack of a CRL",

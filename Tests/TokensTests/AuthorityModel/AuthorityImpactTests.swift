@@ -156,14 +156,15 @@ struct AuthorityImpactTests {
         #expect(try warnings { try $0.importList(empty, of: top) }.contains("undoes 1 revocation"))
     }
 
-    @Test("a late CRL does not repeat the warning about intermediate CAs")
-    mutating func lateList() throws {
+    @Test("the CRL that admits a CA's clients again also reports whom it does not admit")
+    mutating func offlineRoot() throws {
         let top = try authority(root)
-        let next = try root.list(number: 2, validity: validity)
+        let below = try authority(issuing, serial: 2)
+        let rootList = try root.list(number: 1, validity: validity)
         cluster.trust(top, as: "root")
-        try cluster.importList(root.list(number: 1, validity: Self.start...Self.start + 1), of: top)
-        cluster.history.now += 2
-        #expect(try warnings { try $0.importList(next, of: top) } == "CA \"root\": its clients are accepted again.")
+        cluster.trust(below, as: "issuing")
+        try cluster.importList(issuing.list(number: 1, validity: validity, partition: 1), of: below)
+        #expect(try warnings { try $0.importList(rootList, of: top) }.contains("\"issuing\": its CRL covers only"))
     }
 
     @Test("the plan for a root does not claim to revoke what its clients issued", arguments: [false, true], [1, 2])
