@@ -90,7 +90,7 @@ struct ApplyCommand: Verb {
                 )
             }
             results[index]["applied"] = true
-            warnings.add(in: result, to: change)
+            warnings.add(in: result, toChangeAt: index)
             if let id = result["client_id"]?.stringValue, let secret = result["client_secret"]?.stringValue {
                 results[index]["id"] = .string(id)
                 results[index]["client_secret"] = .string(secret)
