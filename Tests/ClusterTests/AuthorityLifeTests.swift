@@ -134,6 +134,25 @@ extension ClusterTests {
             }
         }
 
+        @Test("apply removes both certificates of a CA, whichever has the CRL URL")
+        func pruningRenewedAuthority() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let company = try await Company(cluster)
+                let port = try await FreePorts.take()
+                try await company.run(
+                    "cp office.crt first.crt; authority office top -days 900; cp office.crt second.crt")
+                for holder in ["first", "second"] {
+                    try await company.run(
+                        """
+                        for name in first second; do credence authority add $name.crt --name $name --restricted; done
+                        credence authority edit \(holder) --crl-url http://127.0.0.1:\(port)/missing.crl
+                        printf 'version: 1\\nauthorities: []\\n' > trust.yaml
+                        credence apply -f trust.yaml --prune --yes --format table
+                        """, says: "after change 1 of 2", "Applied 2 changes")
+                }
+            }
+        }
+
         @Test("a restore keeps what was revoked through a CA certificate that the backup lacks")
         func restore() async throws {
             try await withCluster { cluster in

@@ -16,6 +16,8 @@ struct ChangeSender {
     }
 
     private static let conflict: CommandFailure = .refused("somebody else changed it after the plan was made")
+    /// A CA certificate takes these over when the same plan removes another certificate of that CA.
+    private static let inheritedFields: [String] = ["crl_url", "crl_refresh_seconds", "crl_ca"]
 
     /// Returns the member's response. For a new client, it contains the secret.
     func send(_ change: PlannedChange) async throws(CommandFailure) -> JSON {
@@ -28,8 +30,10 @@ struct ChangeSender {
         case .create(let entry): return try await create(entry)
         case .update(let old, let new): return try await update(old, to: new)
         case .remove(let entry):
+            let ignored: [String] = entry.kind == .authorities ? Self.inheritedFields : []
             return try await write(
-                ChangeRequest(method: .delete, path: entry.path), ifMatch: try await tag(ofUnchanged: entry))
+                ChangeRequest(method: .delete, path: entry.path),
+                ifMatch: try await tag(ofUnchanged: entry, ignoring: ignored))
         }
     }
 
@@ -46,10 +50,18 @@ struct ChangeSender {
     }
 
     /// Reads the resource again and returns its ETag. Throws if it has changed since the plan was made.
-    private func tag(ofUnchanged entry: ConfigurationEntry) async throws(CommandFailure) -> String {
+    private func tag(ofUnchanged entry: ConfigurationEntry, ignoring ignored: [String] = [])
+        async throws(CommandFailure) -> String
+    {
         let resource = try await read(entry.path)
         let current: ConfigurationEntry = ClusterConfiguration.entry(entry.kind, resource.json, now: now)
-        guard current.values == entry.values, current.unmanagedReason == nil else { throw Self.conflict }
+        var actual: JSONObject = current.values
+        var expected: JSONObject = entry.values
+        for field in ignored {
+            actual[field] = nil
+            expected[field] = nil
+        }
+        guard actual == expected, current.unmanagedReason == nil else { throw Self.conflict }
         return resource.entityTag
     }
 
