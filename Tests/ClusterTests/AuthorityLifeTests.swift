@@ -141,15 +141,16 @@ extension ClusterTests {
                 let port = try await FreePorts.take()
                 try await company.run(
                     "cp office.crt first.crt; authority office top -days 900; cp office.crt second.crt")
-                for holder in ["first", "second"] {
-                    try await company.run(
-                        """
+                // In one of the two rounds, the certificate with the URL is removed first.
+                try await company.run(
+                    """
+                    printf 'version: 1\\nauthorities: []\\n' > trust.yaml
+                    for holder in first second; do
                         for name in first second; do credence authority add $name.crt --name $name --restricted; done
-                        credence authority edit \(holder) --crl-url http://127.0.0.1:\(port)/missing.crl
-                        printf 'version: 1\\nauthorities: []\\n' > trust.yaml
-                        credence apply -f trust.yaml --prune --yes --format table
-                        """, says: "after change 1 of 2", "Applied 2 changes")
-                }
+                        credence authority edit $holder --crl-url http://127.0.0.1:\(port)/missing.crl
+                        credence apply -f trust.yaml --prune --yes --format table || exit 1
+                    done
+                    """, says: "after change 1 of 2", "takes over the CRL URL", "Applied 2 changes")
             }
         }
 
