@@ -103,14 +103,14 @@ extension TokenView {
 
     /// Whether the CA's other certificates have a CRL that is as recent as this one's, and a URL if this one has one.
     private func siblingsHaveList(of fingerprint: String) -> Bool {
-        guard let list: RevocationListRecord = state.revocationList(ofAuthority: fingerprint) else { return true }
         let siblings: [String] = keys.authorities.siblings(of: fingerprint)
-        let hasList: Bool = siblings.compactMap(state.revocationList(ofAuthority:)).contains {
-            $0.contents.supersedes(list.contents)
-        }
         let needsURL: Bool = state.authorities[fingerprint]?.listURL != nil
         let hasURL: Bool = siblings.contains { state.authorities[$0]?.listURL != nil }
-        return hasList && (hasURL || !needsURL)
+        guard hasURL || !needsURL else { return false }
+        guard let list: RevocationListRecord = state.revocationList(ofAuthority: fingerprint) else { return true }
+        return siblings.compactMap(state.revocationList(ofAuthority:)).contains {
+            $0.contents.supersedes(list.contents)
+        }
     }
 
     /// Whether the CAs below this one are restricted or rejected because of it.

@@ -140,6 +140,18 @@ struct AuthorityStatusTests {
         #expect(cluster.view.refusal(of: client, at: start) == .certificateRevoked)
     }
 
+    @Test("below feature level 7, a removal may not lose the CRL URL, even if the other certificate has the CRL")
+    mutating func removalWithURL() throws {
+        cluster = try AuthorityCluster(now: start, featureLevel: 6)
+        let old = try trust(root, by: root)
+        let new = try trust(root, by: root, serial: 2)
+        cluster.apply(ChangeAuthority(fingerprint: old.fingerprint, listURL: "http://ca.example/"))
+        try cluster.importList(root.list(number: 1, validity: start...start + Self.day), of: new)
+        #expect(cluster.view.removal(ofAuthority: old.fingerprint, at: start).losesList)
+        cluster.apply(ChangeAuthority(fingerprint: new.fingerprint, listURL: "http://ca.example/"))
+        #expect(!cluster.view.removal(ofAuthority: old.fingerprint, at: start).losesList)
+    }
+
     @Test("a renewed CA may restart its CRL numbers once, with a later CRL")
     mutating func restartedNumbers() throws {
         let old = try trust(root, by: root)
