@@ -74,7 +74,7 @@ struct AuthorityHistory {
         case (72..<78, let position?): togglePolicy(position)
         case (78..<80, let position?): return .plans(revokeAuthority(position))
         case (80..<82, _): return .plans(revokeClient())
-        case (82..<84, _): enter(pick(oracle.clients.indices))
+        case (82..<84, _): return .warnings(enter(pick(oracle.clients.indices)))
         case (84..<88, _) where !oracle.isUpgraded: return upgrade()
         default: return passTime()
         }
@@ -240,14 +240,20 @@ struct AuthorityHistory {
     }
 
     /// An operator who trusts a certificate without its CA does not ask for that CA's revocations.
-    private mutating func enter(_ index: Int) {
+    ///
+    /// Returns the notice that the API derives from the standing of a new entry.
+    @discardableResult private mutating func enter(_ index: Int) -> [String] {
         let client = oracle.clients[index]
-        guard !client.hasEntry, !oracle.trusted(client.issuer).isEmpty else { return }
+        guard !client.hasEntry, !oracle.trusted(client.issuer).isEmpty else { return [] }
         let certificate = certificate(client.serial)
         log.append("add an entry for \(client.name)")
         let entry = NewCertificate(
             fingerprint: certificate.fingerprint, certificate: certificate.der, type: .client, name: client.name)
         oracle.clients[index].hasEntry = cluster.apply(entry) != nil
+        guard let record = cluster.view.state.certificates[certificate.fingerprint],
+            cluster.view.standing(of: record, at: oracle.now).obstacle != nil
+        else { return [] }
+        return ["\"\(client.name)\" is rejected"]
     }
 
     private mutating func revokeAuthority(_ position: Int) -> [RevocationPlan] {

@@ -19,6 +19,6 @@ struct AuthorityModelTests {
     @Test("revocations last, lockouts are announced, and every display agrees with the verdict", .slow)
     func someSeeds() throws { try run(0..<12) }
 
-    @Test("the three rules hold for 500 seeds", .long)
-    func manySeeds() throws { try run(0..<500) }
+    @Test("the three rules hold for 500 seeds", .long, arguments: [0, 125, 250, 375] as [UInt64])
+    func manySeeds(first: UInt64) throws { try run(first..<first + 125) }
 }
