@@ -29,8 +29,10 @@ final class ClientPaths: Sendable {
 
     /// False if the paths must be built again.
     func areValid(at now: Int64) -> Bool {
-        if case .success(let path) = first, !path.validity.contains(now) { return false }
-        return knownAlternatives.withLock { $0?.allSatisfy { $0.validity.contains(now) } ?? true }
+        // OpenSSL excludes the last second, so a cached path must not outlast one that is built now.
+        func isUsable(_ path: VouchedPath) -> Bool { path.validity.contains(now) && now < path.validity.upperBound }
+        if case .success(let path) = first, !isUsable(path) { return false }
+        return knownAlternatives.withLock { $0?.allSatisfy(isUsable) ?? true }
     }
 
     /// The path that decides about the client. Throws if none counts at the cluster's feature level.

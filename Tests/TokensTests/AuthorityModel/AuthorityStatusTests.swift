@@ -152,6 +152,15 @@ struct AuthorityStatusTests {
         #expect(!cluster.view.removal(ofAuthority: old.fingerprint, at: start).losesList)
     }
 
+    @Test("a cached path ends in the same second as one that is built again")
+    mutating func lastSecond() throws {
+        let authority = try trust(issuing, by: issuing, days: 1)
+        let paths = PathCache()
+        #expect(cluster.view.refusal(of: client, at: start, paths: paths) == nil)
+        let verdicts = [paths, nil].map { cluster.view.refusal(of: client, at: authority.notAfterAt, paths: $0) }
+        #expect(verdicts == [.certificateExpired, .certificateExpired])
+    }
+
     @Test("a renewed CA may restart its CRL numbers once, with a later CRL")
     mutating func restartedNumbers() throws {
         let old = try trust(root, by: root)
