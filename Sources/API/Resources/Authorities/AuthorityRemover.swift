@@ -42,11 +42,12 @@ struct AuthorityRemover {
         }
         let forceAdvice = "or force the removal with force=true (credence authority remove --force)"
         if removal.losesList, let heir = removal.heir.flatMap({ state.authorities[$0] }) {
+            let lacksURL: Bool = authority.listURL != nil && heir.listURL == nil
+            let lost: String = lacksURL ? "CRL URL" : "CRL"
             let command: String =
-                authority.listURL == nil
-                ? words.command("import-crl", heir, "FILE") : words.command("edit", heir, "--crl-url URL")
+                lacksURL ? words.command("edit", heir, "--crl-url URL") : words.command("import-crl", heir, "FILE")
             throw .conflict(
-                "until every member runs version 0.7.0, this CA's CRL cannot move to its other certificate, \(words.label(of: heir)). "
+                "until every member runs version 0.7.0, this CA's \(lost) cannot move to its other certificate, \(words.label(of: heir)). "
                     + "First run \(command), or finish the upgrade, \(forceAdvice)")
         }
         if let cause: String = removal.liftedRejection {
