@@ -241,7 +241,7 @@ struct AuthorityHistory {
 
     /// An operator who trusts a certificate without its CA does not ask for that CA's revocations.
     ///
-    /// Returns the notice that the API derives from the standing of a new entry.
+    /// Returns the notice that the API derives from the standing of a new entry. From level 7, none may be needed.
     @discardableResult private mutating func enter(_ index: Int) -> [String] {
         let client = oracle.clients[index]
         guard !client.hasEntry, !oracle.trusted(client.issuer).isEmpty else { return [] }
@@ -250,7 +250,7 @@ struct AuthorityHistory {
         let entry = NewCertificate(
             fingerprint: certificate.fingerprint, certificate: certificate.der, type: .client, name: client.name)
         oracle.clients[index].hasEntry = cluster.apply(entry) != nil
-        guard let record = cluster.view.state.certificates[certificate.fingerprint],
+        guard !oracle.isUpgraded, let record = cluster.view.state.certificates[certificate.fingerprint],
             cluster.view.standing(of: record, at: oracle.now).obstacle != nil
         else { return [] }
         return ["\"\(client.name)\" is rejected"]
