@@ -90,8 +90,9 @@ class ADCS(GeneratedScenario):
         self.expect_revoked(self.laptop, self.phone)
 
     def test_status_recovers_when_the_same_delta_returns(self) -> None:
+        base = self.base(1, {})
         delta = self.delta(2, {})
-        self.publish_and_trust(self.base(1, {}), delta)
+        self.publish_and_trust(base, delta)
         self.web.remove(self.DELTA_PATH)
         self.fetch_crl()
         self.expect_missing_delta()
@@ -147,12 +148,14 @@ class ADCS(GeneratedScenario):
         self.web.publish("/2.crl", self.delta(0, {}, base=0))
         base = self.ca.crl(1, {}, x509.FreshestCRL(distribution_points(*urls)))
         self.web.publish("/1.crl", self.ca.crl(2, {}, x509.DeltaCRLIndicator(1), lifetime=timedelta(0)))
+        # A CA signs its CRLs in the order of their numbers.
+        lagging = self.delta(2, {})
         delta = self.delta(3, {self.laptop: REVOKED})
         self.web.publish("/5.crl", delta)
         self.trust(self.ca.file, "--crl-url", self.web.publish(self.BASE_PATH, base))
         self.expect_missing_delta()
 
-        self.web.publish("/3.crl", self.delta(2, {}))
+        self.web.publish("/3.crl", lagging)
         self.web.publish("/4.crl", delta)
         self.fetch_crl()
         self.expect_revoked(self.laptop)
