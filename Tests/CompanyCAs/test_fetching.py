@@ -140,6 +140,24 @@ class Unsupported(GeneratedScenario):
         self.expect_import_fails(b"".join(map(as_pem, partitions)), "(?i)partition")
         self.import_crl(as_pem(self.ca.crl(0, {})) + as_pem(partitions[0]))
 
+    def test_partition_in_use_is_refreshed_from_a_file_with_others(self) -> None:
+        own, other = (issuing_point(self.web.url(f"/{number}.crl")) for number in (1, 2))
+        self.trust(self.ca.file, "--crl-url", self.web.publish("/all.crl", self.ca.crl(1, {}, own)))
+        self.web.publish("/all.crl", as_pem(self.ca.crl(2, {}, other)) + as_pem(self.ca.crl(3, {}, own)))
+        self.fetch_crl()
+        self.assertEqual(self.record()["crl"]["number"], "3")
+        lossy = as_pem(self.ca.crl(4, {self.phone: REVOKED}, other)) + as_pem(self.ca.crl(5, {}, own))
+        self.expect_import_fails(lossy, "several partitions")
+
+    def test_complete_crl_beside_a_newer_partition_is_used(self) -> None:
+        complete = as_pem(self.ca.crl(1, {self.laptop: REVOKED}))
+        point = issuing_point(self.web.url("/1.crl"))
+        url = self.web.publish("/all.crl", complete + as_pem(self.ca.crl(2, {}, point)))
+        self.trust(self.ca.file, "--crl-url", url)
+        self.expect_revoked(self.laptop)
+        self.expect_accepted(self.phone)
+        self.expect_import_fails(complete + as_pem(self.ca.crl(3, {self.phone: REVOKED}, point)), "several partitions")
+
     def test_second_partition_changes_nothing(self) -> None:
         crl = self.ca.crl(2, {self.phone: REVOKED}, issuing_point(self.web.url("/2.crl")))
         self.expect_edit_fails(self.web.publish("/2.crl", crl), "(?i)partition")

@@ -50,7 +50,7 @@ extension RevocationListFetchError {
     /// True if the URL leads to another issuer's CRL, or to a kind of revocation data that is not supported, so that no retry can help.
     package var isUnsupportedSource: Bool {
         switch self {
-        case .refused(.unfit(.ocsp)), .refused(.unfit(.indirect)), .refused(.unfit(.partial)), .refused(.severalPartitions),
+        case .refused(.unfit(.ocsp)), .refused(.unfit(.indirect)), .refused(.unfit(.partial)), .refused(.conflict(.severalPartitions)),
             .refused(.conflict(.otherPartition)), .refused(.notComplete), .refused(.unfit(.wrongIssuer)):
             true
         default: false

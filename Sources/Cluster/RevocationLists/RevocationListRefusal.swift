@@ -12,7 +12,6 @@ package enum RevocationListRefusal: Error, Equatable, Sendable {
     case thisUpdateAhead(Int64)
     case nextUpdatePassed(Int64)
     case tooManyEntries
-    case severalPartitions
     case authorityUnreadable
     case notComplete
     case notDelta
@@ -26,7 +25,6 @@ extension RevocationListRefusal: CustomStringConvertible {
         case .thisUpdateAhead(let time): "its thisUpdate, \(RFC3339.text(time)), is in the future"
         case .nextUpdatePassed(let time): "its nextUpdate, \(RFC3339.text(time)), has passed"
         case .tooManyEntries: "it has more than \(StateLimits.revokedSerialsMax) entries"
-        case .severalPartitions: "the file has several partitions of the CA's CRL, which are not supported; configure the CA to publish one complete CRL"
         case .notComplete: "it is a delta CRL; use the URL of the complete CRL, which names the location of its delta CRLs"
         case .notDelta: "it is not a delta CRL"
         case .conflict(let refusal): "\(refusal)"
@@ -47,9 +45,10 @@ extension RevocationListFile {
         } catch {
             throw .unfit(error)
         }
+        guard chooseCompleteList() else { throw .conflict(.severalPartitions) }
     }
 
-    /// Throws unless the newest CRLs of the file may be put into the log.
+    /// Throws unless the first CRLs of the file may be put into the log.
     ///
     /// - Parameter now: Unix seconds.
     package func check(at now: Int64) throws(RevocationListRefusal) {
@@ -59,11 +58,5 @@ extension RevocationListFile {
         }
         guard let list: RevocationList = completeLists.first else { return }
         guard list.nextUpdateAt > now else { throw .nextUpdatePassed(list.nextUpdateAt) }
-        let omitsPartition: Bool = completeLists.contains { other in
-            if list.contents.covers(other.contents) { return false }
-            let isCurrentPartition: Bool = other.nextUpdateAt > now && !other.contents.covers(list.contents)
-            return other.serials.count > 0 || isCurrentPartition
-        }
-        guard !omitsPartition else { throw .severalPartitions }
     }
 }

@@ -105,5 +105,5 @@ struct CombinedRevocationList: Sendable {
 }
 
 extension SerialSet {
-    fileprivate var packed: [PackedSerials] { groups.map { PackedSerials(length: $0.length, bytes: $0.bytes) } }
+    var packed: [PackedSerials] { groups.map { PackedSerials(length: $0.length, bytes: $0.bytes) } }
 }

@@ -11,6 +11,7 @@ package struct RevocationListImport: Sendable {
         case delta(DeltaRefusal)
         /// The import would drop revocations that the new CRL does not cover.
         case otherPartition(scope: String, lostCount: Int)
+        case severalPartitions
     }
 
     /// The fingerprint of the CA certificate under which the CRL is stored.
@@ -47,6 +48,13 @@ package struct RevocationListImport: Sendable {
         serials = combined.serials
         contents.count = Int64(serials.serialCount)
         try checkScope(in: view.state)
+        guard !file.hasOtherPartition || followsPartition else { throw .severalPartitions }
+    }
+
+    /// Whether the CA already has an earlier CRL of the same partition. Refusing the next one would lock its clients out.
+    private var followsPartition: Bool {
+        guard let stored: RevocationListContents = active?.contents else { return false }
+        return stored.covers(contents) && contents.covers(stored)
     }
 
     /// Whether the holder's CRL was made from the same files.
@@ -114,6 +122,8 @@ extension RevocationListImport.Refusal: CustomStringConvertible {
     package var description: String {
         switch self {
         case .delta(let refusal): refusal.description
+        case .severalPartitions:
+            "the file has several partitions of the CA's CRL, which are not supported; configure the CA to publish one complete CRL"
         case .otherPartition(let scope, let lostCount):
             "this CRL covers only \(scope), and would undo \(AuthorityWords.count(lostCount, "revocation")) of the current CRL. "
                 + "Partitioned CRLs are not supported, so configure the CA to publish one complete CRL. "
