@@ -159,6 +159,33 @@ extension ClusterTests {
             }
         }
 
+        @Test("below feature level 7, apply removes both certificates of a CA, and advises how to remove only one")
+        func pruningBeforeUpgrade() async throws {
+            try await withCluster(["m1"], arguments: ["--hold-feature-level", "true"]) { cluster in
+                let company = try await Company(cluster)
+                let url = "http://127.0.0.1:\(try await FreePorts.take())/missing.crl"
+                try await company.run(
+                    """
+                    cp office.crt first.crt; authority office top -days 900; cp office.crt second.crt
+                    printf 'version: 1\\nauthorities: []\\n' > trust.yaml
+                    """)
+                let addition =
+                    "for name in first second; do credence authority add $name.crt --name $name --restricted; done"
+                for holder in ["first", "second"] {
+                    let changes = [
+                        ("edit \(holder) --crl-url \(url)", "crl_url in the file"),
+                        ("import-crl \(holder) office.crl", "without --prune"),
+                    ]
+                    for (change, advice) in changes {
+                        try await company.run("\(addition); credence authority \(change)")
+                        try await company.run("credence authority remove \(holder)", exitCode: 1, says: advice)
+                        try await company.run(
+                            "credence apply -f trust.yaml --prune --yes --format table", says: "Applied 2 changes")
+                    }
+                }
+            }
+        }
+
         @Test("a restore keeps what was revoked through a CA certificate that the backup lacks")
         func restore() async throws {
             try await withCluster { cluster in

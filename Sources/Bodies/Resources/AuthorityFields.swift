@@ -140,6 +140,8 @@ package struct CRLFields: Fields {
     package let sha256 = Field("sha256", .string)
     package let importedAt = OptionalField("imported_at", .time, "Absent for the CRL of the cluster CA.")
     package let importedBy = OptionalField("imported_by", .string)
+    package let storedWith = OptionalField(
+        "stored_with", .string, "The fingerprint of the CA certificate with which the CRL is stored.")
     package let authority = NullableField(
         "authority", .string, "In the list of all CRLs: the fingerprint of the CA, or null for the cluster CA.",
         mayBeOmitted: true)

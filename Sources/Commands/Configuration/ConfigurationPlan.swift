@@ -13,7 +13,7 @@ struct ConfigurationPlan {
     /// The reasons why the file cannot be applied. One without a line of its own is reported on line 1.
     private var problems: [ConfigurationProblem] = []
     /// Collected separately, because they follow all other changes.
-    private var removals: [PlannedChange] = []
+    private var removals: [ConfigurationEntry] = []
     private let cluster: ClusterConfiguration
     private let prunes: Bool
     private let now: Int64
@@ -32,8 +32,9 @@ struct ConfigurationPlan {
         }
         guard problems.isEmpty else { throw ConfigurationProblems(all: problems) }
         // A replacement exists before the resource that it replaces is removed.
+        let removed: [ConfigurationEntry] = AuthorityRemovalOrder.sorted(removals.reversed())
         for kind in ResourceKind.removalOrder {
-            changes += removals.reversed().filter { $0.entry?.kind == kind }
+            changes += removed.filter { $0.kind == kind }.map(PlannedChange.remove)
         }
     }
 
@@ -153,7 +154,7 @@ struct ConfigurationPlan {
                     "cannot remove \(entry.label) through a member before 0.4.0, because the next run would remove the role's certificates; select an upgraded member with --address"
                 )
             } else {
-                removals.append(.remove(entry))
+                removals.append(entry)
             }
         }
         let orphans: Int = existing.count { $0.unmanagedReason == .ofRemovedRole }

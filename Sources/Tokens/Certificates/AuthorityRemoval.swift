@@ -5,6 +5,11 @@ package import TrustStore
 /// The access that clients would gain if a trusted CA were removed. A CA also restricts access through its conditions,
 /// its CRL and its revocation. Removing the CA must not lift those restrictions.
 package struct AuthorityRemoval: Sendable {
+    package enum ListLoss: Sendable {
+        case list
+        case url
+    }
+
     /// CAs that would accept this CA's clients in its place, with more access or without its CRL.
     package var successors: [String] = []
     /// Trusted CAs that this CA issued, and that would lose the restrictions of the CAs above them.
@@ -17,8 +22,8 @@ package struct AuthorityRemoval: Sendable {
     package var revokedName: String?
     /// Another certificate of the same CA, which takes over the CRL and its URL.
     package var heir: String?
-    /// True if the heir lacks the CRL or its URL, and the cluster's feature level is too low to move them.
-    package var losesList: Bool = false
+    /// What the CA's other certificates lack, if the cluster's feature level is too low to move the CRL and its URL.
+    package var listLoss: ListLoss?
     /// Why the CA's clients are rejected, if the heir would accept them after the removal.
     package var liftedRejection: String?
     /// The CA's name and key. Nil below `Feature.sharedRevocationLists`.
@@ -52,8 +57,8 @@ extension TokenView {
         removal.heir = authorities.siblings(of: fingerprint).first
         if state.supports(.sharedRevocationLists) {
             removal.identity = removed.issuerIdentity
-        } else {
-            removal.losesList = removal.heir != nil && !siblingsHaveList(of: fingerprint)
+        } else if removal.heir != nil {
+            removal.listLoss = listLoss(removing: fingerprint)
         }
         if revocation(ofCertificate: fingerprint) != nil {
             // Members at feature level 1 cannot store a revoked CA name.
@@ -101,16 +106,15 @@ extension TokenView {
         return after.obstacle(forClientsOf: issuer, at: now) == nil ? overdue : nil
     }
 
-    /// Whether the CA's other certificates have a CRL that is as recent as this one's, and a URL if this one has one.
-    private func siblingsHaveList(of fingerprint: String) -> Bool {
+    /// Nil if the CA's other certificates have a CRL that is as recent as this one's, and a URL if this one has one.
+    private func listLoss(removing fingerprint: String) -> AuthorityRemoval.ListLoss? {
         let siblings: [String] = keys.authorities.siblings(of: fingerprint)
         let needsURL: Bool = state.authorities[fingerprint]?.listURL != nil
         let hasURL: Bool = siblings.contains { state.authorities[$0]?.listURL != nil }
-        guard hasURL || !needsURL else { return false }
-        guard let list: RevocationListRecord = state.revocationList(ofAuthority: fingerprint) else { return true }
-        return siblings.compactMap(state.revocationList(ofAuthority:)).contains {
-            $0.contents.supersedes(list.contents)
-        }
+        guard hasURL || !needsURL else { return .url }
+        guard let list: RevocationListRecord = state.revocationList(ofAuthority: fingerprint) else { return nil }
+        let lists: [RevocationListRecord] = siblings.compactMap(state.revocationList(ofAuthority:))
+        return lists.contains { $0.contents.supersedes(list.contents) } ? nil : .list
     }
 
     /// Whether the CAs below this one are restricted or rejected because of it.

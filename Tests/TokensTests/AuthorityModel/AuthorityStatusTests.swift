@@ -147,9 +147,9 @@ struct AuthorityStatusTests {
         let new = try trust(root, by: root, serial: 2)
         cluster.apply(ChangeAuthority(fingerprint: old.fingerprint, listURL: "http://ca.example/"))
         try cluster.importList(root.list(number: 1, validity: start...start + Self.day), of: new)
-        #expect(cluster.view.removal(ofAuthority: old.fingerprint, at: start).losesList)
+        #expect(cluster.view.removal(ofAuthority: old.fingerprint, at: start).listLoss == .url)
         cluster.apply(ChangeAuthority(fingerprint: new.fingerprint, listURL: "http://ca.example/"))
-        #expect(!cluster.view.removal(ofAuthority: old.fingerprint, at: start).losesList)
+        #expect(cluster.view.removal(ofAuthority: old.fingerprint, at: start).listLoss == nil)
     }
 
     @Test("a cached path ends in the same second as one that is built again")

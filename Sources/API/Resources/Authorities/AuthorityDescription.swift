@@ -98,6 +98,7 @@ extension RevocationListRecord {
             $0.sha256 = Hex.encode(contents.hash)
             $0.importedAt = changedAt
             $0.importedBy = createdBy
+            $0.storedWith = authority
             $0.delta = contents.delta?.body
         }
     }

@@ -41,14 +41,16 @@ struct AuthorityRemover {
                 + (fingerprints.count > 1 ? " (and \(fingerprints.count - 1) more)" : "")
         }
         let forceAdvice = "or force the removal with force=true (credence authority remove --force)"
-        if removal.losesList, let heir = removal.heir.flatMap({ state.authorities[$0] }) {
-            let lacksURL: Bool = authority.listURL != nil && heir.listURL == nil
-            let lost: String = lacksURL ? "CRL URL" : "CRL"
-            let command: String =
-                lacksURL ? words.command("edit", heir, "--crl-url URL") : words.command("import-crl", heir, "FILE")
+        if let loss = removal.listLoss, let heir = removal.heir.flatMap({ state.authorities[$0] }) {
+            let lost: String = loss == .url ? "CRL URL" : "CRL"
+            let remedy: String =
+                switch loss {
+                case .url: "\(words.command("edit", heir, "--crl-url URL")) (with apply, set its crl_url in the file)"
+                case .list: "\(words.command("import-crl", heir, "FILE")) (with apply, first add it without --prune)"
+                }
             throw .conflict(
                 "until every member runs version 0.7.0, this CA's \(lost) cannot move to its other certificate, \(words.label(of: heir)). "
-                    + "First run \(command), or finish the upgrade, \(forceAdvice)")
+                    + "First run \(remedy), or finish the upgrade, \(forceAdvice)")
         }
         if let cause: String = removal.liftedRejection {
             throw .conflict(
