@@ -25,6 +25,7 @@ package enum RejectionReason: String, Error, Sendable, CaseIterable {
     case issuerMismatch = "issuer_mismatch"
     case audienceMismatch = "audience_mismatch"
     case insufficientScope = "insufficient_scope"
+    case projectMismatch = "project_mismatch"
     /// It is a trusted issuer's, and none of the rules for that fits its claims.
     case noRuleMet = "no_rule_met"
     case certificateBindingMismatch = "certificate_binding_mismatch"
@@ -45,7 +46,7 @@ extension RejectionReason {
         case .subjectSuspended, .keyDisabled: true
         case .unknownKey, .keyRetired, .algorithmMismatch, .badSignature, .missingClaim, .unknownCertificate, .unknownClient,
             .certificateExpired, .certificateRevoked, .crlOverdue, .tokenRevoked, .subjectRevoked, .issuerMismatch,
-            .audienceMismatch, .insufficientScope, .noRuleMet, .certificateBindingMismatch, .roleChanged:
+            .audienceMismatch, .insufficientScope, .projectMismatch, .noRuleMet, .certificateBindingMismatch, .roleChanged:
             false
         }
     }
@@ -59,7 +60,7 @@ extension RejectionReason {
         case .malformed, .unsupportedAlgorithm, .algorithmMismatch, .badSignature, .missingClaim, .issuerMismatch, .tokenRevoked, .secretRequired, .roleChanged: false
         case .subjectSuspended, .keyDisabled: true
         case .unknownKey, .keyRetired, .expired, .notYetValid, .unknownCertificate, .unknownClient, .certificateExpired, .certificateRevoked, .crlOverdue,
-            .subjectRevoked, .audienceMismatch, .insufficientScope, .noRuleMet, .certificateBindingMismatch, .memberStale, .clockUnsure:
+            .subjectRevoked, .audienceMismatch, .insufficientScope, .projectMismatch, .noRuleMet, .certificateBindingMismatch, .memberStale, .clockUnsure:
             true
         }
     }

@@ -39,7 +39,7 @@ enum TokenFault: Equatable {
     case roleChanged
 
     // Requirements of the caller.
-    case bindingNotMet, audienceNotMeant, scopeNotPermitted
+    case bindingNotMet, audienceNotMeant, scopeNotPermitted, projectNotGranted
     /// The token was created with a restricted certificate, so it grants no scopes.
     case makerRestricted(String)
     /// The token is from a trusted issuer and matches none of its rules.
@@ -71,6 +71,7 @@ extension TokenFault {
         case .bindingNotMet: .certificateBindingMismatch
         case .audienceNotMeant: .audienceMismatch
         case .scopeNotPermitted, .makerRestricted: .insufficientScope
+        case .projectNotGranted: .projectMismatch
         case .noRuleMet: .noRuleMet
         }
     }

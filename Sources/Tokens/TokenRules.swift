@@ -33,8 +33,10 @@ enum TokenRules {
             listener.hear(.role, role(token, in: view)),
             listener.hear(.binding, isBindingMet(token.binding, by: expectation) ? nil : .bindingNotMet),
             listener.hear(.audience, isMeant(token, for: expectation.audience, in: view) ? nil : .audienceNotMeant),
-            listener.hear(.scope, scope(token, in: view, expecting: expectation))
+            listener.hear(.scope, scope(token, in: view, expecting: expectation)),
+            let project: String = expectation.project
         else { return }
+        _ = listener.hear(.project, view.projectAccess(of: token, at: now).includes(project) ? nil : .projectNotGranted)
     }
 
     /// Who issued it, the client that got it, and the tokens that it was made from.

@@ -43,7 +43,7 @@ struct RoutingTests {
 
     @Test("the clear listener knows verification and health, and nothing else", arguments: EndpointTable.all.endpoints)
     func clear(endpoint: Endpoint) {
-        let served: Set = ["/auth/verify", "/auth/envoy/{path}", "/auth/certificate/{header}", "/auth/envoy-certificate/{path}", "/auth/bound/{header}", "/1.0/tokens/verify", "/healthz", "/readyz", "/.well-known/jwks.json"]
+        let served: Set = ["/auth/verify", "/auth/envoy/{path}", "/auth/envoy-project/{path}", "/auth/certificate/{header}", "/auth/envoy-certificate/{path}", "/auth/bound/{header}", "/1.0/tokens/verify", "/healthz", "/readyz", "/.well-known/jwks.json"]
         #expect(endpoint.document.availability.contains(.inPlaintext) == served.contains(endpoint.path.template))
     }
 

@@ -28,7 +28,7 @@ struct CertificateTokenTests {
         }
         let explained = TokenExplainer.explain(token, in: view, now: now, expecting: expectation)
         #expect(explained.reason == reason, "\(what), explained: \(explained.json.encodedString)", sourceLocation: sourceLocation)
-        #expect(explained.steps.map(\.check) == Explanation.Check.allCases.filter { $0 != .freshness }, sourceLocation: sourceLocation)
+        #expect(explained.steps.map(\.check) == Explanation.Check.allCases.filter { $0 != .project && $0 != .freshness }, sourceLocation: sourceLocation)
     }
 
     @Test("every algorithm that fits the certificate's key is accepted, as Incus's own tool writes the token", arguments: algorithms)

@@ -53,6 +53,7 @@ struct OperationHeaders {
         if endpoint.honorsIfMatch { headers.append(.ifMatch) }
         if endpoint.document.streamType != nil { headers.append(.lastEventID) }
         if path == ForwardAuth.envoyPath { headers += [.scope, .audience, .claims, .from] }
+        if path == ForwardAuth.envoyProjectPath { headers += [.project, .scope, .audience, .claims, .from] }
         if path == CertificateAuth.envoyPath { headers += [.clientCert, .project] }
         if takesConditions { headers += [.minIndex, .timeout, .requestID] }
         return headers
@@ -105,7 +106,7 @@ extension OperationHeaders.Header {
         name: "Credence-From", summary: "The same as the parameter from of /auth/verify.")
     fileprivate static let clientCert = Self(name: "Client-Cert", summary: "The client certificate (RFC 9440).")
     fileprivate static let project = Self(
-        name: "Credence-Project", summary: "Project that a restricted certificate must have.")
+        name: "Credence-Project", summary: "Project that the credential must be able to use.")
     fileprivate static let validFor = Self(
         name: "Credence-Valid-For", schema: .integer,
         summary:

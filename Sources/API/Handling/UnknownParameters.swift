@@ -77,6 +77,8 @@ struct UnknownParameters: Sendable {
         case "filter":
             !endpoint.isList || query.isGiven(name, as: "") || endpoint.document.exceptions[.filterExpression] != nil
         case "order": query.isGiven(name, as: "oldest")
+        // A verification would ignore the required project.
+        case "project": !(endpoint.document.body ?? []).contains { $0.name == name }
         default: common.contains(name)
         }
     }

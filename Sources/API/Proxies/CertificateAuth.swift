@@ -37,7 +37,8 @@ struct CertificateAuth {
     func reply(from view: MemberView) throws(Problem) -> Reply {
         let head = request.head
         if head.bytes[head.pathRange].starts(with: Self.envoyPrefix) {
-            return .now(try answer(header: .clientCert, project: try Self.envoyProject(head), view))
+            let project: String? = try ForwardAuth.requirement(.credenceProject, in: head)
+            return .now(try answer(header: .clientCert, project: project, view))
         }
         let header = try ForwardedCertificate.header(namedBy: head, after: Self.prefix)
         let query = head.queryRange == nil ? .none : try QueryParameters(head)
@@ -54,13 +55,6 @@ struct CertificateAuth {
                 return handler.encode(error, for: request, label: label, caller: nil, view: handler.member.view)
             }
         }
-    }
-
-    private static func envoyProject(_ head: HTTPHead) throws(Problem) -> String? {
-        let values = head.values(of: .credenceProject)
-        guard values.count <= 1 else { throw .badRequest("header Credence-Project is given more than once") }
-        guard values.first != "" else { throw .badRequest("header Credence-Project must not be empty") }
-        return values.first
     }
 
     private func answer(header: HTTPField.Name, project: String?, _ view: MemberView) throws(Problem)
@@ -91,7 +85,7 @@ struct CertificateAuth {
         // A stale member may have missed a change to the certificate's type or projects.
         let denial: RejectionReason = verdict.freshness.isFresh ? .insufficientScope : .memberStale
         guard record.type == .client else { throw refusal(denial, certificate, "it may only read metrics") }
-        if let project, !Self.mayUse(project, record) {
+        if let project, !ProjectAccess(record).includes(project) {
             throw refusal(denial, certificate, "it is restricted to other projects")
         }
         // Records the duration of the accepted request in this loop's histogram.
@@ -105,10 +99,6 @@ struct CertificateAuth {
             .appendField(to: &fields)
         if let warning = StalenessWarning(verdict.freshness) { fields += warning.line }
         return OutgoingResponse(status: .ok, preencodedFields: fields)
-    }
-
-    private static func mayUse(_ project: String, _ record: TrustedCertificateRecord) -> Bool {
-        !record.isRestricted || record.projects.contains { $0.utf8.elementsEqual(project.utf8) }
     }
 
     /// Whether this is the certificate of a cluster member. Every member certificate has a URI name, so most clients
@@ -176,5 +166,4 @@ struct CertificateAuth {
 
 extension HTTPField.Name {
     fileprivate static let clientCert = Self("Client-Cert")!
-    fileprivate static let credenceProject = Self("Credence-Project")!
 }

@@ -14,7 +14,7 @@ enum ForwardAuth {
     static let path = "/auth/verify"
     /// All it knows. Anything else is refused: a misspelt `scope` in a proxy's configuration must not
     /// become a check that nobody makes.
-    static let parameters: Set = ["scope", "audience", "claims", "from", "consistency"]
+    static let parameters: Set = ["scope", "audience", "project", "claims", "from", "consistency"]
 
     /// What a request requires of the token, and which claims it wants returned.
     struct Question: Sendable {
@@ -30,6 +30,9 @@ enum ForwardAuth {
 
     static let envoyPath = "/auth/envoy/{path}"
     static let envoyPrefix = Array("/auth/envoy/".utf8)
+    /// Members before 0.7.0 would ignore a project at `envoyPath`. They do not have this route, so they refuse it.
+    static let envoyProjectPath: String = "/auth/envoy-project/{path}"
+    private static let envoyProjectPrefix: [UInt8] = Array("/auth/envoy-project/".utf8)
     /// Common to the routes for tokens and for certificates, after which Envoy appends its client's target.
     static let envoyRoutesPrefix = Array("/auth/envoy".utf8)
 
@@ -38,19 +41,29 @@ enum ForwardAuth {
     }
 
     static func isOfEnvoy(_ head: HTTPHead) -> Bool {
-        head.bytes[head.pathRange].starts(with: envoyPrefix)
+        head.bytes[head.pathRange].starts(with: envoyPrefix) || isOfEnvoyWithProject(head)
+    }
+
+    private static func isOfEnvoyWithProject(_ head: HTTPHead) -> Bool {
+        head.bytes[head.pathRange].starts(with: envoyProjectPrefix)
     }
 
     /// An empty field, or one that came twice, must not become a check that nobody makes.
+    static func requirement(_ name: HTTPField.Name, in head: HTTPHead) throws(Problem) -> String? {
+        guard head.count(of: name) <= 1 else { throw .badRequest("header \(name.rawName) is given more than once") }
+        guard let value = head.value(of: name) else { return nil }
+        guard !value.isEmpty else { throw .badRequest("header \(name.rawName) must not be empty") }
+        return String(value)
+    }
+
     static func question(ofEnvoy head: HTTPHead) throws(Problem) -> Question {
-        func value(_ name: HTTPField.Name) throws(Problem) -> String? {
-            guard head.count(of: name) <= 1 else { throw .badRequest("header \(name.rawName) is given more than once") }
-            guard let value = head.value(of: name) else { return nil }
-            guard !value.isEmpty else { throw .badRequest("header \(name.rawName) must not be empty") }
-            return String(value)
+        func value(_ name: HTTPField.Name) throws(Problem) -> String? { try requirement(name, in: head) }
+        let project: String? = try value(.credenceProject)
+        guard (project != nil) == isOfEnvoyWithProject(head) else {
+            throw .badRequest("to require a project, send the header Credence-Project, and use the path prefix /auth/envoy-project")
         }
         return Question(
-            expectation: Expectation(scope: try value(.credenceScope), audience: try value(.credenceAudience)),
+            expectation: Expectation(scope: try value(.credenceScope), audience: try value(.credenceAudience), project: project),
             claims: try RequestedClaims(try value(.credenceClaims)), places: try CredentialPlaces(try value(.credenceFrom)))
     }
 
@@ -86,7 +99,7 @@ extension APIHandler {
             try query.requireOnly(ForwardAuth.parameters)
             let conditions = try Conditions(head, query)
             let question = ForwardAuth.Question(
-                expectation: Expectation(scope: try query.value("scope"), audience: try query.value("audience")),
+                expectation: Expectation(scope: try query.value("scope"), audience: try query.value("audience"), project: try query.value("project")),
                 claims: try RequestedClaims(try query.value("claims")), places: try CredentialPlaces(try query.value("from")))
             if conditions.areMet(by: view) { return .now(try vouch(request, question, view, label)) }
             // Waiting is for those who hold something that looks like a token, and not at will: who
@@ -124,7 +137,8 @@ extension APIHandler {
             vouched.addAlone(judgedAt - request.requestStart)
             var fields = commonFields(view, label: label, freshness)
             ForwardAuth.appendFields(accepted, to: &fields)
-            CallerDetails.appendFields(accepted, in: view.tokens, claims: question.claims, to: &fields)
+            let projects: ProjectAccess = view.tokens.projectAccess(of: accepted, at: member.time.roughSeconds)
+            CallerDetails.appendFields(accepted, projects: projects, claims: question.claims, to: &fields)
             Validity(of: accepted, freshness, in: view, time: member.time, judgedAt: judgedAt).appendField(to: &fields)
             if let warning = StalenessWarning(freshness) { fields += warning.line }
             return OutgoingResponse(status: .ok, preencodedFields: fields)
@@ -161,14 +175,14 @@ extension APIHandler {
             problem = Problem(ofMember: reason)
         case .insufficientScope:
             problem = .notAuthorized(.insufficientScope(needed: expectation.scope ?? ""), message: reason.rawValue)
-        case .audienceMismatch:
+        case .audienceMismatch, .projectMismatch:
             problem = .notAuthorized(.forbidden(why: reason.rawValue), message: reason.rawValue)
         default:
             problem = .notAuthorized(
                 .invalidToken(hint: reason.isDisclosable ? reason.rawValue : nil), message: reason.disclosed)
         }
         problem.detail = reason.rawValue
-        let isForbidden = reason == .insufficientScope || reason == .audienceMismatch
+        let isForbidden = reason == .insufficientScope || reason == .audienceMismatch || reason == .projectMismatch
         problem.fields[.credenceReason] = isForbidden ? reason.rawValue : reason.disclosed
         return problem
     }

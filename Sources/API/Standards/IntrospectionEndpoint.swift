@@ -34,6 +34,11 @@ struct IntrospectionEndpoint {
         let text: String = try form.required(\OAuthRevocationRequestFields.token)
         let claims: RequestedClaims? = try RequestedClaims(try form.value(\IntrospectionRequestFields.claims))
         let isBounded: Bool = try asksForBound()
+        // RFC 7662 has no requirements, and earlier members ignore unknown parameters here.
+        guard !exchange.query.isGiven("project"), form.values("project").isEmpty else {
+            throw .badRequest(
+                "introspection cannot require a project; check projects in the response, or use /auth/verify")
+        }
         // Only the caller has seen the client's certificate, so it must compare that with `cnf` (RFC 8705 §3.2).
         var expectation = Expectation()
         expectation.isBindingAsked = false
@@ -90,7 +95,7 @@ struct IntrospectionEndpoint {
         body.iat = token.issuedAt
         body.nbf = token.notBeforeAt
         body.aud = token.claims["aud"]
-        body.projects = CallerDetails.projects(of: token, in: exchange.view.tokens).unlessEmpty
+        body.projects = exchange.projects(of: token)
         body.claims = claims?.values(in: token).objectValue
         body.cnf = token.claims["cnf"]
         return body

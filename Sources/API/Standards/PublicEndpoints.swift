@@ -56,6 +56,7 @@ enum PublicEndpoints {
     private static let tokenChecks: [Endpoint] =
         ForwardAuth.methods.map { verification($0, at: ForwardAuth.path, verifying) }
         + ForwardAuth.methods.map { verification($0, at: ForwardAuth.envoyPath, verifyingForEnvoy) }
+        + ForwardAuth.methods.map { verification($0, at: ForwardAuth.envoyProjectPath, verifyingProjectForEnvoy) }
 
     private static let certificateChecks: [Endpoint] = ForwardAuth.methods.flatMap { method in
         [
@@ -82,6 +83,7 @@ enum PublicEndpoints {
         query: [
             EndpointDocument.Parameter(name: "scope", summary: "Required scopes, separated by spaces."),
             EndpointDocument.Parameter(name: "audience", summary: "Required audience (aud)."),
+            EndpointDocument.Parameter(name: "project", summary: TokenCheckFields.projectSummary),
             EndpointDocument.Parameter(
                 name: "from",
                 summary:
@@ -99,6 +101,11 @@ enum PublicEndpoints {
         id: "envoyAuth", tag: .verification, access: .open, availability: .inPlaintext, result: .noJSON,
         summary:
             "Verify the bearer token for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Scope and Credence-Audience headers set the required scopes and audience, and Credence-Claims names the claims to return",
+        statuses: [200, 401, 403, 503])
+
+    private static let verifyingProjectForEnvoy = EndpointDocument(
+        id: "envoyProjectAuth", tag: .verification, access: .open, availability: .inPlaintext, result: .noJSON,
+        summary: "Verify the bearer token as /auth/envoy does, and require the project in the Credence-Project header",
         statuses: [200, 401, 403, 503])
 
     private static let checkingCertificate = EndpointDocument(

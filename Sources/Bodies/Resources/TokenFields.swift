@@ -81,9 +81,13 @@ package struct IssuedTokenFields: Fields {
 
 /// The request to verify or explain a token.
 package struct TokenCheckFields: Fields {
+    package static let projectSummary: String =
+        "Required project. The token must have it, or come from an unrestricted certificate."
+
     package let token = Field("token", .string(max: RequestLimits.tokenBytesMax), "The token to check.")
     package let scope = OptionalField("scope", .string(min: 1), "Required scopes, separated by spaces.")
     package let audience = OptionalField("audience", .string(min: 1), "Required audience (aud).")
+    package let project = OptionalField("project", .string(min: 1), Self.projectSummary)
 
     package init() {}
 }

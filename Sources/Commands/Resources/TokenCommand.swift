@@ -10,6 +10,8 @@ struct TokenCommand: Noun {
     static let configuration = CommandConfiguration(
         commandName: "token", abstract: "Create, verify and revoke tokens and API keys.",
         subcommands: [Create.self, Verify.self, Explain.self, List.self, Show.self, Revoke.self, Edit.self, Rotate.self, APIKeyImportCommand.self, APIKeyExportCommand.self, TokenRenewCommand.self])
+
+    private static var projectHelp: ArgumentHelp { "Project that the token must have, unless it comes from an unrestricted certificate." }
 }
 
 extension TokenCommand {
@@ -113,6 +115,7 @@ extension TokenCommand {
         @Argument(help: "The token, or - to read it from standard input.") var token: String
         @Option(help: "Scope that the token must have. Can be repeated.") var scope: [String] = []
         @Option(help: "Audience (aud) that the token must have.") var audience: String?
+        @Option(help: TokenCommand.projectHelp) var project: String?
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
@@ -120,6 +123,7 @@ extension TokenCommand {
             body.token = try TokenArgument.read(token)
             if !scope.isEmpty { body.scope = scope.joined(separator: " ") }
             body.audience = audience
+            body.project = project
             let verdict = try await connection.remote().post("/1.0/tokens/verify", body.object).decoded(as: TokenVerificationFields.self)
             connection.format.show(verdict.json)
             try Verdict.requireDecided(verdict.reason)
@@ -144,6 +148,7 @@ extension TokenCommand {
         @Argument(help: ArgumentHelp(StoredTokenArgument.help)) var token: String
         @Option(help: "Scope that the token must have. Can be repeated.") var scope: [String] = []
         @Option(help: "Audience (aud) that the token must have.") var audience: String?
+        @Option(help: TokenCommand.projectHelp) var project: String?
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
@@ -151,6 +156,7 @@ extension TokenCommand {
             body.token = try TokenArgument.readAsGiven(token)
             if !scope.isEmpty { body.scope = scope.joined(separator: " ") }
             body.audience = audience
+            body.project = project
             let remote: Remote = try connection.remote()
             var request = Body<TokenExplanationRequestFields> { $0.check = body }
             if !PastedToken.isWhole(in: body.token), try await remote.olderVersion(than: 5) == nil { request.acceptID = true }

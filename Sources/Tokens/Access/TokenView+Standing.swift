@@ -57,7 +57,7 @@ extension TokenView {
             return state.roles[roleID] == nil
         case .expired, .certificateNotValid, .early, .datedAhead, .subjectSuspended, .keyDisabled:
             return false
-        case .bindingNotMet, .audienceNotMeant, .scopeNotPermitted, .makerRestricted, .noRuleMet:
+        case .bindingNotMet, .audienceNotMeant, .scopeNotPermitted, .projectNotGranted, .makerRestricted, .noRuleMet:
             return false
         }
     }

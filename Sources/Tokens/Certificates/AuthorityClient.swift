@@ -46,9 +46,7 @@ package final class AuthorityClient: Sendable {
     /// The reason to reject a token of this client that has these scopes, or nil if there is none.
     func refusal(of scopes: ScopeSet, in view: TokenView, at now: Int64) -> RejectionReason? {
         do throws(RejectionReason) {
-            // The result describes the certificate as if it had a trust store entry.
-            let record = try CertificateVerifier.vouched(
-                certificate, by: try path(in: view.keys.authorities, at: now), in: view, at: now)
+            let record: TrustedCertificateRecord = try record(in: view, at: now)
             guard record.type == .client else { return .unknownCertificate }
             // A restricted certificate grants no scopes.
             let exceedsCertificate = record.isRestricted && isOwnGrant && !scopes.names.isEmpty
@@ -56,6 +54,12 @@ package final class AuthorityClient: Sendable {
         } catch {
             return error
         }
+    }
+
+    /// Describes the certificate as if it had a trust store entry. Throws if it is rejected.
+    func record(in view: TokenView, at now: Int64) throws(RejectionReason) -> TrustedCertificateRecord {
+        let paths: ClientPaths = try path(in: view.keys.authorities, at: now)
+        return try CertificateVerifier.vouched(certificate, by: paths, in: view, at: now)
     }
 
     private func path(in set: AuthoritySet, at now: Int64) throws(RejectionReason) -> ClientPaths {

@@ -4,7 +4,10 @@ package import JOSE
 /// the token's signature, so it may be shown and logged.
 package struct Explanation: Sendable, Equatable {
     package enum Check: String, Sendable, CaseIterable {
-        case size, form, header, algorithm, key, signature, claims, issuer, times, revocation, role, binding, audience, scope, freshness
+        case size, form, header, algorithm, key, signature, claims, issuer, times, revocation, role, binding, audience, scope, project, freshness
+
+        /// `project` is added only if one is required, and `freshness` only by a member.
+        static let ofEveryToken: [Check] = allCases.filter { $0 != .project && $0 != .freshness }
     }
 
     package enum Outcome: String, Sendable { case pass, fail, skipped }

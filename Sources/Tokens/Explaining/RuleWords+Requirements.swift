@@ -3,7 +3,7 @@ internal import JOSE
 internal import Notation
 internal import TrustStore
 
-/// The `binding`, `audience` and `scope` steps: whether the token meets the caller's requirements.
+/// The `binding`, `audience`, `scope` and `project` steps: whether the token meets the caller's requirements.
 extension RuleWords {
     mutating func tellBinding(_ fault: TokenFault?) {
         switch token.binding {
@@ -57,12 +57,32 @@ extension RuleWords {
         }
         let detail = "required scope \(QuotedText.quoted(required)); the token has \(names)"
         guard let fault else { return walk.pass(.scope, detail) }
+        fail(.scope, fault, detail, hint: hint(forMissingScope: required))
+    }
+
+    private func hint(forMissingScope required: String) -> String? {
         // The ladder consists of the standard scopes: read, write, sign and admin.
-        let isAdminWithoutCustomScope = !ScopeSet.ladder.contains(required) && token.scopes.permits("admin")
-        fail(
-            .scope, fault, detail,
-            hint: isAdminWithoutCustomScope
-                ? "the admin scope does not include custom scopes; the token must list them explicitly" : nil)
+        guard !ScopeSet.ladder.contains(required) else { return nil }
+        if token.method == .certificate {
+            return "a JWT that a certificate signed has no custom scopes, whatever it claims; require a project instead"
+        }
+        guard token.scopes.permits("admin") else { return nil }
+        return "the admin scope does not include custom scopes; the token must list them explicitly"
+    }
+
+    mutating func tellProject(_ fault: TokenFault?) {
+        let required: String = "required project \(ExplainerWalk.shown(walk.expectation.project))"
+        let detail: String =
+            switch view.projectAccess(of: token, at: walk.now) {
+            case .all: "\(required); the token comes from an unrestricted certificate"
+            case .only(let names): "\(required); the token has \(ExplainerWalk.list(names))"
+            }
+        guard let fault else { return walk.pass(.project, detail) }
+        let hint: String =
+            token.method == .certificate
+            ? "to change the certificate's projects, run `credence trust edit \(token.subject.prefix(12)) --project PROJECTS`"
+            : "a token gets its projects from its client's certificate or from an issuer's rule; for other tokens, require a scope"
+        fail(.project, fault, detail, hint: hint)
     }
 
     // MARK: - Rules of trusted issuers

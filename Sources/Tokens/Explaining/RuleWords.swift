@@ -19,6 +19,7 @@ struct RuleWords: CheckListener {
         case .binding: tellBinding(fault)
         case .audience: tellAudience(fault)
         case .scope: tellScope(fault)
+        case .project: tellProject(fault)
         case .size, .form, .header, .algorithm, .key, .signature, .claims, .freshness: break
         }
         return true

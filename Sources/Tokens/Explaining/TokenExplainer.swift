@@ -90,8 +90,7 @@ struct ExplainerWalk {
     }
 
     private mutating func skipRest() {
-        // Freshness is the member's to add.
-        for check in Explanation.Check.allCases where check != .freshness && !explanation.steps.contains(where: { $0.check == check }) {
+        for check in Explanation.Check.ofEveryToken where !explanation.steps.contains(where: { $0.check == check }) {
             skip(check, "an earlier check failed")
         }
     }

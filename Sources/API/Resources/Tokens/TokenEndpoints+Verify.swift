@@ -8,7 +8,7 @@ import Raft
 import Tokens
 
 extension Body<TokenCheckFields> {
-    var expectation: Expectation { Expectation(scope: self.scope, audience: self.audience) }
+    var expectation: Expectation { Expectation(scope: self.scope, audience: self.audience, project: self.project) }
 }
 
 extension TokenEndpoints {
@@ -24,12 +24,12 @@ extension TokenEndpoints {
         switch verdict {
         case .accepted(let token):
             answer.valid = true
-            describe(token, in: &answer)
+            describe(token, in: &answer, exchange)
         case .rejected(let reason, let token):
             let isTold = exchange.caller.holds(.read)
             (answer.valid, answer.reason) = (false, isTold ? reason.rawValue : reason.disclosed)
             // What a refused token says of itself is of use to an operator; strangers can read it anyway.
-            if isTold, let token { describe(token, in: &answer) }
+            if isTold, let token { describe(token, in: &answer, exchange) }
         }
         answer.index = Int64(clamping: exchange.view.index.rawValue)
         let freshness = exchange.member.freshness(of: exchange.view)
@@ -41,14 +41,14 @@ extension TokenEndpoints {
         return Answer.sync(answer.json).with(.warning, warning.value).valid(for: validity)
     }
 
-    private static func describe(_ token: VerifiedToken, in answer: inout Body<TokenVerificationFields>) {
+    private static func describe(_ token: VerifiedToken, in answer: inout Body<TokenVerificationFields>, _ exchange: Exchange) {
         answer.method = token.method.rawValue
         answer.subject = token.subject
         answer.scopes = token.scopes.names
         answer.claims = token.claims
         answer.tokenID = token.tokenID
         answer.keyID = token.keyID
-        answer.projects = token.projects.unlessEmpty
+        answer.projects = exchange.projects(of: token)
         answer.expiresAt = token.expiresAt
     }
 }
