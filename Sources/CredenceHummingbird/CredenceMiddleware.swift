@@ -6,7 +6,7 @@
 
     /// Admits only requests with a valid bearer token, and stores the caller in the request context.
     ///
-    /// It responds with 401 to a missing or invalid token, with 403 to a wrong audience or a missing scope, and with
+    /// It responds with 401 to a missing or invalid token, with 403 to a missing audience, scope or project, and with
     /// 503 if no member can decide. Like all Hummingbird middleware, it protects only the routes that are added after it.
     ///
     /// A response without a known length is a stream. The middleware aborts it when the token stops being valid.
@@ -20,6 +20,7 @@
     public struct CredenceMiddleware<Context: CredenceRequestContext>: RouterMiddleware {
         private let verifier: any CredenceVerifying
         private let audience: String?
+        private let project: String?
         private let scopes: [String]
         private let claims: [String]
 
@@ -38,14 +39,31 @@
         public init(
             _ verifier: any CredenceVerifying, audience: String?, scopes: [String] = [], claims: [String] = []
         ) {
+            self.init(verifier: verifier, audience: audience, project: nil, scopes: scopes, claims: claims)
+        }
+
+        /// Creates a middleware that also requires a project. A token must have it, or come from an unrestricted
+        /// certificate.
+        public init(
+            _ verifier: any CredenceVerifying, audience: String?, project: String, scopes: [String] = [],
+            claims: [String] = []
+        ) {
+            self.init(verifier: verifier, audience: audience, project: project, scopes: scopes, claims: claims)
+        }
+
+        private init(
+            verifier: any CredenceVerifying, audience: String?, project: String?, scopes: [String], claims: [String]
+        ) {
             do {
-                try CredenceClient.checkRequirements(audience: audience, scopes: scopes, claims: claims)
+                try CredenceClient.checkRequirements(
+                    audience: audience, project: project, scopes: scopes, claims: claims)
             } catch {
                 // The initializer cannot throw, and no request could ever succeed.
                 fatalError("CredenceMiddleware is misconfigured: \(error)")
             }
             self.verifier = verifier
             self.audience = audience
+            self.project = project
             self.scopes = scopes
             self.claims = claims
         }
@@ -74,12 +92,10 @@
 
         /// An error from a body closes the connection, so the client can tell that the response is incomplete.
         private func watching(_ body: ResponseBody, token: String, logger: Logger) -> ResponseBody {
-            ResponseBody { [verifier, audience, scopes] writer in
+            ResponseBody { writer in
                 let writer = CancellableWriter(writer)
                 do {
-                    try await verifier.whileValid(token, audience: audience, scopes: scopes, claims: []) { _ in
-                        try await body.write(writer)
-                    }
+                    try await whileValid(token) { _ in try await body.write(writer) }
                 } catch let rejection as CredenceClient.Rejection {
                     logger.info(
                         "aborted a stream whose token was rejected", metadata: ["reason": "\(rejection.reason)"])
@@ -91,9 +107,22 @@
             }
         }
 
+        private func whileValid(
+            _ token: String, _ body: @escaping @Sendable (CredenceClient.Caller) async throws -> Void
+        ) async throws {
+            guard let project else {
+                return try await verifier.whileValid(token, audience: audience, scopes: scopes, claims: [], body)
+            }
+            try await verifier.whileValid(token, audience: audience, project: project, scopes: scopes, claims: [], body)
+        }
+
         private func verify(_ token: String, logger: Logger) async throws -> CredenceClient.Verification {
             do {
-                return try await verifier.verify(token, audience: audience, scopes: scopes, claims: claims)
+                guard let project else {
+                    return try await verifier.verify(token, audience: audience, scopes: scopes, claims: claims)
+                }
+                return try await verifier.verify(
+                    token, audience: audience, project: project, scopes: scopes, claims: claims)
             } catch let error as CredenceError {
                 logger.warning("cannot verify a bearer token", metadata: ["error": "\(error)"])
                 guard error.code == .unavailable else { throw HTTPError(.internalServerError) }

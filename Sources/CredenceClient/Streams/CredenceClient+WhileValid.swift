@@ -13,7 +13,21 @@ extension CredenceClient {
         _ token: String, audience: String?, scopes: [String] = [], claims: [String] = [],
         _ body: @escaping @Sendable (Caller) async throws -> Value
     ) async throws -> Value {
-        let query = try VerificationQuery(token, audience: audience, scopes: scopes, claims: claims)
+        try await watch(VerificationQuery(token, audience: audience, scopes: scopes, claims: claims), body)
+    }
+
+    /// The same as ``whileValid(_:audience:scopes:claims:_:)``, but the token must also be able to use a project.
+    public func whileValid<Value: Sendable>(
+        _ token: String, audience: String?, project: String, scopes: [String] = [], claims: [String] = [],
+        _ body: @escaping @Sendable (Caller) async throws -> Value
+    ) async throws -> Value {
+        let query = try VerificationQuery(token, audience: audience, project: project, scopes: scopes, claims: claims)
+        return try await watch(query, body)
+    }
+
+    private func watch<Value: Sendable>(
+        _ query: VerificationQuery, _ body: @escaping @Sendable (Caller) async throws -> Value
+    ) async throws -> Value {
         let check: StreamWatcher.Check = { try await self.decide(query, validBeyond: $0, deadline: $1) }
         return try await watcher.run(query, check: check, body)
     }

@@ -18,7 +18,19 @@ extension CredenceClient {
     public func verify(
         _ token: String, audience: String?, scopes: [String] = [], claims: [String] = []
     ) async throws -> Verification {
-        let query = try VerificationQuery(token, audience: audience, scopes: scopes, claims: claims)
+        try await verify(VerificationQuery(token, audience: audience, scopes: scopes, claims: claims))
+    }
+
+    /// The same as ``verify(_:audience:scopes:claims:)``, but the token must also be able to use a project.
+    ///
+    /// It must have that project, or come from an unrestricted certificate. A member before 0.7.0 cannot decide.
+    public func verify(
+        _ token: String, audience: String?, project: String, scopes: [String] = [], claims: [String] = []
+    ) async throws -> Verification {
+        try await verify(VerificationQuery(token, audience: audience, project: project, scopes: scopes, claims: claims))
+    }
+
+    private func verify(_ query: VerificationQuery) async throws -> Verification {
         guard let cache else { return try await decide(query).verification }
         // A change that ends during the request must invalidate the result too, so the count is read first.
         let changeCount: UInt64 = failover.changeCount
@@ -56,6 +68,14 @@ extension CredenceClient {
         return try await verify(token, audience: audience, scopes: scopes, claims: claims)
     }
 
+    /// The same as ``verify(headers:audience:scopes:claims:)``, but the token must also be able to use a project.
+    public func verify(
+        headers: HTTPFields, audience: String?, project: String, scopes: [String] = [], claims: [String] = []
+    ) async throws -> Verification {
+        guard let token = Self.bearerToken(in: headers) else { return .rejected(Rejection(.malformed)) }
+        return try await verify(token, audience: audience, project: project, scopes: scopes, claims: claims)
+    }
+
     /// Returns an empty string if there is no bearer token, and nil if there are several `Authorization` headers.
     package static func bearerToken(in headers: HTTPFields) -> String? {
         let values: [String] = headers[values: .authorization]
@@ -68,7 +88,9 @@ extension CredenceClient {
     }
 
     /// Throws the error that every verification with these requirements would throw.
-    package static func checkRequirements(audience: String?, scopes: [String], claims: [String]) throws {
-        _ = try VerificationQuery("", audience: audience, scopes: scopes, claims: claims)
+    package static func checkRequirements(audience: String?, project: String?, scopes: [String], claims: [String])
+        throws
+    {
+        _ = try VerificationQuery("", audience: audience, project: project, scopes: scopes, claims: claims)
     }
 }

@@ -11,9 +11,9 @@ extension CredenceClient {
     ///
     /// This enumeration will never have other cases, so you can switch over it without a default.
     public enum Verification: Sendable, Hashable {
-        /// The token is valid, and has the required audience and scopes.
+        /// The token is valid, and has the required audience, scopes and project.
         case accepted(Caller)
-        /// The token is invalid, or lacks the required audience or a required scope.
+        /// The token is invalid, or lacks the required audience, scope or project.
         case rejected(Rejection)
     }
 
@@ -50,19 +50,21 @@ extension CredenceClient {
             public static let audienceMismatch = Reason(rawValue: "audience_mismatch")
             /// The token lacks a required scope.
             public static let insufficientScope = Reason(rawValue: "insufficient_scope")
+            /// The token cannot use the required project.
+            public static let projectMismatch = Reason(rawValue: "project_mismatch")
         }
 
         /// The cause of the rejection.
         public let reason: Reason
 
-        /// The status for the service's response: 403 for a wrong audience or a missing scope, and otherwise 401.
+        /// The status for the service's response: 403 for a missing audience, scope or project, and otherwise 401.
         public let status: HTTPResponse.Status
 
         private let requiredScopes: [String]
 
         /// Creates a rejection, for example in an application's own test double.
         public init(_ reason: Reason, requiredScopes: [String] = []) {
-            let isForbidden: Bool = [.audienceMismatch, .insufficientScope].contains(reason)
+            let isForbidden: Bool = [.audienceMismatch, .insufficientScope, .projectMismatch].contains(reason)
             self.init(reason, status: isForbidden ? .forbidden : .unauthorized, requiredScopes: requiredScopes)
         }
 

@@ -8,14 +8,15 @@ struct VerificationQuery: Sendable, Hashable {
     /// The path and the query. It is ASCII, so names that differ only in Unicode normalization are not equal.
     private let target: String
 
-    init(_ token: String, audience: String?, scopes: [String], claims: [String]) throws {
+    init(_ token: String, audience: String?, project: String? = nil, scopes: [String], claims: [String]) throws {
         guard audience != "" else { throw CredenceError(.invalidRequest, "the audience must not be empty") }
+        guard project != "" else { throw CredenceError(.invalidRequest, "the project must not be empty") }
         guard claims.count <= CredenceClient.claimsMax else {
             throw CredenceError(.invalidRequest, "at most \(CredenceClient.claimsMax) claims can be requested")
         }
         // `exp` is always requested, because `Caller.expiresAt` is read from it.
         let query: [(name: String, value: String?)] = [
-            ("audience", audience), ("scope", try MemberRequest.list(scopes, of: "scopes")),
+            ("audience", audience), ("project", project), ("scope", try MemberRequest.list(scopes, of: "scopes")),
             ("claims", try MemberRequest.list(["exp"] + claims, of: "claims")),
         ]
         self.token = Secret(token)
