@@ -9,7 +9,7 @@ import TrustStore
 struct TokenCommand: Noun {
     static let configuration = CommandConfiguration(
         commandName: "token", abstract: "Create, verify and revoke tokens and API keys.",
-        subcommands: [Create.self, Verify.self, Explain.self, List.self, Show.self, Revoke.self, Edit.self, Rotate.self, APIKeyImportCommand.self, APIKeyExportCommand.self, TokenRenewCommand.self])
+        subcommands: [Create.self, TokenSignCommand.self, Verify.self, Explain.self, List.self, Show.self, Revoke.self, Edit.self, Rotate.self, APIKeyImportCommand.self, APIKeyExportCommand.self, TokenRenewCommand.self])
 
     private static var projectHelp: ArgumentHelp { "Project that the token must have, unless it comes from an unrestricted certificate." }
 }
