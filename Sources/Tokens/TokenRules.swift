@@ -195,7 +195,7 @@ enum TokenRules {
 
     /// A client that signs a token for the cluster may know it by the address that it calls, and not by its issuer's name; a trusted
     /// issuer knows it by one of the audiences that were agreed on, which all its tokens must name.
-    private static func isMeant(_ token: VerifiedToken, for audience: Expectation.Audience, in view: TokenView) -> Bool {
+    static func isMeant(_ token: VerifiedToken, for audience: Expectation.Audience, in view: TokenView) -> Bool {
         if let foreign = token.foreign, !foreign.isMeant { return false }
         let audiences = token.audiences
         func names(_ wanted: String) -> Bool {

@@ -58,7 +58,7 @@ enum Caller: Sendable {
     /// True for a token that the setting `api_audience=required` keeps out of the API. A token that a client signed
     /// with its certificate's key was made for the API, and needs no audience.
     var lacksAudience: Bool {
-        if case .token(let token) = self { token.audiences == nil } else { false }
+        if case .token(let token) = self { token.lacksAudience } else { false }
     }
 
     /// Administers nothing, and may look at what concerns it.

@@ -46,8 +46,7 @@ extension CredentialChecker {
     /// Under `/1.0`, a rejected token leaves the certificate in effect, as in Incus. Elsewhere, the rejection is final.
     private func caller(with token: [UInt8], of request: IncomingRequest, to endpoint: borrowing Endpoint) -> Caller {
         var expectation = Expectation(clientCertificateThumbprint: request.connection.clientCertificate?.fingerprint)
-        // A token for another service does not authenticate its holder here.
-        if let issuer: String = view.state.cluster?.issuer { expectation.audience = .namedIfAny(issuer) }
+        expectation.audience = view.apiAudience
 
         switch verdict(on: token, expecting: expectation) {
         // A token that a client signed with its certificate's key authenticates the caller as that certificate.
@@ -57,10 +56,7 @@ extension CredentialChecker {
             }
             return .certificate(record, token: accepted)
         case .accepted(let accepted):
-            let caller = Caller.token(accepted)
-            guard caller.lacksAudience, view.state.settings.apiAudience == ClusterSettings.audienceRequired else {
-                return caller
-            }
+            guard view.lacksRequiredAPIAudience(accepted) else { return .token(accepted) }
             if endpoint.isUnderAPI, let fallback = certificateCaller(of: request, to: endpoint) { return fallback }
             return .untrusted(refused: .audienceMismatch)
         case .rejected(let reason, _):

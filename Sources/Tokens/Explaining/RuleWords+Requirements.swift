@@ -35,7 +35,8 @@ extension RuleWords {
                     : "request a token with that audience from the issuer")
         }
         switch walk.expectation.audience {
-        case .unasked: walk.skip(.audience, "no audience is required; the token has \(names)")
+        case .unasked:
+            walk.skip(.audience, "no audience is required; the token has \(names)", hint: view.apiRejection(of: token))
         case .named(let wanted), .namedIfAny(let wanted):
             let detail = "required audience \(QuotedText.quoted(wanted)); the token has \(names)"
             if let fault { fail(.audience, fault, detail) } else { walk.pass(.audience, detail) }

@@ -73,8 +73,8 @@ struct ExplainerWalk {
         if explanation.reason == nil { explanation.reason = reason }
     }
 
-    mutating func skip(_ check: Explanation.Check, _ detail: String) {
-        add(check, .skipped, detail, nil)
+    mutating func skip(_ check: Explanation.Check, _ detail: String, hint: String? = nil) {
+        add(check, .skipped, detail, hint)
     }
 
     private mutating func add(
