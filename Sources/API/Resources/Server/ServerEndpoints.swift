@@ -56,7 +56,7 @@ enum ServerEndpoints {
     private static func describe(_ exchange: Exchange, _ config: JSON) async throws(Problem) -> Body<ServerFields> {
         let isTrusted = exchange.caller.isTrusted
         var server = Body<ServerFields>()
-        server.apiExtensions = isTrusted ? extensions : ["explicit_trust_token"]
+        server.apiExtensions = isTrusted ? extensions : ["auth_tls_jwt", "explicit_trust_token"]
         (server.apiStatus, server.apiVersion) = ("stable", "1.0")
         server.auth = isTrusted ? "trusted" : "untrusted"
         (server.isPublic, server.authMethods, server.config) = (false, ["tls"], config.objectValue ?? [:])
