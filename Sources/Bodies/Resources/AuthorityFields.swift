@@ -36,6 +36,7 @@ package struct AuthorityFields: Fields {
     package let problems = OptionalField(
         "problems", .objects(AuthorityProblemFields.self), "The most important one comes first.")
     package let crlCA = AuthorityChangeFields.crlCA
+    package let details = Included<CertificateDetailFields>()
     package let impact = Included<AuthorityImpactFields>()
 
     package init() {}

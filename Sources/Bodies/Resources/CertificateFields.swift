@@ -38,6 +38,20 @@ package struct CertificateFields: Fields {
         "Members accept the certificate only while it is active. Absent for the certificate of a member.")
     package let statusDetail = OptionalField(
         "status_detail", .string, "The cause, if a CRL or the lack of one rejects the certificate.")
+    package let details = Included<CertificateDetailFields>()
+    package let expiresAt = OptionalField("expires_at", .time, CertificateDetailFields.omission)
+
+    package init() {}
+}
+
+/// What a certificate says about itself.
+package struct CertificateDetailFields: Fields {
+    static let omission: String = "The list of trusted certificates omits it."
+
+    package let subject = OptionalField("subject", .string, "The subject (RFC 2253). \(Self.omission)")
+    package let issuer = OptionalField("issuer", .string, "The issuer (RFC 2253). \(Self.omission)")
+    package let serial = OptionalField("serial", .string, "The serial number in hexadecimal. \(Self.omission)")
+    package let notBefore = OptionalField("not_before", .time, Self.omission)
 
     package init() {}
 }

@@ -128,7 +128,7 @@ extension AuthorityCommand {
 
         func perform() async throws(CommandFailure) {
             let remote = try connection.remote()
-            connection.format.show(try await remote.get(try await AuthorityArgument.target(fingerprint, remote)))
+            CertificateText.show(try await remote.get(try await AuthorityArgument.target(fingerprint, remote)), connection.format)
         }
     }
 

@@ -100,7 +100,8 @@ extension TrustCommand {
 
         func perform() async throws(CommandFailure) {
             let remote = try connection.remote()
-            connection.format.show(try await remote.get(try await TrustCommand.target(fingerprint, remote)))
+            let entry: JSON = try await remote.get(try await TrustCommand.target(fingerprint, remote))
+            CertificateText.show(entry, connection.format)
         }
     }
 

@@ -1,3 +1,4 @@
+package import Crypto
 internal import HashTreeCollections
 package import TrustStore
 
@@ -39,10 +40,15 @@ extension TokenView {
         keys.authorities.identity(of: fingerprint).flatMap(currentList(ofIssuer:))
     }
 
-    func isListed(_ link: AuthoritySet.Link) -> Bool {
-        if link.onlyRevokes, !state.supports(.sharedRevocationLists) { return false }
+    /// The parsed certificate of a trusted CA.
+    package func certificate(ofAuthority fingerprint: String) -> Certificate? { keys.authorities.certificate(fingerprint) }
+
+    func isListed(_ link: AuthoritySet.Link) -> Bool { list(revoking: link) != nil }
+
+    func list(revoking link: AuthoritySet.Link) -> RevocationListRecord? {
+        if link.onlyRevokes, !state.supports(.sharedRevocationLists) { return nil }
         let fingerprints: [String] = keys.authorities.fingerprints(ofIssuer: link.issuer)
-        return state.revocationLists.values.contains { list in
+        return state.revocationLists.values.first { list in
             guard list.isInForce, list.retainedFor == link.issuer || fingerprints.contains(list.authority) else { return false }
             return state.serials(of: list).contains(link.serial)
         }

@@ -13,6 +13,7 @@ import TrustStore
 /// An authority as programs see it, with the CRL held of it.
 struct AuthorityDescription {
     let status: AuthorityStatus
+    let certificate: Certificate?
     /// The member asked, and what it knows of its own attempts to fetch the CRL.
     let member: String
     let attempt: RevocationListAttempt?
@@ -44,6 +45,7 @@ struct AuthorityDescription {
             $0.siblings = status.siblings
             $0.problems = status.problems.map(\.body)
             $0.crlCA = record.listServerAuthorities?.map { PEM.encode(label: "CERTIFICATE", $0) }.joined()
+            if let certificate { $0.details = Body(describing: certificate) }
         }.json
     }
 
@@ -129,7 +131,7 @@ struct AuthorityLookup {
         let member: Member = exchange.member
         let status = AuthorityStatus(of: record, in: view, at: member.time.roughSeconds, localFailures: member.revocationListFailures)
         return AuthorityDescription(
-            status: status, member: member.name, attempt: status.source.flatMap { member.revocationListAttempt(of: $0.fingerprint) })
+            status: status, certificate: view.certificate(ofAuthority: record.fingerprint), member: member.name, attempt: status.source.flatMap { member.revocationListAttempt(of: $0.fingerprint) })
     }
 
     /// The one authority whose fingerprint begins with what the path names.

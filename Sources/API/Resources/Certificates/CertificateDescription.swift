@@ -65,7 +65,18 @@ struct CertificateDescription: Sendable {
         }
     }
 
-    var json: JSON {
+    var json: JSON { body.json }
+
+    /// This parses the certificate, which would be too slow for a list of 100,000 entries.
+    var detailedJSON: JSON {
+        var detailed: Body<CertificateFields> = body
+        guard let certificate = try? Certificate(pem: detailed.certificate) else { return detailed.json }
+        detailed.details = Body(describing: certificate)
+        detailed.expiresAt = certificate.notAfterAt
+        return detailed.json
+    }
+
+    private var body: Body<CertificateFields> {
         var body = Body<CertificateFields> { ($0.fingerprint, $0.name, $0.type) = (fingerprint, name, type) }
         switch owner {
         case .entry(let record):
@@ -86,7 +97,7 @@ struct CertificateDescription: Sendable {
             body.certificate = PEM.encode(label: "CERTIFICATE", member.certificate)
             (body.restricted, body.projects, body.description) = (false, [], "")
         }
-        return body.json
+        return body
     }
 
     /// The version of the entry, which is the same on every member and changes with every change of it: with it in the

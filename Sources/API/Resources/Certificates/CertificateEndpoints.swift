@@ -28,7 +28,7 @@ enum CertificateEndpoints {
             (exchange) async throws(Problem) in
             let certificate = try await CertificateLookup(exchange: exchange).certificateOfPath()
             guard CertificateLookup(exchange: exchange).visibleRoles.includes(certificate.roleID) else { throw .notFound("Certificate", nil) }
-            return Answer.sync(certificate.json).with(.eTag, certificate.entityTag)
+            return Answer.sync(certificate.detailedJSON).with(.eTag, certificate.entityTag)
         },
         .post("/1.0/certificates", creation, reading: NewCertificateFields.self) { (exchange, request) async throws in
             let body = CertificateBody(request.entry)

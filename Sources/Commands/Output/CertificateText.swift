@@ -1,0 +1,36 @@
+import JOSE
+
+/// A trust store entry or a trusted CA, as `trust show` and `authority show` print it.
+enum CertificateText {
+    /// What identifies the certificate comes first.
+    private static let leadingFields: [String] = [
+        "name", "fingerprint", "subject", "issuer", "serial", "not_before", "expires_at", "status",
+    ]
+
+    static func show(_ resource: JSON, _ format: OutputFormat) {
+        format.show(format.isTableOnTerminal ? arranged(resource) : resource)
+    }
+
+    /// Gives each field of a nested object its own line, and puts the PEM last.
+    static func arranged(_ resource: JSON) -> JSON {
+        var result = JSONObject()
+        for name in leadingFields { result[name] = resource[name] }
+        for member in resource.objectValue?.members ?? [] where member.name != "certificate" {
+            add(member.value, named: member.name, to: &result)
+        }
+        result["certificate"] = resource["certificate"]
+        return .object(result)
+    }
+
+    private static func add(_ value: JSON, named name: String, to result: inout JSONObject) {
+        if let object: JSONObject = value.objectValue {
+            for member in object.members { add(member.value, named: "\(name).\(member.name)", to: &result) }
+        } else if let elements: [JSON] = value.arrayValue, elements.first?.objectValue != nil {
+            for (position, element) in elements.enumerated() {
+                add(element, named: "\(name).\(position + 1)", to: &result)
+            }
+        } else {
+            result[name] = value
+        }
+    }
+}
