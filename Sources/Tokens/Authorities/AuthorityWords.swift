@@ -1,5 +1,6 @@
 internal import Crypto
 internal import HashTreeCollections
+internal import JOSE
 internal import Notation
 package import TrustStore
 
@@ -30,6 +31,29 @@ package struct AuthorityWords {
     /// Why a CRL rule rejects a trust store entry. Nil if none does.
     package func cause(ofRejecting entry: TrustedCertificateRecord) -> String? {
         view.listObstacle(ofEntry: entry, at: now).map(cause)
+    }
+
+    /// The cause, followed by the time and the author of a revocation.
+    func detailedCause(of obstacle: CertificateObstacle) -> String {
+        switch obstacle {
+        case .revoked(let fingerprint):
+            guard let record: BroadRevocationRecord = view.revocation(ofCertificate: fingerprint) else { break }
+            return "\(cause(of: obstacle)) \(origin(of: record))"
+        case .listed(let link):
+            // The cluster stores only the serial numbers of a CRL, and not the time of each entry.
+            guard let list: RevocationListRecord = view.list(revoking: link) else { break }
+            return "\(cause(of: obstacle)), which the CA issued at \(RFC3339.text(list.contents.latestUpdateAt))"
+        case .listOverdue, .listMissing, .notCovered, .notValid, .flawed: break
+        }
+        return cause(of: obstacle)
+    }
+
+    /// When a revocation was created, by whom, and why.
+    func origin(of revocation: BroadRevocationRecord) -> String {
+        var text = "at \(RFC3339.text(revocation.createdAt)) by \(QuotedText.quoted(revocation.createdBy))"
+        if let name: String = view.name(ofActor: revocation.createdBy) { text += " (\(QuotedText.quoted(name)))" }
+        if let reason: String = revocation.reason { text += ": \(QuotedText.quoted(reason))" }
+        return text
     }
 
     /// A clause that can follow "because".

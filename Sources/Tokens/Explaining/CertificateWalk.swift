@@ -77,10 +77,8 @@ struct CertificateWalk {
         guard let revocation = view.revocation(ofCertificate: certificate.fingerprint) else {
             return add(.revocation, .pass, "not revoked")
         }
-        let reason = revocation.reason.map { ": \(QuotedText.quoted($0))" } ?? ""
         add(
-            .revocation, .fail,
-            "revoked at \(RFC3339.text(revocation.createdAt)) by \(QuotedText.quoted(revocation.createdBy))\(reason)",
+            .revocation, .fail, "revoked \(AuthorityWords(in: view, at: now).origin(of: revocation))",
             hint: "to undo the revocation, run: credence revoke undo \(revocation.id)")
     }
 
@@ -115,7 +113,7 @@ struct CertificateWalk {
         {
             hint += words.adviceToAccept(clientsOf: admitting)
         }
-        add(check, .fail, words.cause(of: obstacle), hint: hint)
+        add(check, .fail, words.detailedCause(of: obstacle), hint: hint)
     }
 
     /// The verifier's paths for a client that sends these intermediates. Nil if none of them counts.

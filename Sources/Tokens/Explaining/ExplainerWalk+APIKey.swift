@@ -4,8 +4,7 @@ internal import TrustStore
 extension ExplainerWalk {
     /// Says when a revocation or a hold was created, by whom, and why.
     func cause(at time: Int64, by author: String, reason: String?) -> String {
-        let name: String? =
-            view.state.certificateEntry(everNamed: author)?.name ?? view.state.oauthClients[author]?.name
+        let name: String? = view.name(ofActor: author)
         var text = "at \(Self.instant(time)) by \(Self.shown(author))"
         if let name { text += " (\(Self.shown(name)))" }
         if let reason { text += ", reason \(Self.shown(reason))" }
@@ -67,5 +66,12 @@ extension TokenExplainer {
         let cause: String = walk.cause(at: record.createdAt, by: record.createdBy, reason: record.reason)
         walk.fail(.revocation, .tokenRevoked, "the token was revoked by entry \(record.id) \(cause)")
         return walk.explanation
+    }
+}
+
+extension TokenView {
+    /// The name of the certificate or the OAuth client that has this ID.
+    func name(ofActor id: String) -> String? {
+        state.certificateEntry(everNamed: id)?.name ?? state.oauthClients[id]?.name
     }
 }

@@ -121,7 +121,7 @@ extension RuleWords {
         let words = AuthorityWords(in: view, at: walk.now)
         let entry: TrustedCertificateRecord? = view.state.certificateEntry(presented: fingerprint)
         let obstacle: CertificateObstacle? = entry.flatMap { view.listObstacle(ofEntry: $0, at: walk.now) }
-        let cause: String = obstacle.map(words.cause) ?? reason.rawValue
+        let cause: String = obstacle.map(words.detailedCause) ?? reason.rawValue
         walk.fail(
             .revocation, reason, "certificate \(fingerprint) is rejected: \(cause)", hint: obstacle.map(words.advice))
     }
