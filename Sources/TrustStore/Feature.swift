@@ -115,6 +115,8 @@ package enum Feature: Sendable {
     case deltaRevocationLists
     /// A CRL keeps the stored serial numbers of its predecessor, and stores only what has changed.
     case revocationListAmendments
+    /// A change names its certificate or CA for the audit log, if it otherwise has only an ID.
+    case certificateLabels
 
     package var level: Int64 {
         switch self {
@@ -134,7 +136,8 @@ package enum Feature: Sendable {
             .clientTokenFormats:
             6
         case .sharedRevocationLists, .requiredRevocationLists, .revocationListFetchFailures, .alternativeChains,
-            .standardChains, .secureRevocationListURLs, .deltaRevocationLists, .revocationListAmendments:
+            .standardChains, .secureRevocationListURLs, .deltaRevocationLists, .revocationListAmendments,
+            .certificateLabels:
             7
         }
     }

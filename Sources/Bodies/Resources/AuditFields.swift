@@ -75,6 +75,8 @@ package struct AuditEntryFields: Fields {
     package let chain = Field("chain", .string, "The hash chain up to this entry, in hexadecimal.")
     package let raw = OptionalField("raw", .object(AuditRawEntryFields.self), "Present with raw=1.")
     package let label = Included<TokenLabelFields>()
+    package let targetName = OptionalField(
+        "target_name", .string, "The current name of the certificate or the trusted CA that the entry is about.")
 
     package init() {}
 }

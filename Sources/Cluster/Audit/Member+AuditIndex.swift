@@ -17,15 +17,21 @@ extension Member {
     private static let indexedBytesMax: Int = 1 << 20
 
     /// Searches from one end of the range, as far as it is indexed. Returns nil if that end is not indexed.
+    ///
+    /// - Parameter keys: Subjects, and the keys of a `CertificateMention`. An entry needs one of them.
     package func auditEntries(
-        about subject: String, in range: ClosedRange<LogIndex>, newestFirst: Bool, countMax: Int
+        about keys: [String], in range: ClosedRange<LogIndex>, newestFirst: Bool, countMax: Int
     ) async -> SubjectEntries? {
         guard subjectIndex.isChecked.load(ordering: .relaxed) else { return nil }
         let start: LogIndex = newestFirst ? range.upperBound : range.lowerBound
         return try? await useSubjectIndex { index in
             guard let covered = index.coverage.first(where: { $0.range.contains(start) }) else { return nil }
             let searched: ClosedRange<LogIndex> = range.clamped(to: covered.range)
-            let found = try index.entries(about: subject, in: searched, newestFirst: newestFirst, countMax: countMax)
+            var all: Set<LogIndex> = []
+            for key in keys {
+                all.formUnion(try index.entries(about: key, in: searched, newestFirst: newestFirst, countMax: countMax))
+            }
+            let found = Array(all.sorted { newestFirst ? $0 > $1 : $0 < $1 }.prefix(countMax))
             let end: LogIndex = newestFirst ? searched.lowerBound : searched.upperBound
             return SubjectEntries(indexes: found, reached: found.count < countMax ? end : found[countMax - 1])
         }
@@ -58,7 +64,8 @@ extension Member {
 
     private static func subjects(of entry: Entry, in state: TrustState) -> [(subject: String, index: LogIndex)] {
         guard entry.kind == .command, let command = try? Command(decoding: entry.payload) else { return [] }
-        return command.change.subjects(in: state).map { ($0, entry.index) }
+        let keys: [String] = command.change.subjects(in: state) + (command.change.certificateMention?.indexKeys ?? [])
+        return keys.map { ($0, entry.index) }
     }
 
     /// Drops what the retention has deleted, and the ranges of a history that a repair or a restore has replaced.

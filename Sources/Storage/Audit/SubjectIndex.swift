@@ -33,9 +33,12 @@ package final class SubjectIndex {
             guard case .missing = error else { throw error }
             file = try SQLiteFile.create(path: path, durability: .normal, Self.createTables)
         }
-        coverage = try file.read { db in
+        try file.write { db in
             _ = try FileHeader.read(db, file: path)
-            return try db.rows("SELECT first, last, chain FROM coverage ORDER BY first").map { row in
+            try Self.createCoverage(db)
+        }
+        coverage = try file.read { db in
+            try db.rows("SELECT first, last, chain FROM coverage_2 ORDER BY first").map { row in
                 guard let first = row.counter(0), let last = row.counter(1), let chain = row.blob(2),
                     0 < first, first <= last, last < LogIndex.max.rawValue
                 else { throw StorageError.corrupt(file: path, index: nil, what: "its coverage is unreadable") }
@@ -54,6 +57,13 @@ package final class SubjectIndex {
             CREATE TABLE subjects (
                 segment INTEGER, hash INTEGER, idx INTEGER, PRIMARY KEY (segment, hash, idx)) WITHOUT ROWID;
             """)
+    }
+
+    /// Versions before 0.7.0 did not index certificates. The ranges in their table `coverage` are therefore indexed again.
+    private static func createCoverage(_ db: Database) throws {
+        try db.execute(
+            "CREATE TABLE IF NOT EXISTS coverage_2 (first INTEGER PRIMARY KEY, last INTEGER NOT NULL, chain BLOB NOT NULL)"
+        )
     }
 
     /// Indexes a range that overlaps no covered one.
@@ -117,10 +127,10 @@ package final class SubjectIndex {
     private func store(_ new: [Coverage], with change: (Database) throws -> Void) throws(StorageError) {
         try file.write { db in
             try change(db)
-            try db.execute("DELETE FROM coverage")
+            try db.execute("DELETE FROM coverage_2")
             for part in new {
                 try db.execute(
-                    "INSERT INTO coverage (first, last, chain) VALUES (?, ?, ?)",
+                    "INSERT INTO coverage_2 (first, last, chain) VALUES (?, ?, ?)",
                     [
                         .counter(part.range.lowerBound.rawValue), .counter(part.range.upperBound.rawValue),
                         .blob(part.chain),

@@ -43,6 +43,18 @@ package struct Identifier: Sendable {
             })
     }
 
+    /// Every fingerprint that the cluster remembers of the certificates and trusted CAs that the text identifies.
+    package func certificateFingerprints(in state: TrustState) -> [String] {
+        var found = Set<String>(
+            state.fingerprints(named: text) + (digits.map(state.fingerprints(beginningWith:)) ?? []))
+        if let fingerprint { found.insert(fingerprint) }
+        for entry in found.compactMap(state.certificateEntry(everNamed:)) {
+            found.formUnion([entry.fingerprint, entry.firstFingerprint] + entry.earlierFingerprints)
+        }
+        let authorities = state.authorities.values.filter { way(toAuthority: $0.fingerprint, named: $0.name) != nil }
+        return authorities.map(\.fingerprint) + found.sorted()
+    }
+
     /// Whether the text is the name of the item's owner. The previous names of a certificate or a client count too.
     func isOwner(of item: StoredItem, in state: TrustState) -> Bool {
         switch item.kind {

@@ -12,6 +12,8 @@ package struct CommitRevocationList: AppliedChange {
     /// The ID of the active CRL, if the new one consists of its serial numbers and `toggled`.
     var base: String?
     var toggled: [ToggledSerials] = []
+    /// The fingerprint of the CA, for the audit log.
+    private var authority: String?
 
     private static let supersededMax: Int = StateLimits.authoritiesMax + StateLimits.retainedRevocationListsMax
 
@@ -29,6 +31,11 @@ package struct CommitRevocationList: AppliedChange {
         let level: Int64 = Feature.revocationListAmendments.level
         visit("base", &base, .key, since: level)
         visit("toggled", &toggled, absent: [], max: RevokedSerialsRecord.lengthMax, since: level)
+        visit("authority", &authority, shown: true, since: Feature.certificateLabels.level)
+    }
+
+    mutating func nameSubject(in state: TrustState) {
+        if state.supports(.certificateLabels) { authority = state.revocationLists[id]?.authority }
     }
 
     func summarize(to writer: inout RecordWriter) {

@@ -15,6 +15,8 @@ package struct RemoveAuthority: AppliedChange, ConditionalChange {
     package var identity: String?
     /// The fingerprint of another certificate with the same name and key. It takes over the CRL and its URL.
     package var heir: String?
+    /// For the audit log.
+    private var displayName: String?
 
     init() {}
 
@@ -29,11 +31,17 @@ package struct RemoveAuthority: AppliedChange, ConditionalChange {
         visit("expected_version", &expectedVersion, since: Self.conditionLevel)
         visit("identity", &identity, .text, since: Feature.sharedRevocationLists.level)
         visit("heir", &heir, .fingerprint, since: Feature.sharedRevocationLists.level)
+        visit("display_name", &displayName, shown: "name", since: Feature.certificateLabels.level)
+    }
+
+    mutating func nameSubject(in state: TrustState) {
+        if state.supports(.certificateLabels) { displayName = state.authorities[fingerprint]?.name }
     }
 
     func repetition(in state: TrustState) -> Repetition {
         var removal: RemoveAuthority = self
         removal.expectedVersion = nil
+        removal.displayName = nil
         return Repetition(changes: [removal])
     }
 

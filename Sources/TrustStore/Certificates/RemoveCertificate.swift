@@ -12,6 +12,8 @@ package struct RemoveCertificate: AppliedChange {
     /// The certificate's expiry, if a trusted CA could accept it until then. Nil if no CA could. The certificate is
     /// blocked until that time, so that removing its entry does not give it the access that the CA grants.
     package var until: Int64?
+    /// For the audit log.
+    private var displayName: String?
 
     init() {}
 
@@ -25,6 +27,11 @@ package struct RemoveCertificate: AppliedChange {
         visit("fingerprint", &fingerprint, .fingerprint, shown: true)
         visit("expected_version", &expectedVersion)
         visit("until", &until, since: 2)
+        visit("display_name", &displayName, shown: "name", since: Feature.certificateLabels.level)
+    }
+
+    mutating func nameSubject(in state: TrustState) {
+        if state.supports(.certificateLabels) { displayName = state.certificates[fingerprint]?.name }
     }
 
     func repetition(in state: TrustState) -> Repetition { .implied }

@@ -9,6 +9,7 @@ package struct WithdrawRevocation: AppliedChange {
     package var id = ""
     /// For the audit log.
     private var revokedSubject: String?
+    private var revokedCertificate: String?
 
     init() {}
 
@@ -17,10 +18,15 @@ package struct WithdrawRevocation: AppliedChange {
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("id", &id, .key, shown: true)
         visit("subject", &revokedSubject, shown: true, since: 5)
+        visit("fingerprint", &revokedCertificate, shown: true, since: Feature.certificateLabels.level)
     }
 
     mutating func nameSubject(in state: TrustState) {
-        if case .subject(let subject, _)? = state.broadRevocation(id: id)?.target { revokedSubject = subject }
+        switch state.broadRevocation(id: id)?.target {
+        case .subject(let subject, _)?: revokedSubject = subject
+        case .certificate(let fingerprint)? where state.supports(.certificateLabels): revokedCertificate = fingerprint
+        default: break
+        }
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("revocations", id) }

@@ -104,8 +104,8 @@ struct AuditFilter: ParsableArguments {
     var since: String?
     @Option(help: "Show only entries up to this time, in the same formats as --since. A date includes the whole day.") var until: String?
     @Option(help: "Show only changes by this actor: a subject, or the name or fingerprint of a trusted certificate.") var actor: String?
-    @Option(help: "Show only entries about this subject, its tokens and its API keys.") var subject: String?
-    @Option(help: "Show only entries of this kind (revoke_token), or of all kinds that start with this word (revoke).") var kind: String?
+    @Option(help: "Show only entries about this subject and its tokens, or about the certificate or CA with this name or fingerprint.") var subject: String?
+    @Option(help: "Show only entries of this kind (revoke_token), or of all kinds that start with this word (revoke). Separate several with commas.") var kind: String?
 
     /// - Parameter now: Unix seconds.
     func query(now: Int64) throws(CommandFailure) -> String {

@@ -28,6 +28,9 @@ struct ChangeText {
                 else { continue }
                 namesByID[id] = name
             }
+            if let id: String = CertificateMention(summary: entry.summary).fingerprints.first, namesByID[id] == nil {
+                namesByID[id] = entry.targetName
+            }
         }
     }
 
@@ -45,6 +48,9 @@ struct ChangeText {
     func text(of entry: Body<AuditEntryFields>) -> String {
         var summary = JSONObject(entry.summary.members.filter { $0.value != .null }.map { ($0.name, $0.value) })
         if summary["subject"] == nil, let subject = entry.label.tokenSubject { summary["subject"] = .string(subject) }
+        if let name: String = summary["authority"]?.stringValue.flatMap({ namesByID[$0] }) {
+            summary["authority"] = .string(name)
+        }
         if summary["count"] == nil, let ids = summary["token_ids"]?.arrayValue {
             summary["count"] = .integer(Int64(ids.count))
         }

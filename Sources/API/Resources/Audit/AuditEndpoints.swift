@@ -16,6 +16,7 @@ enum AuditEndpoints {
             try query.history?.check(query, exchange)
             if let actor = query.actor { query.deletedActors = try await exchange.offLoop { actor.deletedActors(in: exchange.state) } }
             let gaps: AuditGaps = try await exchange.member.auditHead().gaps
+            if query.history == nil { query.subject = try await query.subject?.findingCertificates(gaps: gaps, exchange) }
             var page: Body<AuditPageFields>
             if let before = query.before {
                 page = try await AuditBackwards(query, before: before, gaps: gaps, exchange).read()

@@ -53,8 +53,14 @@ struct AuditItem {
             } else {
                 let label = Body<TokenLabelFields>(ofToken: $0.summary["token_id"]?.stringValue, in: state)
                 if let subject: String = label.tokenSubject, mayLabel(subject) { $0.label = label }
+                $0.targetName = targetName(state)
             }
         }
+    }
+
+    private func targetName(_ state: TrustState) -> String? {
+        guard let fingerprint: String = command?.change.certificateMention?.fingerprints.last else { return nil }
+        return state.authorities[fingerprint]?.name ?? state.certificateEntry(everNamed: fingerprint)?.name
     }
 
     func subjects(_ state: TrustState) -> [String] { command?.change.subjects(in: state) ?? [] }

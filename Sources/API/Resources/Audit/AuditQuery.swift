@@ -30,7 +30,8 @@ struct AuditQuery: Sendable {
     let before: LogIndex??
     /// A lowercased string that the entry's actor or target must contain.
     let about: String?
-    let subject: String?
+    /// The endpoint adds its certificates after parsing.
+    var subject: AuditSubject?
     let limit: Int
     let actor: Identifier?
     /// The IDs of the deleted clients and certificates that had the name in `actor`. The endpoint sets them after
@@ -38,7 +39,7 @@ struct AuditQuery: Sendable {
     var deletedActors: Set<String> = []
     /// Limits the entries to those that the caller's roles may see. The endpoint sets it after parsing.
     var history: RoleHistory?
-    let kind: String?
+    let kinds: [Substring]?
     /// Unix seconds.
     let since: Int64?
     let until: Int64?
@@ -55,14 +56,29 @@ struct AuditQuery: Sendable {
             throw .badRequest("query parameters before and after cannot be combined")
         }
         about = try query.value("about")?.lowercased()
-        subject = try query.value("subject")
+        subject = try query.value("subject").map(AuditSubject.init)
         limit = try Self.number(query, "limit", in: 1...Self.limitMax) ?? Self.limitDefault
         actor = try query.value("actor").map(Identifier.init)
-        kind = try query.value("kind")
+        kinds = try query.value("kind")?.split(separator: ",")
         since = try Self.time(query, "since", now)?.lowerBound
         until = try Self.time(query, "until", now)?.upperBound
         isRaw = try Self.number(query, "raw", in: 0...1) == 1
         waitSeconds = try Self.number(query, "wait", in: 0...Self.waitSecondsMax) ?? 0
+    }
+
+    /// Selects one page of the newest entries.
+    init(newestAbout subject: AuditSubject) {
+        self.subject = subject
+        after = .zero
+        before = .some(nil)
+        about = nil
+        limit = Self.limitMax
+        actor = nil
+        kinds = nil
+        since = nil
+        until = nil
+        isRaw = false
+        waitSeconds = 0
     }
 
     private static func time(
@@ -88,7 +104,7 @@ struct AuditQuery: Sendable {
     }
 
     var isFilter: Bool {
-        history != nil || subject != nil || about != nil || actor != nil || kind != nil || since != nil || until != nil
+        history != nil || subject != nil || about != nil || actor != nil || kinds != nil || since != nil || until != nil
     }
 
     /// The entry as the caller may see it, or nil if a filter omits it.
@@ -102,9 +118,9 @@ struct AuditQuery: Sendable {
 
     private func takes(kind name: String) -> Bool {
         // The raw form is for verifying the hash chain, which needs every entry.
-        guard let kind else { return isRaw || name != NoteUse.kindName }
+        guard let kinds else { return isRaw || name != NoteUse.kindName }
         // A prefix selects a group: `revoke` matches `revoke_token` and every other kind of revocation.
-        return name == kind || name.hasPrefix(kind + "_")
+        return kinds.contains { name == $0 || name.hasPrefix($0 + "_") }
     }
 
     /// Whether the entry passes all filters.
@@ -117,8 +133,7 @@ struct AuditQuery: Sendable {
         }
         guard takes(kind: item.kind) else { return false }
         if let about, !item.mentions(about, state) { return false }
-        // Subjects with different bytes are distinct, even if Unicode considers them equivalent.
-        if let subject, !item.subjects(state).contains(where: { $0.utf8.elementsEqual(subject.utf8) }) { return false }
+        if let subject, !subject.selects(item, state) { return false }
         // An entry that is not a command has no time. It counts as too late for `until`, and as -1 for `since`.
         if let until, (item.seconds ?? .max) > until { return false }
         if let since { return (item.seconds ?? -1) >= since }
@@ -145,7 +160,11 @@ extension EndpointDocument.Parameter {
         Self(
             name: "about",
             summary: "Return only entries whose actor or target contains this string."),
-        Self(name: "subject", summary: "Return only entries about exactly this subject, its tokens and its API keys."),
+        Self(
+            name: "subject",
+            summary:
+                "Return only entries about exactly this subject, its tokens and its API keys, and about the certificates and trusted CAs with this name or fingerprint."
+        ),
         Self(
             name: "limit", schema: .integer,
             summary:
@@ -159,7 +178,7 @@ extension EndpointDocument.Parameter {
         Self(
             name: "kind",
             summary:
-                "Return only entries of this kind (revoke_token), or of all kinds that start with this word (revoke). Entries of the kind note_use are returned only if this parameter selects them, or with raw."
+                "Return only entries of this kind (revoke_token), or of all kinds that start with this word (revoke). Separate several with commas. Entries of the kind note_use are returned only if this parameter selects them, or with raw."
         ),
         Self(
             name: "since",

@@ -22,9 +22,9 @@ struct IndexedAuditRead {
     /// Returns nil if the query has no subject, or if the start of the range is not indexed.
     init?(_ query: AuditQuery, in range: ClosedRange<LogIndex>, _ exchange: Exchange) async throws {
         let isNewestFirst: Bool = query.before != nil
-        guard let subject: String = query.subject,
+        guard let subject: AuditSubject = query.subject,
             let found: SubjectEntries = await exchange.member.auditEntries(
-                about: subject, in: range, newestFirst: isNewestFirst, countMax: query.limit + 1)
+                about: subject.indexKeys, in: range, newestFirst: isNewestFirst, countMax: query.limit + 1)
         else { return nil }
         reached = found.reached
         var records: [AuditRecord] = []

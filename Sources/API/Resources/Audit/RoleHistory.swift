@@ -27,7 +27,7 @@ struct RoleHistory: Sendable {
         if query.isRaw || query.about != nil {
             try exchange.caller.require(.admin, orRole: .audit, in: exchange.view.tokens)
         }
-        guard let subject: String = query.subject, !isOwn(subject) else { return }
+        guard let subject: String = query.subject?.text, !isOwn(subject) else { return }
         throw Problem(roleRefusal: "this subject is not among the subjects of your role")
     }
 
