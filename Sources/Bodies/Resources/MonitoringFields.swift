@@ -73,6 +73,8 @@ package struct ExpiringItemFields: Fields {
     package let subject = OptionalField("subject", .string, "Only for tokens.")
     package let status = OptionalField(
         "status", .values(CertificateStatus.self), "Only for client certificates and trusted CAs.")
+    package let administrator = OptionalField(
+        "administrator", .boolean, "Only for enrollment tokens: whether the new client is a cluster administrator.")
 
     package init() {}
 }

@@ -20,10 +20,12 @@ struct ExpiringItem: Sendable {
     var renewal: Renewal?
     /// Set only for a token.
     var subject: String?
-    /// True for a revoked item, which is never listed.
+    /// True for a revoked item that the list omits.
     var hasEnded: Bool = false
     /// Set only for a client certificate or a trusted CA.
     var status: CertificateStatus?
+    /// Set only for an enrollment token.
+    var isAdministrator: Bool?
 
     struct Renewal: Sendable {
         /// Nil unless the certificate is renewable.
@@ -58,6 +60,7 @@ struct ExpiringItem: Sendable {
             }
             $0.subject = subject
             $0.status = status?.rawValue
+            $0.administrator = isAdministrator
         }
     }
 

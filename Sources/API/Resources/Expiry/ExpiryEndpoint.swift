@@ -5,16 +5,17 @@ import Tokens
 import TrustStore
 
 /// Serves `GET /1.0/expiries`, which lists everything that the cluster trusts by expiry time. Expired and revoked items
-/// are omitted.
+/// are omitted by default.
 enum ExpiryEndpoint {
     static let all: [Endpoint] = [
         .getWaiting("/1.0/expiries", document) { (exchange) async throws(Problem) in
             let page = try Page(exchange.query)
             let last: ExpiringItem.Place? = try cursor(of: page)
-            let hasTotals: Bool = try hasTotals(exchange.query)
+            let hasTotals: Bool = try flag("totals", in: exchange.query) ?? true
             let filter = ExpiryList.Filter(
                 kind: try kind(in: exchange.query), about: try exchange.query.value("about")?.lowercased(),
-                roleIDs: RoleAccess(exchange: exchange).visibleRoles(.certificates, unless: .read).ids)
+                roleIDs: RoleAccess(exchange: exchange).visibleRoles(.certificates, unless: .read).ids,
+                includesEnded: try flag("include_ended", in: exchange.query) ?? false)
             let list = ExpiryList(
                 filter: filter, view: exchange.view.tokens, now: exchange.member.time.roughSeconds,
                 cache: exchange.settings.expiries)
@@ -46,6 +47,8 @@ enum ExpiryEndpoint {
             EndpointDocument.Parameter(
                 name: "about", summary: "Return only items whose name or ID contains this string."),
             EndpointDocument.Parameter(
+                name: "include_ended", summary: "Set to true to list expired and revoked client certificates too."),
+            EndpointDocument.Parameter(
                 name: "totals",
                 summary:
                     "Set to false to skip counting total and weeks, for which the member reads every item. Default: true."
@@ -61,9 +64,10 @@ enum ExpiryEndpoint {
         return kind
     }
 
-    private static func hasTotals(_ query: QueryParameters) throws(Problem) -> Bool {
-        guard let value = Bool(try query.value("totals")?.lowercased() ?? "true") else {
-            throw .badRequest("query parameter totals must be true or false")
+    private static func flag(_ name: String, in query: QueryParameters) throws(Problem) -> Bool? {
+        guard let text: String = try query.value(name) else { return nil }
+        guard let value = Bool(text.lowercased()) else {
+            throw .badRequest("query parameter \(name) must be true or false")
         }
         return value
     }

@@ -15,6 +15,8 @@ struct ExpiryList: Sendable {
         let about: String?
         /// Selects the certificates and enrollment tokens of these roles. Nil for a caller that may see every item.
         let roleIDs: Set<String>?
+        /// Whether expired and revoked client certificates are listed too.
+        var includesEnded: Bool = false
 
         func includes(_ kind: ExpiringItem.Kind) -> Bool { self.kind == nil || self.kind == kind }
     }
@@ -32,7 +34,10 @@ struct ExpiryList: Sendable {
         let start: ExpiringItem.Place = max(last ?? afterExpired, afterExpired)
         let others: [ExpiringItem] = Self.others(view, at: now).filter { start < $0.place && filter.includes($0.kind) }
         var sources: [AnySequence<ExpiringItem>] = [AnySequence(others.sorted { $0.place < $1.place })]
-        if filter.includes(.certificate) { sources.append(certificates(after: start)) }
+        let beforeAll = ExpiringItem.Place(end: .min, kind: "", id: "")
+        if filter.includes(.certificate) {
+            sources.append(certificates(after: filter.includesEnded ? last ?? beforeAll : start))
+        }
         if filter.includes(.token), filter.roleIDs == nil { sources.append(tokens(after: start)) }
         return AnySequence(MergedSequence(sources) { $0.place < $1.place })
     }
@@ -55,7 +60,7 @@ struct ExpiryList: Sendable {
                 may: Self.may(record.access),
                 endsAt: place.end == .max ? nil : place.end, isRenewed: record.renewal != nil || lifetime != nil,
                 renewal: ExpiringItem.Renewal(lifetime: lifetime, hasConflict: record.history?.conflictAt != nil),
-                hasEnded: status == .revoked, status: status)
+                hasEnded: status == .revoked && !filter.includesEnded, status: status)
         }
     }
 
@@ -91,7 +96,8 @@ struct ExpiryList: Sendable {
         }
         let enrollmentTokens = state.addTokens.values.map { record in
             ExpiringItem(
-                kind: .addToken, id: record.id, name: record.name, may: "add a certificate", endsAt: record.expiresAt)
+                kind: .addToken, id: record.id, name: record.name, may: "add a certificate", endsAt: record.expiresAt,
+                isAdministrator: !record.isRestricted)
         }
         // A join token for ephemeral verifiers never expires, and is not listed.
         let joinTokens = state.joinTokens.values.filter { !$0.admission.isEphemeral }.map { record in

@@ -1,3 +1,6 @@
+import Bodies
+import Tokens
+
 /// How many items a list of expiries has, and how many of them expire in each coming week.
 struct ExpiryTotals: Sendable {
     private static let weekSeconds: Int64 = 7 * 86_400
@@ -10,7 +13,9 @@ struct ExpiryTotals: Sendable {
     init(of list: ExpiryList) {
         for item in list.candidates() where list.isListed(item) {
             count += 1
-            guard let endsAt = item.endsAt else { continue }
+            let isRevokedCertificate: Bool = item.kind == .certificate && item.status == .revoked
+            guard let endsAt = item.endsAt, endsAt > list.now, !isRevokedCertificate
+            else { continue }
             let week = Int((endsAt - list.now) / Self.weekSeconds)
             guard weeks.indices.contains(week) else { continue }
             if item.isRenewed { weeks[week].renewed += 1 } else { weeks[week].other += 1 }
