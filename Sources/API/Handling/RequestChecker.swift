@@ -22,6 +22,8 @@ struct RequestChecker: CredentialChecker {
         let verdict: Verdict = handler.member.authenticate(
             token.span, in: memberView, expecting: expectation, cache: handler.workspace.value.signatures,
             asLastKnown: acceptsStaleState)
+        // The console polls, and would otherwise show its own requests as the cluster's traffic.
+        if case .accepted(let token) = verdict, token.client == ConsoleSession.client { return verdict }
         if countsToken { handler.settings.counters.judged(verdict) }
         return verdict
     }
