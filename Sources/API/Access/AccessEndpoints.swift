@@ -83,8 +83,9 @@ enum AccessEndpoints {
     }
 
     private static func list(_ exchange: Exchange) async throws(Problem) -> Answer {
+        guard exchange.query.isGiven("of") else { return try await listAdministrators(exchange) }
         guard let holder = try exchange.query.value("of"), !holder.isEmpty else {
-            throw .badRequest("query parameter of is required: \(AccessRevocationRequestFields.ownerForms)")
+            throw .badRequest("query parameter of must be \(AccessRevocationRequestFields.ownerForms)")
         }
         guard let since = Int64(try exchange.query.value("since") ?? "0"), since >= 0 else {
             throw .badRequest("query parameter since must be a time in Unix seconds")
@@ -104,6 +105,21 @@ enum AccessEndpoints {
         }
     }
 
+    private static func listAdministrators(_ exchange: Exchange) async throws(Problem) -> Answer {
+        guard !exchange.query.isGiven("since") else { throw .badRequest("query parameter since requires of") }
+        let view: TokenView = exchange.view.tokens
+        let now: Int64 = exchange.member.time.roughSeconds
+        return try await exchange.lookUp {
+            let items: [AccessItem] = view.administrators(at: now)
+            var access = Body<OwnerAccessFields>()
+            access.of = ""
+            access.items = AccessReport.list(items, in: view.state)
+            access.count = items.total
+            access.warnings = [AccessReport.unstoredAdministratorsWarning]
+            return access.json
+        }
+    }
+
     /// If no item belongs to exactly this owner, the text may still identify a single credential or owner.
     private static func items(of holder: String, since: Int64, in view: TokenView, at now: Int64) -> [AccessItem] {
         let items = AccessGraph(of: .holder(holder), since: since, in: view, at: now).items
@@ -118,7 +134,11 @@ enum AccessEndpoints {
         summary:
             "List an owner's stored credentials and the stored credentials that descend from them. The response has at most \(AccessReport.itemsMax) items, working ones first. Unnamed tokens are not stored and do not appear",
         query: [
-            EndpointDocument.Parameter(name: "of", summary: "The owner: \(AccessRevocationRequestFields.ownerForms)."),
+            EndpointDocument.Parameter(
+                name: "of",
+                summary:
+                    "The owner: \(AccessRevocationRequestFields.ownerForms). Without it, the response lists everything that grants cluster administration."
+            ),
             EndpointDocument.Parameter(
                 name: "since", schema: .integer,
                 summary: "Unix seconds. Omits descendants that the owner issued before this time."),

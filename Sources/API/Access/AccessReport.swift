@@ -58,6 +58,9 @@ enum AccessReport {
         "No stored credential belongs to \(QuotedText.quoted(holder)), so only tokens with exactly this subject are revoked. Check the spelling. To revoke a certificate that a trusted CA issued, give its full fingerprint."
     }
 
+    static let unstoredAdministratorsWarning: String =
+        "On the machine of a member, root and the member's own user are administrators too. So is anyone with a signing key that was imported."
+
     static let sharedItemsWarning =
         "Trusted CAs, issuers, roles, imported keys or members that the owner added are still active, because others may depend on them. Each of them can give access. Review them, and remove them with `credence authority remove`, `credence issuer remove`, `credence role remove`, `credence key remove` or `credence cluster remove`."
 }

@@ -6,7 +6,7 @@ import JOSE
 
 struct AccessCommand: Noun {
     static let configuration = CommandConfiguration(
-        commandName: "access", abstract: "List all credentials of one person or service.",
+        commandName: "access", abstract: "List the administrators, or all credentials of one person or service.",
         subcommands: [List.self, Revoke.self])
 
     fileprivate static var holderHelp: ArgumentHelp {
@@ -17,21 +17,22 @@ struct AccessCommand: Noun {
 extension AccessCommand {
     struct List: Verb {
         static let configuration = CommandConfiguration(
-            abstract: "List an owner's stored credentials and those that the owner issued.",
+            abstract: "List the administrators, or an owner's stored credentials and those that the owner issued.",
             discussion: """
+                Without an owner, the command lists every credential, CA and issuer that grants cluster administration.
+
                 Unnamed tokens without the admin scope are not stored, so they do not appear here. `credence revoke` revokes them too.
 
                 Example:
                   credence access list customer/42
                 """)
-        @Argument(help: AccessCommand.holderHelp, completion: Completion.names("certificates")) var holder: String
+        @Argument(help: AccessCommand.holderHelp, completion: Completion.names("certificates")) var holder: String?
         @Option(help: "Omit what the owner issued before this time: a timestamp, a date, or a duration such as 2d.")
         var since: String?
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
-            let start = try await Moment.since(since, at: connection)
-            let access = try await Access.of(holder, since: start, connection.remote())
+            let access: Body<OwnerAccessFields> = try await read()
             connection.format.show(
                 access.items,
                 columns: Access.columns(in: connection.format)
@@ -39,9 +40,24 @@ extension AccessCommand {
             if access.count > access.items.count {
                 Terminal.error("showing \(access.items.count) of \(access.count) credentials, working ones first")
             }
+            guard let holder else {
+                for warning in access.warnings { Terminal.error("NOTE: \(Table.printable(warning))") }
+                return
+            }
             if access.items.isEmpty, connection.format == .table {
                 Terminal.error("no stored credential belongs to \(Table.printable(holder))")
             }
+        }
+
+        private func read() async throws(CommandFailure) -> Body<OwnerAccessFields> {
+            if let holder {
+                let start: Int64? = try await Moment.since(since, at: connection)
+                return try await Access.of(holder, since: start, connection.remote())
+            }
+            guard since == nil else { throw .usage("--since requires an owner") }
+            let remote: Remote = try connection.remote()
+            try await remote.requireVersion(minor: 7, alternative: "name an owner")
+            return try await remote.get("/1.0/access", as: OwnerAccessFields.self)
         }
     }
 
