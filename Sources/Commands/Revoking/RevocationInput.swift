@@ -1,4 +1,5 @@
 import Bodies
+import Crypto
 import EventLoop
 import Intake
 import JOSE
@@ -82,6 +83,9 @@ struct RevocationInput {
         let text: String = PlainText.trimmed(PlainText.visible(PlainText.of(bytes)))
         // A job that pipes in a leak may have a terminal that no one watches. Only descendants go beyond its input.
         if base.withDescendants { Terminal.switchInputToTerminal() }
+        if let certificate = try? Certificate(der: bytes) {
+            return try await requests(forText: certificate.pem, acceptsName: false)
+        }
         if let binary: BinaryInput = BinaryInput.detected(in: bytes) {
             return try await requests(forText: text, beside: binary)
         }
@@ -123,9 +127,14 @@ struct RevocationInput {
             if secrets.isEmpty, mayBeName { return asText }
         }
         try await remote.requireVersion(minor: 5, alternative: "pass one secret at a time, without other text")
-        let requests: Requests = try await LeakBatches(remote: remote, base: base).requests(for: leak)
+        var requests: Requests = try await LeakBatches(remote: remote, base: base).requests(for: leak)
         // If none of the candidates is a secret, the whole text is tried as a name.
         if mayBeName, try await remote.plan(requests.all[0]).outcome == .noMatch { return asText }
+        if leak.hasOnlyPublicCertificates, try await remote.plan(requests.all[0]).outcome == .noMatch {
+            requests.warnings.append(
+                "The input has a certificate among other text, and a certificate is not a secret. To revoke it, save it to a file and run `credence revoke FILE`."
+            )
+        }
         return requests
     }
 

@@ -31,6 +31,8 @@ struct LeakedPEM {
         }
     }
 
+    var hasCertificates: Bool { !certificates.isEmpty }
+
     var publicKeys: [String] { Set(keys.map { PEM.encode(label: "PUBLIC KEY", $0.spki) }).sorted() }
 
     /// A key that another layer of the text had in a readable form does not count.

@@ -17,13 +17,23 @@ package struct LeakedText: Sendable {
     package let hasUnreadableKey: Bool
     /// False if the text has so many nested encodings that the search stopped early.
     package let isComplete: Bool
+    /// True if the text has certificates, but none counts as compromised.
+    package let hasOnlyPublicCertificates: Bool
+
+    /// How a certificate file begins: with its block, or with the text that `openssl x509 -text`, `openssl ca`,
+    /// `openssl pkcs12` or `openssl pkcs7` writes before the block.
+    private static let certificateFileOpenings: [String] = [
+        "-----BEGIN", "Certificate:\n    Data:", "Certificate:\r\n    Data:", "Bag Attributes", "subject=",
+    ]
 
     package init(_ text: String) {
         var search = LeakSearch(Array(PlainText.visible(text).utf8))
         search.run()
         let words: [ArraySlice<UInt8>] = search.words.filter { !search.pem.isPartOfPrivateKey($0) }
         candidates = search.secrets.union(words).map { String(decoding: $0, as: UTF8.self) }.sorted()
-        certificates = search.pem.compromisedCertificates(isPEMFile: text.hasPrefix("-----BEGIN"))
+        let isPEMFile: Bool = Self.certificateFileOpenings.contains { text.utf8.starts(with: $0.utf8) }
+        certificates = search.pem.compromisedCertificates(isPEMFile: isPEMFile)
+        hasOnlyPublicCertificates = certificates.isEmpty && search.pem.hasCertificates
         publicKeys = search.pem.publicKeys
         hasUnreadableKey = search.pem.hasUnreadableKey
         isComplete = search.isComplete

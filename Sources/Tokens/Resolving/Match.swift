@@ -34,7 +34,7 @@ package struct Match: Sendable {
     package let kind: Kind
     /// With `kind`, this identifies the match uniquely. It is never a secret.
     package let id: String
-    package let name: String
+    package internal(set) var name: String
     package let way: Way
     /// A credential of which the cluster has no record counts as working.
     package internal(set) var standing: CredentialStanding = .works

@@ -102,6 +102,7 @@ extension Resolver {
         for position in found.indices {
             found[position].isJoint = true
             found[position].certificate = certificate
+            if found[position].way == .format { found[position].name = certificate.subjectCommonName ?? "" }
         }
         return found
     }

@@ -51,8 +51,12 @@ extension Resolver {
             return
                 "If a trusted CA issued this certificate, add --unseen. For a certificate that was renewed many times, use its name."
         }
+        return [advice(forSerial: text), advice(forName: identifier)].compactMap(\.self).joined(separator: " ")
+    }
+
+    private func advice(forName identifier: Identifier) -> String {
         if TokenIDText.isStandard(identifier.id) { return "If this is the ID of an unnamed token, add --unseen." }
-        if PastedToken.isWhole(in: text) {
+        if PastedToken.isWhole(in: identifier.text) {
             return "Run `credence token explain` to see why this token is not recognized."
         }
         let subject: String = view.state.issuers.isEmpty ? "SUBJECT" : "[ISSUER:]SUBJECT"
