@@ -11,6 +11,14 @@ enum CertificateText {
         format.show(format.isTableOnTerminal ? arranged(resource) : resource)
     }
 
+    /// Says on standard error what a command has stored, because scripts may read standard output.
+    ///
+    /// - Parameter opening: The words before the name, such as "Trusted the CA".
+    static func confirm(_ opening: String, name: String?, fingerprint: String) {
+        let label: String = name.map { " \"\($0)\"" } ?? ""
+        Terminal.error(Table.printable("\(opening)\(label), fingerprint \(fingerprint)"))
+    }
+
     /// Gives each field of a nested object its own line, and puts the PEM last.
     static func arranged(_ resource: JSON) -> JSON {
         var result = JSONObject()

@@ -74,7 +74,9 @@ extension AuthorityCommand {
                 try await ExistingResources(remote: remote).entry(in: "authorities", pem: body.certificate)
             }
             if exists { return }
-            change.report(try await remote.postLong(try await change.target("/1.0/authorities", waits: false, at: remote), body.object))
+            let added: JSON = change.report(try await remote.postLong(try await change.target("/1.0/authorities", waits: false, at: remote), body.object))
+            guard !change.dryRun, let fingerprint: String = added["fingerprint"]?.stringValue else { return }
+            CertificateText.confirm("Trusted the CA", name: added["name"]?.stringValue, fingerprint: fingerprint)
         }
     }
 

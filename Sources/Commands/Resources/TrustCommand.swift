@@ -21,6 +21,16 @@ struct TrustCommand: Noun {
     static func target(_ certificate: String, _ remote: Remote) async throws(CommandFailure) -> String {
         "/1.0/certificates/\(PercentEncoding.encode(try await TrustArgument.fingerprint(certificate, remote)))"
     }
+
+    /// The change has succeeded, even if its caller can no longer read the entry.
+    private static func confirm(_ opening: String, fingerprint: String, _ remote: Remote) async {
+        let entry = try? await remote.get("/1.0/certificates/\(fingerprint)", as: CertificateFields.self)
+        CertificateText.confirm(opening, name: entry?.name, fingerprint: entry?.fingerprint ?? fingerprint)
+    }
+
+    private static func fingerprint(ofPEM pem: String?) -> String? {
+        pem.flatMap { try? Certificate(pem: $0) }?.fingerprint
+    }
 }
 
 extension TrustCommand {
@@ -87,6 +97,8 @@ extension TrustCommand {
             }
             if exists { return }
             _ = try await remote.post("/1.0/certificates", body.object)
+            guard let added: String = TrustCommand.fingerprint(ofPEM: body.entry.certificate) else { return }
+            await TrustCommand.confirm("Trusted the certificate", fingerprint: added, remote)
         }
     }
 
@@ -189,6 +201,9 @@ extension TrustCommand {
             {
                 throw .refused("this member is too old to make a certificate renewable; upgrade the cluster")
             }
+            let previous = String(target.split(separator: "/").last ?? "")
+            let current: String = TrustCommand.fingerprint(ofPEM: body.entry.certificate) ?? previous
+            await TrustCommand.confirm("Changed the certificate", fingerprint: current, remote)
         }
     }
 

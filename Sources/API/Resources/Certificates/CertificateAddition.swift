@@ -46,6 +46,7 @@ struct CertificateAddition {
         let committed = try await exchange.propose(new)
         return Answer.created(.null, location: "/1.0/certificates/\(committed.result.id)")
             .notingAccess(ofCertificate: committed.result.id, exchange)
+            .noting(Notice.entryOfAuthority, if: certificate.isMeantAsAuthority)
     }
 
     /// As in Incus, this is the common name if it is usable, and otherwise the caller's address.
