@@ -58,7 +58,7 @@ enum AuthorityEndpoints {
         },
         .waiting(.put, "/1.0/authorities/{fingerprint}/crl", listImport) { (exchange) async throws in
             try await RevocationListUpload(exchange: exchange).importRevocationList()
-        },
+        }.acceptingLongBodies(RevocationList.derBytesMax),
         .post("/1.0/authorities/{fingerprint}/crl/fetch", listFetch, reading: NoFields.self) {
             (exchange, _) async throws in
             let lookup = AuthorityLookup(exchange: exchange)
