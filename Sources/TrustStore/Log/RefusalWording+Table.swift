@@ -35,7 +35,8 @@ extension RefusalWording {
             stored:
                 "the CRL is older than the one held: number {} (hexadecimal) and thisUpdate {}, held are number {} and {}",
             displayed:
-                "the CRL is older than the current one: it has number {} (hexadecimal) and thisUpdate {}, but the current CRL has number {} and thisUpdate {}"
+                "the CRL is older than the current one: it has number {} (hexadecimal) and thisUpdate {}, but the current CRL has number {} and thisUpdate {}",
+            timePositions: [1, 3]
         ),
         RefusalWording(
             stored: "no such CRL is on its way: it was replaced, given up, or is in force already",

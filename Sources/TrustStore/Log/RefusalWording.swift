@@ -1,3 +1,5 @@
+import Notation
+
 /// The text that users see for a refused command.
 ///
 /// A refusal's `message` is stored in the replicated state and is part of the digest that members compare. Changing it
@@ -9,6 +11,8 @@ package struct RefusalWording: Sendable {
 
     let stored: String
     let displayed: String
+    /// The positions of the values that are stored as Unix seconds, and displayed as times.
+    var timePositions: Set<Int> = []
 
     /// The message to show for `refusal`. A message that has no row is shown as it is stored.
     package static func text(for refusal: CommandRefusal) -> String {
@@ -31,8 +35,12 @@ package struct RefusalWording: Sendable {
     /// Nil if `message` does not match the stored pattern.
     private func rewording(_ message: String) -> String? {
         guard let values: [Substring] = values(in: message) else { return nil }
+        let texts: [String] = values.enumerated().map { position, value in
+            guard timePositions.contains(position), let seconds = Int64(value) else { return String(value) }
+            return RFC3339.text(seconds)
+        }
         // No value follows the last fixed part.
-        return zip(Self.fixedParts(of: displayed), values + [""]).map { part, value in "\(part)\(value)" }.joined()
+        return zip(Self.fixedParts(of: displayed), texts + [""]).map { part, value in "\(part)\(value)" }.joined()
     }
 
     /// The text that `message` has in place of each placeholder. Nil if it does not match the stored pattern.
