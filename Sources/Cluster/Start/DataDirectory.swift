@@ -8,7 +8,8 @@ final class DataDirectory: Sendable {
     private let lock: ProcessLock
 
     var memberFilePath: String { path + "/member.json" }
-    var keystorePath: String { path + "/keystore.json" }
+    var keystorePath: String { Self.keystorePath(in: path) }
+    static func keystorePath(in path: String) -> String { path + "/keystore.json" }
     /// Opens the keystore of a member without a passphrase.
     var keyFilePath: String { path + "/keystore.key" }
     var lineagePath: String { path + "/lineage.json" }

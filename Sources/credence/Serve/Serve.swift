@@ -167,5 +167,8 @@ struct Serve: Verb {
         var metadata: Logger.Metadata = ["member": "\(started.member.name)", "cluster": "\(started.member.clusterID)"]
         if let fingerprint = started.member.serverTLS.fingerprint { metadata["fingerprint"] = "\(fingerprint)" }
         logger.notice("member started", metadata: metadata)
+        // A verifier has none of the cluster's keys.
+        guard !started.member.isVerifier, options.member.hasUnencryptedKeystore else { return }
+        logger.warning("the keystore is not encrypted, so anyone who can read the data directory can sign tokens; to encrypt it, stop the member and run `credence member rekey`")
     }
 }
