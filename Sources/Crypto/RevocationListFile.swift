@@ -1,6 +1,6 @@
 /// The verified CRLs of one CA in a file, which may also have those of other CAs.
 package struct RevocationListFile: Sendable {
-    /// Newest first, except that the first one may be an older CRL that `prefer(_:)` has moved there.
+    /// Newest first.
     package private(set) var completeLists: [RevocationList] = []
     package private(set) var deltas: [RevocationList] = []
     /// Why further CRLs with this CA's name were skipped.
@@ -24,11 +24,6 @@ package struct RevocationListFile: Sendable {
         valid.sort { Self.order(of: $0) > Self.order(of: $1) }
         completeLists = valid.filter { $0.baseNumber == nil }
         deltas = valid.filter { $0.baseNumber != nil }
-    }
-
-    /// Moves the complete CRL at this position to the front, so that it is the one to import.
-    package mutating func prefer(_ position: Int) {
-        completeLists.insert(completeLists.remove(at: position), at: 0)
     }
 
     package func addingDeltas(of other: RevocationListFile) -> RevocationListFile {

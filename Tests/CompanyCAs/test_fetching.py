@@ -143,20 +143,19 @@ class Unsupported(GeneratedScenario):
     def test_partition_in_use_is_refreshed_from_a_file_with_others(self) -> None:
         own, other = (issuing_point(self.web.url(f"/{number}.crl")) for number in (1, 2))
         self.trust(self.ca.file, "--crl-url", self.web.publish("/all.crl", self.ca.crl(1, {}, own)))
-        self.web.publish("/all.crl", as_pem(self.ca.crl(2, {}, other)) + as_pem(self.ca.crl(3, {}, own)))
-        self.fetch_crl()
-        self.assertEqual(self.record()["crl"]["number"], "3")
-        lossy = as_pem(self.ca.crl(4, {self.phone: REVOKED}, other)) + as_pem(self.ca.crl(5, {}, own))
-        self.expect_import_fails(lossy, "several partitions")
+        for number, scope in (2, [other]), (4, []):
+            beside = self.ca.crl(number, {self.phone: REVOKED}, *scope)
+            self.web.publish("/all.crl", as_pem(beside) + as_pem(self.ca.crl(number + 1, {}, own)))
+            self.assertIn("the revocations of the others are not enforced", self.fetch_crl())
+            self.assertEqual(self.record()["crl"]["number"], str(number + 1))
 
-    def test_complete_crl_beside_a_newer_partition_is_used(self) -> None:
+    def test_new_partition_must_have_the_revocations_of_a_complete_crl_beside_it(self) -> None:
+        self.trust(self.ca.file)
         complete = as_pem(self.ca.crl(1, {self.laptop: REVOKED}))
         point = issuing_point(self.web.url("/1.crl"))
-        url = self.web.publish("/all.crl", complete + as_pem(self.ca.crl(2, {}, point)))
-        self.trust(self.ca.file, "--crl-url", url)
+        self.expect_import_fails(complete + as_pem(self.ca.crl(2, {}, point)), "several partitions")
+        self.import_crl(complete + as_pem(self.ca.crl(2, {self.laptop: REVOKED}, point)))
         self.expect_revoked(self.laptop)
-        self.expect_accepted(self.phone)
-        self.expect_import_fails(complete + as_pem(self.ca.crl(3, {self.phone: REVOKED}, point)), "several partitions")
 
     def test_second_partition_changes_nothing(self) -> None:
         crl = self.ca.crl(2, {self.phone: REVOKED}, issuing_point(self.web.url("/2.crl")))

@@ -16,6 +16,7 @@ package struct FetchedRevocationList: Sendable {
     /// Why the delta CRL could not be fetched. The CA's status reports it.
     var deltaError: String?
     fileprivate var skipped: [RevocationListError] = []
+    fileprivate var omitsPartition: Bool = false
     fileprivate var awaitsUpgrade: Bool = false
 
     init(list: RevocationListRecord?, isNew: Bool) {
@@ -26,6 +27,11 @@ package struct FetchedRevocationList: Sendable {
     /// What was left out, in whole sentences.
     package var warnings: [String] {
         var warnings: [String] = skipped.map { "A CRL in the file was skipped: \($0)." }
+        if omitsPartition {
+            warnings.append(
+                "The file has several partitions, and the revocations of the others are not enforced. Configure the CA to publish one complete CRL."
+            )
+        }
         if let refusal: DeltaRefusal = awaitsUpgrade ? .needsUpgrade : deltaRefusal {
             warnings.append("The delta CRL is not applied: \(refusal).")
         }
@@ -87,6 +93,7 @@ extension Fetches {
         var result = FetchedRevocationList(list: state.revocationList(ofAuthority: plan.holder), isNew: isNew)
         result.deltaRefusal = plan.deltaRefusal
         result.skipped = file.skipped
+        result.omitsPartition = plan.omitsPartition
         let hasDeltas: Bool = !file.deltas.isEmpty || file.completeLists.first?.deltaPoints != nil
         result.awaitsUpgrade = hasDeltas && !state.supports(.deltaRevocationLists)
         return result

@@ -45,10 +45,9 @@ extension RevocationListFile {
         } catch {
             throw .unfit(error)
         }
-        guard chooseCompleteList() else { throw .conflict(.severalPartitions) }
     }
 
-    /// Throws unless the first CRLs of the file may be put into the log.
+    /// Throws unless the newest CRLs of the file may be put into the log.
     ///
     /// - Parameter now: Unix seconds.
     package func check(at now: Int64) throws(RevocationListRefusal) {

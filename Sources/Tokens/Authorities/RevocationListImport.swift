@@ -26,6 +26,8 @@ package struct RevocationListImport: Sendable {
     package private(set) var serials: [PackedSerials] = []
     /// Why the newest delta CRL of the file is left out.
     package private(set) var deltaRefusal: DeltaRefusal?
+    /// True if the CRL refreshes the partition in use, and the file's other partitions are left out.
+    package private(set) var omitsPartition: Bool = false
 
     /// - Parameter authority: The fingerprint of any trusted certificate of the CA.
     package init(_ file: RevocationListFile, of authority: String, in view: TokenView) throws(Refusal) {
@@ -48,10 +50,12 @@ package struct RevocationListImport: Sendable {
         serials = combined.serials
         contents.count = Int64(serials.serialCount)
         try checkScope(in: view.state)
-        guard !file.hasOtherPartition || followsPartition else { throw .severalPartitions }
+        omitsPartition = file.hasOtherPartition
+        guard !omitsPartition || followsPartition else { throw .severalPartitions }
     }
 
-    /// Whether the CA already has an earlier CRL of the same partition. Refusing the next one would lock its clients out.
+    /// Whether the CA already has an earlier CRL of the same partition. Refusing the next one would delay its revocations, and
+    /// then lock its clients out.
     private var followsPartition: Bool {
         guard let stored: RevocationListContents = active?.contents else { return false }
         return stored.covers(contents) && contents.covers(stored)
