@@ -171,18 +171,22 @@ extension ClusterTests {
                     """)
                 let addition =
                     "for name in first second; do credence authority add $name.crt --name $name --restricted; done"
-                for holder in ["first", "second"] {
-                    let changes = [
-                        ("edit \(holder) --crl-url \(url)", "crl_url in the file"),
-                        ("import-crl \(holder) office.crl", "without --prune"),
-                    ]
-                    for (change, advice) in changes {
-                        try await company.run("\(addition); credence authority \(change)")
-                        try await company.run("credence authority remove \(holder)", exitCode: 1, says: advice)
-                        try await company.run(
-                            "credence apply -f trust.yaml --prune --yes --format table", says: "Applied 2 changes")
-                    }
+                for (holder, other) in [("first", "second"), ("second", "first")] {
+                    try await company.run(
+                        """
+                        \(addition)
+                        credence authority edit \(other) --crl-url \(url); credence authority import-crl \(holder) office.crl
+                        """)
+                    try await company.run("credence authority remove \(holder)", exitCode: 1, says: "without --prune")
+                    try await company.run(
+                        "credence apply -f trust.yaml --prune --yes --format table", says: "Applied 2 changes")
                 }
+                try await company.run(
+                    """
+                    \(addition)
+                    credence authority edit first --crl-url \(url); credence authority remove first
+                    credence authority show second --format json | jq -e '.crl_url == "\(url)"'
+                    """)
             }
         }
 

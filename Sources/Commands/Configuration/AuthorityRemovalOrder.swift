@@ -1,7 +1,7 @@
 import Crypto
 import JOSE
 
-/// Orders the removals of a CA's certificates, so that the one with the CRL and its URL is removed last.
+/// Orders the removals of a CA's certificates, so that the one with the current CRL is removed last.
 ///
 /// Below feature level 7, a CRL cannot move to another certificate, and a member refuses a removal that would lose it.
 enum AuthorityRemovalOrder {
@@ -27,14 +27,9 @@ enum AuthorityRemovalOrder {
     static func sorted(_ entries: [ConfigurationEntry]) -> [ConfigurationEntry] {
         var result: [ConfigurationEntry] = entries
         for (group, positions) in Dictionary(grouping: entries.indices, by: { Group(entries[$0]) }) where group != nil {
-            let ordered: [Int] = positions.sorted { rank(of: entries[$0]) < rank(of: entries[$1]) }
+            let ordered: [Int] = positions.sorted { !entries[$0].hasCurrentList && entries[$1].hasCurrentList }
             for (target, source) in zip(positions, ordered) { result[target] = entries[source] }
         }
         return result
-    }
-
-    private static func rank(of entry: ConfigurationEntry) -> Int {
-        if entry.hasCurrentList { return 2 }
-        return entry.text("crl_url").isEmpty ? 0 : 1
     }
 }

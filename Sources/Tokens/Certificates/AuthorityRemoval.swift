@@ -5,11 +5,6 @@ package import TrustStore
 /// The access that clients would gain if a trusted CA were removed. A CA also restricts access through its conditions,
 /// its CRL and its revocation. Removing the CA must not lift those restrictions.
 package struct AuthorityRemoval: Sendable {
-    package enum ListLoss: Sendable {
-        case list
-        case url
-    }
-
     /// CAs that would accept this CA's clients in its place, with more access or without its CRL.
     package var successors: [String] = []
     /// Trusted CAs that this CA issued, and that would lose the restrictions of the CAs above them.
@@ -22,14 +17,16 @@ package struct AuthorityRemoval: Sendable {
     package var revokedName: String?
     /// Another certificate of the same CA, which takes over the CRL and its URL.
     package var heir: String?
-    /// What the CA's other certificates lack, if the cluster's feature level is too low to move the CRL and its URL.
-    package var listLoss: ListLoss?
+    /// True if the heir lacks the CRL, and the cluster's feature level is too low to move it.
+    package var losesList: Bool = false
+    /// Gives the heir the CRL URL, if the cluster's feature level is too low for the removal to do that.
+    package var urlTransfer: ChangeAuthority?
     /// Why the CA's clients are rejected, if the heir would accept them after the removal.
     package var liftedRejection: String?
     /// The CA's name and key. Nil below `Feature.sharedRevocationLists`.
     var identity: String?
 
-    /// The commands that remove the CA. Certificates in `revokedEntries` are revoked first, so that they stay revoked.
+    /// The commands that remove the CA, after any `urlTransfer`. Certificates in `revokedEntries` are revoked first, so that they stay revoked.
     package func commands(removing authority: AuthorityRecord) -> [any Change] {
         let reason = "listed in the CRL of CA \(authority.fingerprint.prefix(12))"
         let revocations: [any Change] = revokedEntries.map { Revoke(.certificate(fingerprint: $0), reason: reason) }
@@ -57,8 +54,9 @@ extension TokenView {
         removal.heir = authorities.siblings(of: fingerprint).first
         if state.supports(.sharedRevocationLists) {
             removal.identity = removed.issuerIdentity
-        } else if removal.heir != nil {
-            removal.listLoss = listLoss(removing: fingerprint)
+        } else if let heir: String = removal.heir {
+            removal.losesList = !siblingsHaveList(of: fingerprint)
+            removal.urlTransfer = urlTransfer(from: fingerprint, to: heir)
         }
         if revocation(ofCertificate: fingerprint) != nil {
             // Members at feature level 1 cannot store a revoked CA name.
@@ -106,15 +104,22 @@ extension TokenView {
         return after.obstacle(forClientsOf: issuer, at: now) == nil ? overdue : nil
     }
 
-    /// Nil if the CA's other certificates have a CRL that is as recent as this one's, and a URL if this one has one.
-    private func listLoss(removing fingerprint: String) -> AuthorityRemoval.ListLoss? {
+    /// Whether the CA's other certificates have a CRL that is as recent as this one's.
+    private func siblingsHaveList(of fingerprint: String) -> Bool {
+        guard let list: RevocationListRecord = state.revocationList(ofAuthority: fingerprint) else { return true }
         let siblings: [String] = keys.authorities.siblings(of: fingerprint)
-        let needsURL: Bool = state.authorities[fingerprint]?.listURL != nil
-        let hasURL: Bool = siblings.contains { state.authorities[$0]?.listURL != nil }
-        guard hasURL || !needsURL else { return .url }
-        guard let list: RevocationListRecord = state.revocationList(ofAuthority: fingerprint) else { return nil }
-        let lists: [RevocationListRecord] = siblings.compactMap(state.revocationList(ofAuthority:))
-        return lists.contains { $0.contents.supersedes(list.contents) } ? nil : .list
+        return siblings.compactMap(state.revocationList(ofAuthority:)).contains {
+            $0.contents.supersedes(list.contents)
+        }
+    }
+
+    /// Nil if this certificate has no CRL URL, or if another certificate of the CA has one.
+    private func urlTransfer(from fingerprint: String, to heir: String) -> ChangeAuthority? {
+        guard let record: AuthorityRecord = state.authorities[fingerprint], let url: String = record.listURL,
+            keys.authorities.siblings(of: fingerprint).allSatisfy({ state.authorities[$0]?.listURL == nil })
+        else { return nil }
+        let refreshSeconds: Int64? = state.authorities[heir]?.listRefreshSeconds ?? record.listRefreshSeconds
+        return ChangeAuthority(fingerprint: heir, listURL: url, listRefreshSeconds: refreshSeconds)
     }
 
     /// Whether the CAs below this one are restricted or rejected because of it.

@@ -51,9 +51,10 @@ struct AuthorityCluster {
         guard let record = view.state.authorities[certificate.fingerprint] else { return false }
         let removal = view.removal(ofAuthority: record.fingerprint, at: now)
         let gains = removal.successors + removal.freed + removal.overdueEntries
-        guard isForced || (gains.isEmpty && removal.listLoss == nil && removal.liftedRejection == nil) else {
+        guard isForced || (gains.isEmpty && !removal.losesList && removal.liftedRejection == nil) else {
             return false
         }
+        if let transfer = removal.urlTransfer { apply(transfer) }
         for change in removal.commands(removing: record) { apply(change) }
         return true
     }

@@ -1,4 +1,5 @@
 import Crypto
+import HashTreeCollections
 import TestTraits
 import Testing
 import TrustStore
@@ -140,16 +141,17 @@ struct AuthorityStatusTests {
         #expect(cluster.view.refusal(of: client, at: start) == .certificateRevoked)
     }
 
-    @Test("below feature level 7, a removal may not lose the CRL URL, even if the other certificate has the CRL")
+    @Test("below feature level 7, a removal gives the CRL URL to the other certificate")
     mutating func removalWithURL() throws {
         cluster = try AuthorityCluster(now: start, featureLevel: 6)
         let old = try trust(root, by: root)
         let new = try trust(root, by: root, serial: 2)
         cluster.apply(ChangeAuthority(fingerprint: old.fingerprint, listURL: "http://ca.example/"))
         try cluster.importList(root.list(number: 1, validity: start...start + Self.day), of: new)
-        #expect(cluster.view.removal(ofAuthority: old.fingerprint, at: start).listLoss == .url)
-        cluster.apply(ChangeAuthority(fingerprint: new.fingerprint, listURL: "http://ca.example/"))
-        #expect(cluster.view.removal(ofAuthority: old.fingerprint, at: start).listLoss == nil)
+        #expect(cluster.view.removal(ofAuthority: new.fingerprint, at: start).losesList)
+        let isRemoved = cluster.remove(old)
+        #expect(isRemoved)
+        #expect(cluster.view.state.authorities[new.fingerprint]?.listURL == "http://ca.example/")
     }
 
     @Test("a cached path ends in the same second as one that is built again")

@@ -25,7 +25,9 @@ struct AuthorityRemover {
                 "cannot remove this CA: its CRL lists \(removal.revokedEntries.count) certificates that have their own trust store entries, and one removal can revoke at most "
                     + "\(Self.carriedRevocationsMax); remove those entries first (credence trust remove)")
         }
-        try await exchange.propose(inOrder: removal.commands(removing: authority).map(condition.applied))
+        var changes: [any Change] = removal.commands(removing: authority).map(condition.applied)
+        if let transfer: ChangeAuthority = removal.urlTransfer { changes.insert(transfer, at: 0) }
+        try await exchange.propose(inOrder: changes)
         return .sync(.object([:]))
     }
 
@@ -41,16 +43,11 @@ struct AuthorityRemover {
                 + (fingerprints.count > 1 ? " (and \(fingerprints.count - 1) more)" : "")
         }
         let forceAdvice = "or force the removal with force=true (credence authority remove --force)"
-        if let loss = removal.listLoss, let heir = removal.heir.flatMap({ state.authorities[$0] }) {
-            let lost: String = loss == .url ? "CRL URL" : "CRL"
-            let remedy: String =
-                switch loss {
-                case .url: "\(words.command("edit", heir, "--crl-url URL")) (with apply, set its crl_url in the file)"
-                case .list: "\(words.command("import-crl", heir, "FILE")) (with apply, first add it without --prune)"
-                }
+        if removal.losesList, let heir = removal.heir.flatMap({ state.authorities[$0] }) {
             throw .conflict(
-                "until every member runs version 0.7.0, this CA's \(lost) cannot move to its other certificate, \(words.label(of: heir)). "
-                    + "First run \(remedy), or finish the upgrade, \(forceAdvice)")
+                "until every member runs version 0.7.0, this CA's CRL cannot move to its other certificate, \(words.label(of: heir)). "
+                    + "First run \(words.command("import-crl", heir, "FILE")) (with apply, first add it without --prune), or finish the upgrade, \(forceAdvice)"
+            )
         }
         if let cause: String = removal.liftedRejection {
             throw .conflict(
