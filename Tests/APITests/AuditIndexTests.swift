@@ -95,7 +95,7 @@ struct AuditIndexTests {
             if isDamaged { await #expect(throws: (any Error).self) { try await served.buildIndex() } }
             try await served.buildIndex()
             let found = await served.member.auditEntries(
-                about: "ann", in: LogIndex(1)...LogIndex(99), newestFirst: false, countMax: 99)
+                about: ["ann"], in: LogIndex(1)...LogIndex(99), newestFirst: false, countMax: 99)
             #expect(found?.indexes.count == 40)
         }
     }

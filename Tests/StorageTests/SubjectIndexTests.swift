@@ -7,6 +7,18 @@ import Testing
 struct SubjectIndexTests {
     private let scratch = Scratch()
 
+    @Test("the ranges that 0.6.0 indexed do not count, because they lack the certificates")
+    func earlierVersion() throws {
+        try SubjectIndex(path: scratch.file("index")).close()
+        let file = try SQLiteFile.open(path: scratch.file("index"), durability: .normal)
+        try file.write { try $0.executeScript("DROP TABLE coverage_2; INSERT INTO coverage VALUES (1, 9, x'01');") }
+        try file.close()
+        let index = try SubjectIndex(path: scratch.file("index"))
+        #expect(index.coverage.isEmpty)
+        try index.add([("ann", LogIndex(2))], covering: .init(LogIndex(1)...LogIndex(9), chain: [1]))
+        #expect(index.coverage.count == 1)
+    }
+
     @Test("ranges merge in any order, a search crosses segments, and old segments are deleted")
     func segments() throws {
         let edge = SubjectIndex.segmentEntries
