@@ -1170,6 +1170,11 @@ paths:
                     - string
                     - "null"
                   description: "Required audience (aud)."
+                project:
+                  type:
+                    - string
+                    - "null"
+                  description: "Required project. The token must have it, or come from an unrestricted certificate."
               additionalProperties: false
               required:
                 - token
@@ -1290,6 +1295,11 @@ paths:
                     - string
                     - "null"
                   description: "Required audience (aud)."
+                project:
+                  type:
+                    - string
+                    - "null"
+                  description: "Required project. The token must have it, or come from an unrestricted certificate."
                 accept_id:
                   type:
                     - boolean
@@ -2614,7 +2624,7 @@ paths:
         -
           name: of
           in: query
-          description: "The owner: a token subject, the name or fingerprint of a certificate, or the name or id of an OAuth client."
+          description: "The owner: a token subject, the name or fingerprint of a certificate, or the name or id of an OAuth client. Without it, the response lists everything that grants cluster administration."
           schema:
             type: string
         -
@@ -2821,7 +2831,7 @@ paths:
         -
           name: subject
           in: query
-          description: "Return only entries about exactly this subject, its tokens and its API keys."
+          description: "Return only entries about exactly this subject, its tokens and its API keys, and about the certificates and trusted CAs with this name or fingerprint."
           schema:
             type: string
         -
@@ -2840,7 +2850,7 @@ paths:
         -
           name: kind
           in: query
-          description: "Return only entries of this kind (revoke_token), or of all kinds that start with this word (revoke). Entries of the kind note_use are returned only if this parameter selects them, or with raw."
+          description: "Return only entries of this kind (revoke_token), or of all kinds that start with this word (revoke). Separate several with commas. Entries of the kind note_use are returned only if this parameter selects them, or with raw."
           schema:
             type: string
         -
@@ -11222,6 +11232,12 @@ paths:
           schema:
             type: string
         -
+          name: project
+          in: query
+          description: "Required project. The token must have it, or come from an unrestricted certificate."
+          schema:
+            type: string
+        -
           name: from
           in: query
           description: "Other places to read the token or API key from: basic (the password of HTTP Basic authentication), x-api-key (that header), or both separated by a comma."
@@ -11305,6 +11321,12 @@ paths:
           schema:
             type: string
         -
+          name: project
+          in: query
+          description: "Required project. The token must have it, or come from an unrestricted certificate."
+          schema:
+            type: string
+        -
           name: from
           in: query
           description: "Other places to read the token or API key from: basic (the password of HTTP Basic authentication), x-api-key (that header), or both separated by a comma."
@@ -11376,6 +11398,12 @@ paths:
           name: audience
           in: query
           description: "Required audience (aud)."
+          schema:
+            type: string
+        -
+          name: project
+          in: query
+          description: "Required project. The token must have it, or come from an unrestricted certificate."
           schema:
             type: string
         -
@@ -11453,6 +11481,12 @@ paths:
           schema:
             type: string
         -
+          name: project
+          in: query
+          description: "Required project. The token must have it, or come from an unrestricted certificate."
+          schema:
+            type: string
+        -
           name: from
           in: query
           description: "Other places to read the token or API key from: basic (the password of HTTP Basic authentication), x-api-key (that header), or both separated by a comma."
@@ -11527,6 +11561,12 @@ paths:
           schema:
             type: string
         -
+          name: project
+          in: query
+          description: "Required project. The token must have it, or come from an unrestricted certificate."
+          schema:
+            type: string
+        -
           name: from
           in: query
           description: "Other places to read the token or API key from: basic (the password of HTTP Basic authentication), x-api-key (that header), or both separated by a comma."
@@ -11598,6 +11638,12 @@ paths:
           name: audience
           in: query
           description: "Required audience (aud)."
+          schema:
+            type: string
+        -
+          name: project
+          in: query
+          description: "Required project. The token must have it, or come from an unrestricted certificate."
           schema:
             type: string
         -
@@ -11959,6 +12005,367 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Credence-Scope"
+        -
+          "$ref": "#/components/parameters/Credence-Audience"
+        -
+          "$ref": "#/components/parameters/Credence-Claims"
+        -
+          "$ref": "#/components/parameters/Credence-From"
+      responses:
+        "200":
+          description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "401":
+          description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+  "/auth/envoy-project/{path}":
+    get:
+      operationId: envoyProjectAuthGet
+      tags:
+        - verification
+      summary: "Verify the bearer token as /auth/envoy does, and require the project in the Credence-Project header"
+      x-credence-scope: none
+      security: []
+      parameters:
+        -
+          name: path
+          in: path
+          required: true
+          schema:
+            type: string
+        -
+          "$ref": "#/components/parameters/Credence-Project"
+        -
+          "$ref": "#/components/parameters/Credence-Scope"
+        -
+          "$ref": "#/components/parameters/Credence-Audience"
+        -
+          "$ref": "#/components/parameters/Credence-Claims"
+        -
+          "$ref": "#/components/parameters/Credence-From"
+      responses:
+        "200":
+          description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "401":
+          description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    post:
+      operationId: envoyProjectAuthPost
+      tags:
+        - verification
+      summary: "Verify the bearer token as /auth/envoy does, and require the project in the Credence-Project header"
+      x-credence-scope: none
+      security: []
+      parameters:
+        -
+          name: path
+          in: path
+          required: true
+          schema:
+            type: string
+        -
+          "$ref": "#/components/parameters/Credence-Project"
+        -
+          "$ref": "#/components/parameters/Credence-Scope"
+        -
+          "$ref": "#/components/parameters/Credence-Audience"
+        -
+          "$ref": "#/components/parameters/Credence-Claims"
+        -
+          "$ref": "#/components/parameters/Credence-From"
+      responses:
+        "200":
+          description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "401":
+          description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    put:
+      operationId: envoyProjectAuthPut
+      tags:
+        - verification
+      summary: "Verify the bearer token as /auth/envoy does, and require the project in the Credence-Project header"
+      x-credence-scope: none
+      security: []
+      parameters:
+        -
+          name: path
+          in: path
+          required: true
+          schema:
+            type: string
+        -
+          "$ref": "#/components/parameters/Credence-Project"
+        -
+          "$ref": "#/components/parameters/Credence-Scope"
+        -
+          "$ref": "#/components/parameters/Credence-Audience"
+        -
+          "$ref": "#/components/parameters/Credence-Claims"
+        -
+          "$ref": "#/components/parameters/Credence-From"
+      responses:
+        "200":
+          description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "401":
+          description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    patch:
+      operationId: envoyProjectAuthPatch
+      tags:
+        - verification
+      summary: "Verify the bearer token as /auth/envoy does, and require the project in the Credence-Project header"
+      x-credence-scope: none
+      security: []
+      parameters:
+        -
+          name: path
+          in: path
+          required: true
+          schema:
+            type: string
+        -
+          "$ref": "#/components/parameters/Credence-Project"
+        -
+          "$ref": "#/components/parameters/Credence-Scope"
+        -
+          "$ref": "#/components/parameters/Credence-Audience"
+        -
+          "$ref": "#/components/parameters/Credence-Claims"
+        -
+          "$ref": "#/components/parameters/Credence-From"
+      responses:
+        "200":
+          description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "401":
+          description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    delete:
+      operationId: envoyProjectAuthDelete
+      tags:
+        - verification
+      summary: "Verify the bearer token as /auth/envoy does, and require the project in the Credence-Project header"
+      x-credence-scope: none
+      security: []
+      parameters:
+        -
+          name: path
+          in: path
+          required: true
+          schema:
+            type: string
+        -
+          "$ref": "#/components/parameters/Credence-Project"
+        -
+          "$ref": "#/components/parameters/Credence-Scope"
+        -
+          "$ref": "#/components/parameters/Credence-Audience"
+        -
+          "$ref": "#/components/parameters/Credence-Claims"
+        -
+          "$ref": "#/components/parameters/Credence-From"
+      responses:
+        "200":
+          description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "401":
+          description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    options:
+      operationId: envoyProjectAuthOptions
+      tags:
+        - verification
+      summary: "Verify the bearer token as /auth/envoy does, and require the project in the Credence-Project header"
+      x-credence-scope: none
+      security: []
+      parameters:
+        -
+          name: path
+          in: path
+          required: true
+          schema:
+            type: string
+        -
+          "$ref": "#/components/parameters/Credence-Project"
         -
           "$ref": "#/components/parameters/Credence-Scope"
         -
@@ -12738,6 +13145,12 @@ paths:
           schema:
             type: string
         -
+          name: project
+          in: query
+          description: "Required project. The token must have it, or come from an unrestricted certificate."
+          schema:
+            type: string
+        -
           name: from
           in: query
           description: "Other places to read the token or API key from: basic (the password of HTTP Basic authentication), x-api-key (that header), or both separated by a comma."
@@ -12827,6 +13240,12 @@ paths:
           schema:
             type: string
         -
+          name: project
+          in: query
+          description: "Required project. The token must have it, or come from an unrestricted certificate."
+          schema:
+            type: string
+        -
           name: from
           in: query
           description: "Other places to read the token or API key from: basic (the password of HTTP Basic authentication), x-api-key (that header), or both separated by a comma."
@@ -12904,6 +13323,12 @@ paths:
           name: audience
           in: query
           description: "Required audience (aud)."
+          schema:
+            type: string
+        -
+          name: project
+          in: query
+          description: "Required project. The token must have it, or come from an unrestricted certificate."
           schema:
             type: string
         -
@@ -12987,6 +13412,12 @@ paths:
           schema:
             type: string
         -
+          name: project
+          in: query
+          description: "Required project. The token must have it, or come from an unrestricted certificate."
+          schema:
+            type: string
+        -
           name: from
           in: query
           description: "Other places to read the token or API key from: basic (the password of HTTP Basic authentication), x-api-key (that header), or both separated by a comma."
@@ -13067,6 +13498,12 @@ paths:
           schema:
             type: string
         -
+          name: project
+          in: query
+          description: "Required project. The token must have it, or come from an unrestricted certificate."
+          schema:
+            type: string
+        -
           name: from
           in: query
           description: "Other places to read the token or API key from: basic (the password of HTTP Basic authentication), x-api-key (that header), or both separated by a comma."
@@ -13144,6 +13581,12 @@ paths:
           name: audience
           in: query
           description: "Required audience (aud)."
+          schema:
+            type: string
+        -
+          name: project
+          in: query
+          description: "Required project. The token must have it, or come from an unrestricted certificate."
           schema:
             type: string
         -
@@ -14213,6 +14656,12 @@ paths:
           schema:
             type: string
         -
+          name: include_ended
+          in: query
+          description: "Set to true to list expired and revoked client certificates too."
+          schema:
+            type: string
+        -
           name: totals
           in: query
           description: "Set to false to skip counting total and weeks, for which the member reads every item. Default: true."
@@ -14856,7 +15305,7 @@ components:
     Credence-Project:
       name: Credence-Project
       in: header
-      description: "Project that a restricted certificate must have."
+      description: "Project that the credential must be able to use."
       schema:
         type: string
     Credence-Scope:
@@ -15317,6 +15766,9 @@ components:
         token_subject:
           type: string
           description: "The subject of the token, if it is stored."
+        target_name:
+          type: string
+          description: "The current name of the certificate or the trusted CA that the entry is about."
       description: "An entry of the audit log."
     AuditGap:
       type: object
@@ -15606,6 +16058,19 @@ components:
         crl_ca:
           type: string
           description: "CA certificate (PEM) for verifying the CRL's HTTPS server. If empty, the system CAs are used."
+        subject:
+          type: string
+          description: "The subject (RFC 2253). The list of trusted certificates omits it."
+        issuer:
+          type: string
+          description: "The issuer (RFC 2253). The list of trusted certificates omits it."
+        serial:
+          type: string
+          description: "The serial number in hexadecimal. The list of trusted certificates omits it."
+        not_before:
+          type: string
+          format: date-time
+          description: "The list of trusted certificates omits it."
         warnings:
           type: array
           items:
@@ -15849,6 +16314,9 @@ components:
           description: "Absent for the CRL of the cluster CA."
         imported_by:
           type: string
+        stored_with:
+          type: string
+          description: "The fingerprint of the CA certificate with which the CRL is stored."
         authority:
           type:
             - string
@@ -16063,6 +16531,23 @@ components:
         status_detail:
           type: string
           description: "The cause, if a CRL or the lack of one rejects the certificate."
+        subject:
+          type: string
+          description: "The subject (RFC 2253). The list of trusted certificates omits it."
+        issuer:
+          type: string
+          description: "The issuer (RFC 2253). The list of trusted certificates omits it."
+        serial:
+          type: string
+          description: "The serial number in hexadecimal. The list of trusted certificates omits it."
+        not_before:
+          type: string
+          format: date-time
+          description: "The list of trusted certificates omits it."
+        expires_at:
+          type: string
+          format: date-time
+          description: "The list of trusted certificates omits it."
       description: "A trusted client certificate, or the certificate of a member."
     CertificateResponse:
       type: object
@@ -16984,6 +17469,9 @@ components:
             - expired
             - revoked
           description: "Only for client certificates and trusted CAs."
+        administrator:
+          type: boolean
+          description: "Only for enrollment tokens: whether the new client is a cluster administrator."
       description: "A trusted item and its expiry time."
     ExpiryPage:
       type: object
