@@ -98,6 +98,9 @@ extension ClusterTests {
                     "credence authority import-crl office both.crl", exitCode: 1, says: "several partitions")
                 try await company.run("credence authority import-crl office office1.crl")
                 try await company.run(
+                    "credence audit list --subject office --kind commit --format json", says: #""target_name":"office""#
+                )
+                try await company.run(
                     "credence authority import-crl office office2.crl", exitCode: 1, says: "would undo 1 revocation")
                 try await company.expectAccepted([])
                 try await company.run(

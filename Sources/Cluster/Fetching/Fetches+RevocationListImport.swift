@@ -117,7 +117,7 @@ extension Fetches {
                 RevocationListParts.plan(plan.serials, asList: id, superseding: plan.superseded, in: $0.state)
             }
             for part in entries.parts { try await upload(part, by: actor) }
-            _ = try await change(entries.commit, by: actor)
+            _ = try await change(entries.commit.withSubject(in: newestView.state), by: actor)
         } catch {
             if newestView.state.revocationLists[id] != nil {
                 _ = try? await change(RemoveRevocationList(id: id), by: actor)
