@@ -13,17 +13,13 @@ extension TokenView {
     /// Why the API rejects a token that a service may accept. Nil if its audience is no obstacle.
     func apiRejection(of token: VerifiedToken) -> String? {
         let issuer: String = ExplainerWalk.shown(state.cluster?.issuer)
-        let opening: String = "Credence's own API rejects this token"
-        if token.isAPIKey { return "\(opening), because an API key is only for other services" }
-        if !TokenRules.isMeant(token, for: apiAudience, in: self) {
-            let mayOmit: Bool =
-                token.method == .certificate || state.settings.apiAudience != ClusterSettings.audienceRequired
-            return
-                "\(opening), because its audience is another service; a token for the API needs the audience \(issuer)"
-                + (mayOmit ? ", or no aud claim" : "")
+        let opening: String = "only for calls to Credence itself: its own API rejects this token, because"
+        let advice: String = "a token for that API needs the audience \(issuer)"
+        if token.isAPIKey { return "\(opening) an API key is for other services" }
+        guard TokenRules.isMeant(token, for: apiAudience, in: self) else {
+            return "\(opening) its audience is another service; \(advice)"
         }
-        guard lacksRequiredAPIAudience(token) else { return nil }
-        return "\(opening), because api_audience is required; a token for the API needs the audience \(issuer)"
+        return lacksRequiredAPIAudience(token) ? "\(opening) api_audience is required; \(advice)" : nil
     }
 }
 

@@ -30,7 +30,8 @@ extension ClusterTests {
                 }
                 try await run(
                     "credence token explain - --project billing --scope orders:read < c.jwt", in: shell, exitCode: 4,
-                    says: #"required project "billing""#, "require a project instead", "own API rejects this token")
+                    says: #"required project "billing""#, "require a project instead")
+                try await run("credence token explain - < c.jwt", in: shell, says: "own API rejects this token")
                 try await run(
                     """
                     openssl genpkey -algorithm ed25519 -out other.key

@@ -36,7 +36,10 @@ extension RuleWords {
         }
         switch walk.expectation.audience {
         case .unasked:
-            walk.skip(.audience, "no audience is required; the token has \(names)", hint: view.apiRejection(of: token))
+            // A caller that requires something asks about a service.
+            let isAboutService: Bool = walk.expectation.scope != nil || walk.expectation.project != nil
+            let hint: String? = isAboutService ? nil : view.apiRejection(of: token)
+            walk.skip(.audience, "no audience is required; the token has \(names)", hint: hint)
         case .named(let wanted), .namedIfAny(let wanted):
             let detail = "required audience \(QuotedText.quoted(wanted)); the token has \(names)"
             if let fault { fail(.audience, fault, detail) } else { walk.pass(.audience, detail) }
