@@ -42,6 +42,8 @@ struct CertificateQuestionTests {
             expected += ["change_certificate", "remove_certificate"]
             let entries = try await history(of: "dana", served)
             #expect(entries.compactMap { $0["kind"] } == expected)
+            #expect(
+                try await history(of: String(replacement.fingerprint.prefix(12)), served) == Array(entries.suffix(2)))
             #expect(entries.last?["summary"]?["name"] == "dana")
             #expect(try await history(of: "dana&kind=add,remove_certificate", served).count == 2)
         }

@@ -10,7 +10,7 @@ package struct Identifier: Sendable {
     /// The text without the quotes or markup that surround a copied ID.
     let id: String
     /// Set if the text is a fingerprint or the beginning of one.
-    let digits: String?
+    package let digits: String?
 
     /// Lists show this many digits. A shorter run of hexadecimal digits could be a name.
     private static let digitsMin: Int = 12

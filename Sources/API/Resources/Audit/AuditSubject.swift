@@ -16,23 +16,29 @@ struct AuditSubject: Sendable {
     static let fingerprintsMax: Int = 1_000
 
     let text: String
+    /// Set if the text is a fingerprint or the beginning of one.
+    private let digits: String?
     private var selection: Selection = .everything(fingerprints: [])
 
-    init(_ text: String) { self.text = text }
+    init(_ text: String) {
+        self.text = text
+        digits = Identifier(text).digits
+    }
 
     var indexKeys: [String] {
         let nameKey: String = CertificateMention.indexKey(ofName: text)
-        return switch selection {
-        case .names: [nameKey]
-        case .everything(let fingerprints): [text, nameKey] + fingerprints
-        }
+        guard case .everything(let fingerprints) = selection else { return [nameKey] }
+        let all: [String] = fingerprints + [digits].compactMap(\.self)
+        return [text, nameKey] + all.map(CertificateMention.indexKey(ofFingerprint:))
     }
 
     func selects(_ item: AuditItem, _ state: TrustState) -> Bool {
         let mention: CertificateMention? = item.command?.change.certificateMention
         if mention?.name.map(isText) == true { return true }
         guard case .everything(let fingerprints) = selection else { return false }
-        if mention?.fingerprints.contains(where: fingerprints.contains) == true { return true }
+        for fingerprint in mention?.fingerprints ?? [] {
+            if fingerprints.contains(fingerprint) || digits.map(fingerprint.hasPrefix) == true { return true }
+        }
         return item.subjects(state).contains(where: isText)
     }
 
