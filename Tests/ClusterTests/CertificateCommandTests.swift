@@ -52,6 +52,7 @@ extension ClusterTests {
                 let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
                 let forms = [
                     "openssl x509 -in c.crt -text", "openssl x509 -in c.crt -outform DER",
+                    "openssl x509 -in c.crt -serial -dates -fingerprint -subject",
                     "openssl x509 -in c.crt -text | sed 's/$/\\r/'",
                     "openssl pkcs12 -export -in c.crt -inkey c.key -passout pass:x | openssl pkcs12 -passin pass:x -nokeys",
                     "openssl crl2pkcs7 -nocrl -certfile c.crt | openssl pkcs7 -print_certs",
@@ -61,7 +62,8 @@ extension ClusterTests {
                     try await run(creation + "\(form) | credence revoke -", in: shell, says: #"certificate "ann""#)
                 }
                 try await run(
-                    creation + "credence trust add-certificate c.crt; (echo 'Sent by:'; cat c.crt) | credence revoke -",
+                    creation
+                        + "credence trust add-certificate c.crt; (echo subject=ann; echo 'Sent by:'; cat c.crt) | credence revoke -",
                     in: shell, exitCode: 1, says: "credence revoke FILE")
                 try await run("credence trust explain c.crt", in: shell)
                 try await run(

@@ -20,23 +20,35 @@ package struct LeakedText: Sendable {
     /// True if the text has certificates, but none counts as compromised.
     package let hasOnlyPublicCertificates: Bool
 
-    /// How a certificate file begins: with its block, or with the text that `openssl x509 -text`, `openssl ca`,
-    /// `openssl pkcs12` or `openssl pkcs7` writes before the block.
+    /// How a certificate file begins: with its block, or with the text of `openssl x509 -text`, `openssl ca` or
+    /// `openssl pkcs12`.
     private static let certificateFileOpenings: [String] = [
-        "-----BEGIN", "Certificate:\n    Data:", "Certificate:\r\n    Data:", "Bag Attributes", "subject=",
+        "-----BEGIN", "Certificate:\n    Data:", "Certificate:\r\n    Data:", "Bag Attributes",
     ]
+    /// The single lines that options of `openssl x509` and `openssl pkcs7` write before the block, in lower case.
+    private static let certificateLineLabels: [String] = [
+        "subject=", "issuer=", "serial=", "notbefore=", "notafter=", "sha1 fingerprint=", "sha256 fingerprint=",
+    ]
+    private static let certificateLinesBytesMax: Int = 8 << 10
 
     package init(_ text: String) {
         var search = LeakSearch(Array(PlainText.visible(text).utf8))
         search.run()
         let words: [ArraySlice<UInt8>] = search.words.filter { !search.pem.isPartOfPrivateKey($0) }
         candidates = search.secrets.union(words).map { String(decoding: $0, as: UTF8.self) }.sorted()
-        let isPEMFile: Bool = Self.certificateFileOpenings.contains { text.utf8.starts(with: $0.utf8) }
-        certificates = search.pem.compromisedCertificates(isPEMFile: isPEMFile)
+        certificates = search.pem.compromisedCertificates(isPEMFile: Self.isCertificateFile(text))
         hasOnlyPublicCertificates = certificates.isEmpty && search.pem.hasCertificates
         publicKeys = search.pem.publicKeys
         hasUnreadableKey = search.pem.hasUnreadableKey
         isComplete = search.isComplete
+    }
+
+    private static func isCertificateFile(_ text: String) -> Bool {
+        if certificateFileOpenings.contains(where: { text.utf8.starts(with: $0.utf8) }) { return true }
+        let lines = String(decoding: text.utf8.prefix(certificateLinesBytesMax), as: UTF8.self)
+            .split(whereSeparator: \.isNewline)
+        let firstOther: Substring? = lines.first { !certificateLineLabels.contains(where: $0.lowercased().hasPrefix) }
+        return firstOther?.hasPrefix("-----BEGIN") == true
     }
 
     package var hasPEM: Bool { !certificates.isEmpty || !publicKeys.isEmpty }
