@@ -120,7 +120,12 @@ struct RequiredProjectTests {
         try await ServedMember.with { served async throws in
             let token = try await served.trustNew("root").token()
             let form = ["Content-Type: application/x-www-form-urlencoded"]
+            let review: JSON = [
+                "apiVersion": "authentication.k8s.io/v1", "kind": "TokenReview", "spec": ["token": .string(token)],
+            ]
+            #expect(try await served.send("POST", "/kubernetes/tokenreview", review).status == 200)
             let responses = [
+                try await served.send("POST", "/kubernetes/tokenreview?project=orders", review),
                 try await served.send("GET", "/auth/envoy/x", token: token, fields: ["Credence-Project: orders"]),
                 try await served.send("GET", "/auth/envoy-project/x", token: token),
                 try await served.send("GET", "/auth/verify?project=", token: token),

@@ -31,6 +31,7 @@ extension ClusterTests {
                 try await run(
                     "credence token explain - --project billing --scope orders:read < c.jwt", in: shell, exitCode: 4,
                     says: #"required project "billing""#, "require a project instead")
+                try await run("credence token verify - --project a --project orders < c.jwt", in: shell, exitCode: 2)
                 try await run("credence token explain - < c.jwt", in: shell, says: "own API rejects this token")
                 try await run(
                     """

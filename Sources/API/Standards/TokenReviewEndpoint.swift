@@ -10,6 +10,7 @@ enum TokenReviewEndpoint {
     static let all: [Endpoint] = [
         .postPlain("/kubernetes/tokenreview", document, reading: TokenReviewRequestFields.self) { (exchange, review) throws(Problem) in
             try exchange.limitStrangers()
+            guard !exchange.query.isGiven("project") else { throw .badRequest("a TokenReview cannot require a project") }
             return try answer(exchange, review)
         }
     ]

@@ -12,6 +12,12 @@ struct TokenCommand: Noun {
         subcommands: [Create.self, TokenSignCommand.self, Verify.self, Explain.self, List.self, Show.self, Revoke.self, Edit.self, Rotate.self, APIKeyImportCommand.self, APIKeyExportCommand.self, TokenRenewCommand.self])
 
     private static var projectHelp: ArgumentHelp { "Project that the token must have, unless it comes from an unrestricted certificate." }
+
+    /// A repeated option would otherwise check only its last value.
+    private static func single(_ projects: [String]) throws(CommandFailure) -> String? {
+        guard projects.count <= 1 else { throw .usage("only one --project can be required") }
+        return projects.first
+    }
 }
 
 extension TokenCommand {
@@ -115,7 +121,7 @@ extension TokenCommand {
         @Argument(help: "The token, or - to read it from standard input.") var token: String
         @Option(help: "Scope that the token must have. Can be repeated.") var scope: [String] = []
         @Option(help: "Audience (aud) that the token must have.") var audience: String?
-        @Option(help: TokenCommand.projectHelp) var project: String?
+        @Option(help: TokenCommand.projectHelp) var project: [String] = []
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
@@ -123,7 +129,7 @@ extension TokenCommand {
             body.token = try TokenArgument.read(token)
             if !scope.isEmpty { body.scope = scope.joined(separator: " ") }
             body.audience = audience
-            body.project = project
+            body.project = try TokenCommand.single(project)
             let verdict = try await connection.remote().post("/1.0/tokens/verify", body.object).decoded(as: TokenVerificationFields.self)
             connection.format.show(verdict.json)
             try Verdict.requireDecided(verdict.reason)
@@ -148,7 +154,7 @@ extension TokenCommand {
         @Argument(help: ArgumentHelp(StoredTokenArgument.help)) var token: String
         @Option(help: "Scope that the token must have. Can be repeated.") var scope: [String] = []
         @Option(help: "Audience (aud) that the token must have.") var audience: String?
-        @Option(help: TokenCommand.projectHelp) var project: String?
+        @Option(help: TokenCommand.projectHelp) var project: [String] = []
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
@@ -156,7 +162,7 @@ extension TokenCommand {
             body.token = try TokenArgument.readAsGiven(token)
             if !scope.isEmpty { body.scope = scope.joined(separator: " ") }
             body.audience = audience
-            body.project = project
+            body.project = try TokenCommand.single(project)
             let remote: Remote = try connection.remote()
             var request = Body<TokenExplanationRequestFields> { $0.check = body }
             if !PastedToken.isWhole(in: body.token), try await remote.olderVersion(than: 5) == nil { request.acceptID = true }
