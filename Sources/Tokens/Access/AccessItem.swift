@@ -42,6 +42,7 @@ extension TokenView {
         if item.kind == .certificate, let record = state.certificates[item.id] {
             stored.expiresAt = CertificateEnd.seconds(ofDER: record.certificate)
         }
+        if item.kind == .authority { stored.expiresAt = keys.authorities.certificate(item.id)?.notAfterAt }
         return AccessItem(stored, standing: standing(of: item, at: now) ?? .revoked)
     }
 
