@@ -11,7 +11,7 @@ import tempfile
 import threading
 import time
 
-from members import UNDISTURBED
+from members import UNDISTURBED, until
 
 
 class BrowserError(AssertionError):
@@ -210,6 +210,10 @@ class Page:
         """The URLs of all requests so far."""
         return [event["params"]["request"]["url"] for event in self.events if event["method"] == "Network.requestWillBeSent"]
 
+    def sent(self):
+        """The bodies of all requests so far, as one text."""
+        return "\n".join(event["params"]["request"].get("postData", "") for event in self.events if event["method"] == "Network.requestWillBeSent")
+
     def sees(self, text, seconds=60):
         return self.until(f"the page says {text!r}", f"document.body.innerText.includes({json.dumps(text)})", seconds)
 
@@ -243,6 +247,17 @@ class Page:
             return true;
         }})()""", seconds)
         self.send("Input.insertText", text=value)
+
+    def pick(self, label, file):
+        """Presses the file picker of the field with this label, and selects the file."""
+        def choosers():
+            return [event["params"] for event in self.events if event["method"] == "Page.fileChooserOpened"]
+
+        count = len(choosers())
+        self.send("Page.setInterceptFileChooserDialog", enabled=True)
+        self.press(f"Choose file for {label}")
+        until("the file chooser opens", lambda: len(choosers()) > count)
+        self.send("DOM.setFileInputFiles", files=[str(file)], backendNodeId=choosers()[-1]["backendNodeId"])
 
     def choose(self, label, option):
         """Selects an option of the drop-down list with this label in the open dialog."""

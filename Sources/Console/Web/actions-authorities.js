@@ -6,9 +6,9 @@ import { accessBody, accessChangeOptions, accessChanges, accessFields, accessOpt
 import { closeDialog, openDialog, presentResult, returnTo } from './dialog.js';
 import { h } from './dom.js';
 import { openEditDialog } from './edit-dialog.js';
-import { forceField } from './fields.js';
+import { forceField, pemField } from './fields.js';
 import { durationText, optional, seconds } from './input.js';
-import { refusingPrivateKey } from './secret-text.js';
+import { extractDer } from './pem.js';
 import { cleared, cli } from './shell.js';
 import { notice } from './widgets.js';
 
@@ -24,10 +24,10 @@ const crlFields = (authority = {}) => [
     name: 'crlOverdue', label: 'When the CRL is overdue or missing', value: authority.crl_overdue,
     options: [['refuse', 'Reject the CA’s certificates'], ['warn', 'Accept them and warn']],
   },
-  {
-    name: 'crlCa', label: 'CA of the CRL server (PEM)', type: 'textarea', value: authority.crl_ca?.trim(),
+  pemField('certificate', {
+    name: 'crlCa', label: 'CA of the CRL server', value: authority.crl_ca?.trim(),
     hint: 'Optional. Needed if the HTTPS server uses a private CA.',
-  },
+  }),
 ];
 
 const authorityWarning = type => accessWarning('Every client with a certificate from this CA will be a cluster administrator.', type);
@@ -37,7 +37,7 @@ export const addAuthority = () => openDialog({
   description: 'Every member will accept all client certificates that this CA issues.',
   fields: [
     { name: 'name', label: 'Name', required: true },
-    { name: 'certificate', label: 'CA certificate (PEM)', type: 'textarea', required: true },
+    pemField('certificate', { name: 'certificate', label: 'CA certificate', required: true }),
     typeField, ...accessFields(), ...crlFields(),
   ],
   warning: authorityWarning(),
@@ -48,7 +48,7 @@ export const addAuthority = () => openDialog({
   button: 'Add CA',
   submit: (values, key) => post('/authorities', {
     name: values.name, certificate: values.certificate, type: values.type, ...accessBody(values),
-    crl_url: optional(values.crlUrl), crl_ca: optional(refusingPrivateKey(values.crlCa)), crl_overdue: values.crlOverdue,
+    crl_url: optional(values.crlUrl), crl_ca: optional(values.crlCa), crl_overdue: values.crlOverdue,
   }, key),
   then: presentImpact,
 });
@@ -70,20 +70,26 @@ export const editAuthority = ({ fingerprint }) => openEditDialog(path`/authoriti
   }, authority.fingerprint),
   submit: (_, key, changed) => save({
     name: changed.name, description: changed.description, ...accessChanges(changed),
-    crl_url: changed.crlUrl, crl_ca: refusingPrivateKey(changed.crlCa),
+    crl_url: changed.crlUrl, crl_ca: changed.crlCa,
     crl_overdue: changed.crlOverdue, crl_refresh_seconds: seconds(changed.crlRefresh),
   }, key),
   then: presentImpact,
 }));
 
+/** A single CRL is sent in DER, because PEM would add a third to its size and could exceed the member's limit. */
+function crlFile(pem) {
+  const lists = extractDer(pem, 'crl');
+  return lists.length === 1 ? new Blob(lists, { type: 'application/pkix-crl' }) : new Blob([pem], { type: 'application/x-pem-file' });
+}
+
 export const importCrl = ({ fingerprint, name }) => openDialog({
   title: `Import a CRL for ${name}`,
   target: { Fingerprint: fingerprint },
   description: 'A complete CRL replaces the current one on every member, and a delta CRL updates it.',
-  fields: [{ name: 'crl', label: 'CRL (PEM)', type: 'textarea', required: true }],
+  fields: [pemField('crl', { name: 'crl', label: 'CRL', required: true })],
   command: () => cli('authority import-crl', {}, fingerprint, 'FILE'),
   button: 'Import',
-  submit: ({ crl }, key) => request(path`/authorities/${fingerprint}/crl`, { method: 'PUT', pem: `${crl}\n`, key }),
+  submit: ({ crl }, key) => request(path`/authorities/${fingerprint}/crl`, { method: 'PUT', file: crlFile(crl), key }),
   then: presentImpact,
 });
 

@@ -5,6 +5,7 @@ import { accessBody, accessChangeOptions, accessChanges, accessFields, accessOpt
 import { openDialog, presentResult, returnTo } from './dialog.js';
 import { h } from './dom.js';
 import { openEditDialog } from './edit-dialog.js';
+import { pemField } from './fields.js';
 import { optional, wholeNumber } from './input.js';
 import { encodeInvitation } from './invitations.js';
 import { lifetimeMax, limitHint } from './permissions.js';
@@ -20,7 +21,7 @@ const usualDays = () => Math.max(1, Math.min(90, Math.floor(lifetimeMax('certifi
 export const addCertificate = () => openDialog({
   title: 'Add a certificate',
   description: 'Trust an existing client certificate on every member.',
-  fields: [nameField, { name: 'certificate', label: 'Certificate (PEM)', type: 'textarea', required: true }, typeField, ...accessFields()],
+  fields: [nameField, pemField('certificate', { name: 'certificate', label: 'Certificate', required: true }), typeField, ...accessFields()],
   warning: certificateWarning(),
   command: values => cli('trust add-certificate', { name: values.name, type: values.type, ...accessOptions(values) }, 'FILE'),
   button: 'Add certificate',
@@ -33,7 +34,7 @@ export const issueCertificate = () => openDialog({
   description: 'The cluster CA signs a certificate signing request (CSR), and every member trusts the new certificate.',
   fields: [
     limitedNameField(),
-    { name: 'request', label: 'Certificate signing request (PEM)', type: 'textarea', required: true },
+    pemField('request', { name: 'request', label: 'Certificate signing request', required: true }),
     { name: 'days', label: 'Lifetime in days', value: String(usualDays()), required: true },
     renewableField(false),
     ...accessFields(),
@@ -67,10 +68,10 @@ export const editCertificate = ({ fingerprint }) => openEditDialog(path`/certifi
     { name: 'description', label: 'Description', value: certificate.description },
     ...accessFields(certificate),
     renewableField(certificate.renewable),
-    {
-      name: 'certificate', label: 'Replacement certificate (PEM)', type: 'textarea',
+    pemField('certificate', {
+      name: 'certificate', label: 'Replacement certificate',
       hint: 'Optional. The current certificate is no longer trusted after it is replaced.',
-    },
+    }),
   ],
   warning: certificateWarning(certificate.type),
   command: (_, changed) => cli('trust edit', {

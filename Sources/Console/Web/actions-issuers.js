@@ -3,6 +3,7 @@
 import { path, post, remove } from './api.js';
 import { openDialog, returnTo } from './dialog.js';
 import { openEditDialog } from './edit-dialog.js';
+import { pemField } from './fields.js';
 import { forceField } from './fields.js';
 import { commaList, durationText, lines, optional, seconds, words } from './input.js';
 import { presentRoleWarnings, withRoleWarnings } from './role-warnings.js';
@@ -23,7 +24,7 @@ const issuerFields = (issuer = {}) => [
   { name: 'audienceClaim', label: 'Audience claim', value: issuer.audience_claim, hint: 'Optional. The claim that holds the audience in tokens without aud.' },
   { name: 'subjectClaim', label: 'Subject claim', value: issuer.subject_claim, hint: 'Optional. The claim that holds the subject in tokens without sub.' },
   { name: 'keysUrl', label: 'JWKS URL', value: issuer.keys_url, hint: 'Optional. By default, the keys are found by OpenID Connect discovery.' },
-  { name: 'ca', label: 'CA certificate (PEM)', type: 'textarea', value: issuer.ca?.trim(), hint: 'Optional. Needed if the issuer’s server uses a private CA.' },
+  pemField('certificate', { name: 'ca', label: 'CA certificate', value: issuer.ca?.trim(), hint: 'Optional. Needed if the issuer’s server uses a private CA.' }),
 ];
 
 export const addIssuer = () => openDialog({

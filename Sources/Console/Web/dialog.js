@@ -3,6 +3,7 @@
 import { h } from './dom.js';
 import { initialValue, readControl, renderField } from './fields.js';
 import { morphChildren } from './morph.js';
+import { extractPem } from './pem.js';
 import { hasScope } from './session.js';
 import { sentence } from './text.js';
 import { isUpToDate, member } from './transport.js';
@@ -69,7 +70,7 @@ export function openDialog(options) {
     const body = [
       options.target && facts(options.target),
       [description].flat().filter(Boolean).map(part => (part instanceof Node ? part.cloneNode(true) : h('p', part))),
-      fields.map(field => renderField(field, values)),
+      fields.map(field => renderField(field, values, onFile)),
       h('div.equivalent', h('p.small.muted', 'Equivalent command'), copyable(command(values, changed()))),
     ];
     const footer = [
@@ -88,6 +89,17 @@ export function openDialog(options) {
     draw();
   }
 
+  function onFile(error) {
+    problem = error && errorText(error);
+    draw();
+  }
+
+  /** Reduces each PEM field to the items that it asks for, so that a private key in the same text stays in the browser. */
+  function withPublicPem(entered) {
+    const filled = fields.filter(({ name, pem }) => pem && entered[name]);
+    return { ...entered, ...Object.fromEntries(filled.map(({ name, pem }) => [name, extractPem(entered[name], pem)])) };
+  }
+
   async function onSubmit(event) {
     event.preventDefault();
     if (isBusy) return;
@@ -96,7 +108,7 @@ export function openDialog(options) {
     problem = null;
     draw();
     try {
-      const result = await submit(values, key, changed());
+      const result = await submit(withPublicPem(values), key, withPublicPem(changed()));
       if (isShown()) then(result, values);
       else reportLate(() => then(result, values));
       dispatchEvent(new CustomEvent('credence-changed', { detail: { reloads: !options.keepsRows } }));
@@ -152,7 +164,7 @@ function show(form) {
     dialog.showModal();
   }
   // The browser sets the focus only when the dialog opens, and not when one step replaces another.
-  const firstField = form.querySelector('.field:not([hidden]) :is(input, select, textarea)');
+  const firstField = form.querySelector('.field:not([hidden]) :is(input:not([hidden]), select, textarea)');
   (firstField ?? form.querySelector('button')).focus({ preventScroll: true });
 }
 

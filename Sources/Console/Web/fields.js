@@ -1,6 +1,7 @@
 // The form controls of a dialog.
 
 import { h } from './dom.js';
+import { labelWithFilePicker } from './file-picker.js';
 import { copyable } from './widgets.js';
 
 /**
@@ -9,6 +10,7 @@ import { copyable } from './widgets.js';
  * @property {string} label
  * @property {string | boolean} [value] the initial value
  * @property {'text' | 'password' | 'checkbox' | 'textarea'} [type]
+ * @property {import('./pem.js').PublicKind} [pem] for a text area: it gets a file picker, and only items of this kind are submitted
  * @property {string[][]} [options] pairs of value and label, for a drop-down list
  * @property {string[][]} [presets] pairs of value and label, for buttons that fill in a text field
  * @property {string} [hint]
@@ -36,8 +38,14 @@ export function readControl({ type, checked, value }) {
   return type === 'password' ? value : value.trim();
 }
 
-/** @param {Field} field */
-export function renderField(field, values) {
+/** @returns {Field} */
+export const pemField = (pem, field) => ({ type: 'textarea', pem, hint: 'Paste PEM, or choose a PEM or DER file. Private keys are never sent.', ...field });
+
+/**
+ * @param {Field} field
+ * @param {(error: Error | null) => void} [onFile] receives the outcome of reading a file
+ */
+export function renderField(field, values, onFile) {
   const { name, label, type = 'text', options, hint, required, when } = field;
   const value = values[name];
   const id = `field-${name}`, hidden = when ? !when(values) : false;
@@ -51,15 +59,26 @@ export function renderField(field, values) {
   if (options) control = h('select', common, options.map(([key, title]) => h('option', { value: key, selected: key === value }, title)));
   else control = type === 'textarea' ? h('textarea', { ...text, rows: 4 }) : h('input', { ...text, type });
   const unsaved = Boolean(field.unsaved) && h('div', h('p.small.muted', 'Your value, which was not saved:'), copyable(field.unsaved));
-  return h('div.field', { hidden }, h('label', { for: id }, label), control, field.presets && presetButtons(field, value), hintText, unsaved);
+  const heading = field.pem ? pemLabel(field, id, onFile) : h('label', { for: id }, label);
+  return h('div.field', { hidden }, heading, control, field.presets && presetButtons(field, value), hintText, unsaved);
+}
+
+function fill(control, value) {
+  control.value = value;
+  control.dispatchEvent(new Event('input', { bubbles: true }));
+}
+
+function pemLabel({ label, pem: kind }, id, onFile) {
+  const onRead = pem => {
+    const control = document.getElementById(id);
+    // The user may have closed the dialog meanwhile.
+    if (control) fill(control, pem);
+    onFile(null);
+  };
+  return labelWithFilePicker({ id, label, kind, onRead, onError: onFile });
 }
 
 function presetButtons({ name, presets }, current) {
-  const fill = (form, value) => {
-    const input = form.elements[name];
-    input.value = value;
-    input.dispatchEvent(new Event('input', { bubbles: true }));
-  };
   return h('div.actions', presets.map(([value, label]) =>
-    h('button.small', { type: 'button', 'aria-pressed': String(value === current), onclick: ({ target }) => fill(target.form, value) }, label)));
+    h('button.small', { type: 'button', 'aria-pressed': String(value === current), onclick: ({ target }) => fill(target.form.elements[name], value) }, label)));
 }

@@ -2,6 +2,7 @@
 // Until then, the text is sent only in the body of a request.
 
 import { post } from './api.js';
+import { hasPrivateKey } from './pem.js';
 import { may } from './permissions.js';
 import { canOpen } from './routes.js';
 import { couldBeSecret, extractToken, hasSecretFormat, keyCandidates } from './secret-text.js';
@@ -15,6 +16,8 @@ const candidatesMax = 8;
 /** @returns {Promise<{ verdict: 'plain' | 'unsure' | 'secret', tokenId?: string, isReplaced?: boolean, isRejected?: boolean }>} */
 export async function screenSearch(text) {
   if (text.length <= harmlessLengthMax) return { verdict: 'plain' };
+  // The lookups below would send it in pieces.
+  if (hasPrivateKey(text)) return { verdict: 'secret' };
   const { jti } = claimsOf(extractToken(text));
   if (typeof jti === 'string') return { verdict: 'secret', tokenId: jti };
   try {

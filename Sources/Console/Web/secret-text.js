@@ -1,10 +1,11 @@
 // Recognizes secrets in text that the user has pasted.
 
+import { hasPrivateKey } from './pem.js';
+
 const jwt = /eyJ[\w-]+\.[\w-]+\.[\w-]{43,}/;
 const apiKey = /\b[A-Za-z]\w{0,23}_[0-9A-Za-z]{49}\b/;
 /** The start of a JWT, a join token or an enrollment token. */
 const encodedJson = /eyJ[\w+/-]{24}/;
-const privateKey = /PRIVATE KEY-----/;
 const uuid = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/i;
 /** A key with 128 random bits has at least 20 characters. */
 const longWordLength = 20;
@@ -22,7 +23,7 @@ export function extractToken(text) {
   return match?.[0] ?? text.trim().replace(/^(authorization: *)?bearer +/i, '');
 }
 
-export const hasSecretFormat = text => [jwt, apiKey, encodedJson, privateKey].some(format => format.test(text));
+export const hasSecretFormat = text => [jwt, apiKey, encodedJson].some(format => format.test(text)) || hasPrivateKey(text);
 
 /** The parts of a text that could be an imported key, which may be quoted, follow a label, or be wrapped over lines. */
 export function keyCandidates(text) {
@@ -51,10 +52,4 @@ export function couldBeSecret(text) {
   if (subjectShape.test(text)) return false;
   const words = text.split(/\s+/);
   return words.some(looksRandom) || mixesLettersAndDigits(words.join(''));
-}
-
-/** Throws instead of letting a private key leave the browser with a certificate. */
-export function refusingPrivateKey(text) {
-  if (privateKey.test(text ?? '')) throw new Error('This text contains a private key. Paste only the certificate.');
-  return text;
 }

@@ -1,5 +1,6 @@
 // Sends HTTP requests to the member that served the page, and tracks what its responses say about its health.
 
+import { hasPrivateKey } from './pem.js';
 import { now, setClock } from './text.js';
 
 const pageUrl = location.href.split(/[?#]/)[0];
@@ -40,14 +41,13 @@ export class ApiError extends Error {
 
 /**
  * @param {string} path relative to the page
- * @param {object} [options] `body` is sent as JSON and `pem` as it is; `key` is an idempotency key; `etag` makes a change
+ * @param {object} [options] `body` is sent as JSON and the Blob `file` as it is; `key` is an idempotency key; `etag` makes a change
  *   conditional; `raw` returns the Response; `withHeaders` returns `{ result, headers }`
  * @throws {ApiError}
  */
-export async function send(path, { method = 'GET', body, pem, key, etag, signal, timeout = timeoutMs(path), bearer, raw, withHeaders } = {}) {
+export async function send(path, { method = 'GET', body, file, key, etag, signal, timeout = timeoutMs(path), bearer, raw, withHeaders } = {}) {
   const headers = { Accept: 'application/json' };
   if (body !== undefined) headers['Content-Type'] = 'application/json';
-  if (pem !== undefined) headers['Content-Type'] = 'application/x-pem-file';
   if (key) headers['Idempotency-Key'] = key;
   if (etag) headers['If-Match'] = etag;
   if (bearer) headers.Authorization = `Bearer ${bearer}`;
@@ -55,7 +55,7 @@ export async function send(path, { method = 'GET', body, pem, key, etag, signal,
   const fail = error => Promise.reject(networkError(error, path, signal));
   const deadline = AbortSignal.timeout(timeout);
   const response = await fetch(new URL(path, pageUrl), {
-    method, headers, body: pem ?? JSON.stringify(body), cache: 'no-store', redirect: 'error',
+    method, headers, body: file ?? JSON.stringify(body, path.endsWith('/keys/import') ? null : rejectPrivateKey), cache: 'no-store', redirect: 'error',
     signal: signal ?? (method === 'GET' && !raw ? AbortSignal.any([deadline, pendingReads.signal]) : deadline),
   }).catch(fail);
   readHeaders(response.headers);
@@ -64,6 +64,12 @@ export async function send(path, { method = 'GET', body, pem, key, etag, signal,
   const data = await response.json().catch(fail);
   const result = 'metadata' in data ? data.metadata : data;
   return withHeaders ? { result, headers: response.headers } : result;
+}
+
+/** Only the import of a signing key may send a private key. In any other request, it was pasted by mistake. */
+function rejectPrivateKey(_, value) {
+  if (typeof value === 'string' && hasPrivateKey(value)) throw new ApiError(400, 'The text contains a private key, so it was not sent.');
+  return value;
 }
 
 function networkError(error, path, signal) {

@@ -1,0 +1,45 @@
+// A button that reads a certificate, a CSR or a CRL from a file.
+
+import { h } from './dom.js';
+import { extractPem } from './pem.js';
+
+/** A member accepts 1 MiB over the network, and the same data is larger in PEM. */
+const fileBytesMax = 2 * 1024 * 1024;
+
+/**
+ * @param {File} file
+ * @param {import('./pem.js').PublicKind} kind
+ */
+async function readPem(file, kind) {
+  if (file.size > fileBytesMax) {
+    throw new Error(`This file is too large for the console.${kind === 'crl' ? ' Run the equivalent command on a member instead.' : ''}`);
+  }
+  return extractPem(new Uint8Array(await file.arrayBuffer()), kind);
+}
+
+/**
+ * A field's label with the button next to it.
+ *
+ * @param {object} options
+ * @param {string} options.id the ID of the field's control
+ * @param {string} options.label
+ * @param {import('./pem.js').PublicKind} options.kind
+ * @param {(pem: string) => void} options.onRead
+ * @param {(error: Error) => void} options.onError
+ */
+export function labelWithFilePicker({ id, label, kind, onRead, onError }) {
+  /** @param {{ target: HTMLInputElement }} event */
+  const onchange = ({ target }) => {
+    const file = target.files?.[0];
+    if (file) readPem(file, kind).then(onRead, onError);
+    // Otherwise, choosing the same file again would not fire an event.
+    target.value = '';
+  };
+  /** @param {Event} event The form must not take the file's name for a value. */
+  const oninput = event => event.stopPropagation();
+  const onclick = () => document.getElementById(`${id}-file`)?.click();
+  return h('div.field-header',
+    h('label', { for: id }, label),
+    h('button.small', { type: 'button', 'aria-label': `Choose file for ${label}`, onclick }, 'Choose file'),
+    h('input', { id: `${id}-file`, type: 'file', hidden: true, onchange, oninput }));
+}

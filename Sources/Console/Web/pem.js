@@ -1,0 +1,101 @@
+// Extracts certificates, CSRs and CRLs from pasted text and from files.
+//
+// The result is encoded again from the items of the wanted kind. Nothing else in the input, such as a private key, can reach a request.
+
+import { derItems } from './der.js';
+
+/** @typedef {'certificate' | 'request' | 'crl'} PublicKind */
+/** @typedef {import('./der.js').Item} Item */
+
+const labels = { certificate: 'CERTIFICATE', request: 'CERTIFICATE REQUEST', crl: 'X509 CRL' };
+const nouns = { certificate: 'certificate', request: 'certificate signing request (CSR)', crl: 'CRL' };
+
+const privateKeyLabel = /(BEGIN|END)\s[A-Z0-9\s]{0,24}PRIVATE\sKEY/;
+/** A block ends at the next hyphen, so a truncated one cannot swallow the block that follows it. */
+const publicBlock = /-----BEGIN\s[A-Z0-9\s]{0,24}(?:CERTIFICATE|REQUEST|CRL|PKCS7|CMS)-----([^-]*)/g;
+/** White space, invisible characters, the quote marks of an email, and the escaped line breaks of a JSON string. */
+const filler = /[\s\p{Cf}>"']|\\[rn]/gu;
+
+/** @param {string} text */
+function base64Items(text) {
+  try {
+    return derItems(Uint8Array.from(atob(text.replace(filler, '')), character => character.charCodeAt(0)));
+  } catch {
+    return [];
+  }
+}
+
+/**
+ * @param {string} text PEM, or DER in base64
+ * @returns {Item[]}
+ */
+function textItems(text) {
+  const blocks = [...text.matchAll(publicBlock)].map(([, body]) => base64Items(body));
+  if (blocks.some(items => items.length === 0)) throw new Error('The PEM data is truncated or damaged. Copy it again, or choose the file.');
+  /** @type {Item[]} */
+  const items = blocks.length ? blocks.flat() : base64Items(text);
+  if (privateKeyLabel.test(text)) items.push({ kind: 'key', bytes: new Uint8Array() });
+  return items;
+}
+
+/**
+ * Windows PowerShell writes UTF-16 with a byte order mark.
+ *
+ * @param {Uint8Array} bytes
+ */
+function decodeText(bytes) {
+  if (bytes[0] === 0xff && bytes[1] === 0xfe) return new TextDecoder('utf-16le').decode(bytes);
+  if (bytes[0] === 0xfe && bytes[1] === 0xff) return new TextDecoder('utf-16be').decode(bytes);
+  return new TextDecoder().decode(bytes);
+}
+
+/** @param {string | Uint8Array} input */
+function itemsOf(input) {
+  if (typeof input === 'string') return textItems(input);
+  const items = derItems(input);
+  return items.length ? items : textItems(decodeText(input));
+}
+
+/**
+ * @param {Item[]} items
+ * @param {PublicKind} wanted
+ */
+function describeMismatch(items, wanted) {
+  const noun = nouns[wanted];
+  for (const { kind } of items) {
+    if (kind !== 'key' && kind !== 'unknown') return `This is a ${nouns[kind]}, but a ${noun} is needed.`;
+  }
+  if (items.length) return `This is a private key or a PKCS #12 file, so it was not sent. Provide only the ${noun}.`;
+  return `No ${noun} was found. Provide it in PEM or DER format.`;
+}
+
+/**
+ * @param {string | Uint8Array} input pasted text, or the contents of a file
+ * @param {PublicKind} kind
+ * @returns {Uint8Array[]} at least one item
+ * @throws {Error} with a message for the user, which never quotes the input
+ */
+export function extractDer(input, kind) {
+  const items = itemsOf(input);
+  const wanted = items.filter(item => item.kind === kind);
+  if (!wanted.length) throw new Error(describeMismatch(items, kind));
+  return wanted.map(item => item.bytes);
+}
+
+/**
+ * Like `extractDer`, with the result in PEM.
+ *
+ * @param {string | Uint8Array} input
+ * @param {PublicKind} kind
+ */
+export const extractPem = (input, kind) => extractDer(input, kind).map(bytes => {
+  const base64 = btoa(Array.from(bytes, byte => String.fromCharCode(byte)).join(''));
+  return `-----BEGIN ${labels[kind]}-----\n${base64.replace(/.{1,64}/g, '$&\n')}-----END ${labels[kind]}-----\n`;
+}).join('');
+
+/**
+ * Whether the text has a private key in PEM, or is one in base64.
+ *
+ * @param {string} text
+ */
+export const hasPrivateKey = text => privateKeyLabel.test(text) || base64Items(text).some(({ kind }) => kind === 'key');

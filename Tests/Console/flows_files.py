@@ -1,0 +1,156 @@
+"""Certificates, CSRs and CRLs as files, and the private keys that come with them."""
+
+import base64
+import json
+import ssl
+
+import samples
+from flow import flow
+from samples import certificates_named, openssl
+
+NOT_SENT = "was not sent"
+
+
+def save(cluster, name, data):
+    file = cluster.folder / name
+    file.write_bytes(data)
+    return file
+
+
+def der(pem):
+    return base64.b64decode("".join(line for line in pem.splitlines() if "-----" not in line))
+
+
+def pick(page, label, file):
+    page.pick(label, file)
+    page.until("the file is read", "document.querySelector('dialog textarea').value.startsWith('-----BEGIN')")
+
+
+def key_files(cluster, name):
+    """The key of a sample certificate in each format."""
+    key = cluster.folder / f"{name}.key"
+    commands = {
+        "sec1.pem": ("ec", "-in", key),
+        "sec1.der": ("ec", "-in", key, "-outform", "der"),
+        "legacy.pem": ("ec", "-in", key, "-aes128", "-passout", "pass:test"),
+        "pkcs8.der": ("pkcs8", "-topk8", "-in", key, "-nocrypt", "-outform", "der"),
+        "encrypted.der": ("pkcs8", "-topk8", "-in", key, "-passout", "pass:test", "-outform", "der"),
+        "p12": ("pkcs12", "-export", "-inkey", key, "-in", key.with_suffix(".crt"), "-passout", "pass:"),
+    }
+    for suffix, command in commands.items():
+        openssl(*command, "-out", cluster.folder / f"{name}.{suffix}")
+    return [key, *(cluster.folder / f"{name}.{suffix}" for suffix in commands)]
+
+
+@flow("a certificate, a CSR, a CA and a CRL are taken from DER files")
+def der_files(desk, cluster):
+    first = cluster.members[0]
+    pem = samples.certificate(cluster, "scanner")
+    authority = save(cluster, "depot.cer", der(samples.certificate(cluster, "depot", is_ca=True)))
+    page = desk.admin("certificates")
+    page.open_dialog("Add certificate")
+    pick(page, "Certificate", save(cluster, "scanner.cer", der(pem)))
+    page.submit("Add certificate", {"Name": "scanner"})
+    assert certificates_named(cluster, "scanner")[0]["certificate"] == pem
+
+    page.open_dialog("Issue from CSR")
+    request = save(cluster, "labeler.csr", der(samples.signing_request(cluster, "labeler")))
+    pick(page, "Certificate signing request", request)
+    page.submit("Issue certificate", {"Name": "labeler"})
+    page.press("Done")
+
+    desk.go(page, "authorities")
+    page.open_dialog("Add CA")
+    pick(page, "CA certificate", authority)
+    page.submit("Add CA", {"Name": "depot"})
+    page.press("depot")
+    page.open_dialog("Import CRL")
+    page.pick("CRL", authority)
+    page.sees("This is a certificate, but a CRL is needed.")
+    page.pick("CRL", save(cluster, "large.crl", bytes(3 << 20)))
+    page.sees("Run the equivalent command on a member")
+    pick(page, "CRL", save(cluster, "depot.crl", der(samples.empty_crl(cluster, "depot"))))
+    assert "too large" not in page.text()
+    page.submit("Import")
+    page.sees("Current")
+    desk.go(page, "settings")
+    first.command("authority", "remove", "depot")
+    for name in ("scanner", "labeler"):
+        first.command("trust", "remove", name)
+
+
+@flow("a certificate is extracted from the forms in which people save it, and a key in any format is refused")
+def formats(desk, cluster):
+    pem = samples.certificate(cluster, "saved")
+    other = samples.certificate(cluster, "saved-ca", is_ca=True)
+    file = cluster.folder / "saved.crt"
+    key = file.with_suffix(".key").read_text()
+    bundle = openssl("crl2pkcs7", "-nocrl", "-certfile", file)
+    page = desk.page()
+    page.sees("Need a token?")
+
+    def extract(data):
+        return page.run(f"""import(document.querySelector('script').src.replace('main.js', 'pem.js'))
+            .then(pem => pem.extractPem(new Uint8Array({list(data)}), 'certificate')).catch(error => error.message)""")
+
+    texts = [
+        key + pem, pem.replace("\n", "\r\n"), pem.replace("\n", " "), json.dumps(pem + key), bundle,
+        "> " + pem.replace("\n", "\n> "), base64.b64encode(der(pem)).decode(), openssl("x509", "-in", file, "-text"),
+        openssl("x509", "-in", file, "-trustout", "-addtrust", "clientAuth")]
+    files = [pem.encode("utf-8-sig"), pem.encode("utf-16"), der(bundle), der(pem) + der(key)]
+    for data in files + [text.encode() for text in texts]:
+        assert extract(data) == pem, (data, extract(data))
+    assert extract((pem + key + other).encode()) == pem + other
+    assert "truncated or damaged" in extract((pem[:200] + key + other).encode())
+    assert "No certificate was found" in extract(b"")
+
+    keys = [file.read_bytes() for file in key_files(cluster, "saved")]
+    for data in [*keys, base64.b64encode(der(key)), ssl.DER_cert_to_PEM_cert(der(key)).encode()]:
+        assert NOT_SENT in extract(data), (data, extract(data))
+
+
+@flow("a private key never leaves the browser, whether it is pasted or picked")
+def private_keys(desk, cluster):
+    first = cluster.members[0]
+    pem = samples.certificate(cluster, "erik", is_ca=True)
+    key = (cluster.folder / "erik.key").read_text()
+    key_files(cluster, "erik")
+    page = desk.admin("certificates")
+    page.open_dialog("Add certificate")
+    page.submit("Add certificate", {"Name": "erik", "Certificate": pem + key})
+    [entry] = certificates_named(cluster, "erik")
+
+    def is_refused(path, button, submit, fields):
+        desk.go(page, path)
+        page.open_dialog(button)
+        for label, value in fields.items():
+            page.fill(label, value)
+        page.press(submit)
+        page.sees(NOT_SENT)
+        page.press("Cancel")
+
+    details = f"certificates/{entry['fingerprint']}"
+    is_refused(details, "Edit", "Save", {"Replacement certificate": key})
+    is_refused(details, "Edit", "Save", {"Description": key})
+    is_refused("certificates", "Issue from CSR", "Issue certificate", {"Name": "x", "Certificate signing request": key})
+    is_refused("authorities", "Add CA", "Add CA", {"Name": "x", "CA certificate": pem, "CA of the CRL server": key})
+    issuer = {"Name": "x", "Issuer URL": f"https://127.0.0.1:{first.port}", "Audience": "x", "CA certificate": key}
+    is_refused("issuers", "Add issuer", "Add issuer", issuer)
+
+    desk.go(page, "authorities")
+    page.open_dialog("Add CA")
+    page.pick("CA certificate", cluster.folder / "erik.p12")
+    page.sees(NOT_SENT)
+    pick(page, "CA certificate", save(cluster, "erik.pem", (key + pem).encode()))
+    assert page.run("document.querySelector('dialog textarea').value") == pem
+    page.press("Cancel")
+
+    desk.go(page, "certificates")
+    page.fill("Search", key)
+    page.press("Search")
+    page.sees("This text is a secret")
+
+    sent = page.sent()
+    assert pem.splitlines()[1] in sent, "the requests were not recorded"
+    assert not any(line in sent for line in key.splitlines()[1:3]), "the key was sent"
+    first.command("trust", "remove", "erik")
