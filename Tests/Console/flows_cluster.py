@@ -1,5 +1,6 @@
 """Backups, member failures and long lists."""
 
+import base64
 import json
 import pathlib
 import signal
@@ -110,6 +111,27 @@ def replace_member(desk, cluster):
     new.start("--join", token)
     cluster.members[cluster.members.index(lost)] = new
     page.sees("3 of 3 voters are online")
+
+
+@flow("a verifier joins with a token from the console")
+def add_verifier(desk, cluster):
+    first = cluster.members[0]
+    page = desk.admin("members")
+    page.open_dialog("Add member")
+    page.press("Verifier")
+    page.sees("cluster add --verifier")
+    assert "can act as a cluster administrator" not in page.text()
+    page.submit("Create join token", {"Name of the new member": "app-host"})
+    token = page.run("document.querySelector('.secret').innerText")
+    assert json.loads(base64.b64decode(token))["verifier"], "init would ask a verifier for an address"
+    verifier = cluster.another("app-host")
+    verifier.start("--join", token)
+    try:
+        until("the verifier is ready", verifier.is_ready)
+        assert {one["name"]: one["role"] for one in first.get("/1.0/cluster/status")["members"]}["app-host"] == "verifier"
+    finally:
+        verifier.stop()
+    first.command("cluster", "remove", "app-host", "--yes")
 
 
 @flow("an incomplete audit log says so, and removing the member with the oldest entries warns")

@@ -17,11 +17,17 @@ const downloadStartMs = 60_000;
 export const addMember = () => openDialog({
   title: 'Add a member',
   description: 'This creates a join token. Run “credence init” on the new machine and enter the token when prompted.',
-  fields: [{ name: 'name', label: 'Name of the new member', required: true }],
-  warning: () => 'The new member receives the cluster’s keys, and can act as a cluster administrator.',
-  command: ({ name }) => cli('cluster add', {}, name),
+  fields: [
+    { name: 'name', label: 'Name of the new member', required: true },
+    {
+      name: 'verifier', label: 'Verifier', type: 'checkbox',
+      hint: 'For an application host. A verifier only verifies tokens, receives no cluster secrets and cannot make changes.',
+    },
+  ],
+  warning: ({ verifier }) => !verifier && 'The new member receives the cluster’s keys, and can act as a cluster administrator.',
+  command: ({ name, verifier }) => cli('cluster add', { verifier }, name),
   button: 'Create join token',
-  submit: ({ name }, key) => post('/cluster/members', { server_name: name }, key),
+  submit: ({ name, verifier }, key) => post('/cluster/members', { server_name: name, verifier }, key),
   then: ({ metadata }, { name }) => presentSecret(`Join token for ${name}`, encodeInvitation({ server_name: name }, metadata),
     h('p.small.muted', `It can be used once, until ${dateTime(metadata.expiresAt)} UTC.`)),
 });

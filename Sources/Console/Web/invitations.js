@@ -16,8 +16,8 @@ const kinds = {
 };
 
 /** Encodes a token as the CLI does: JSON in base64. `identity` has the field that names the member or client. */
-export function encodeInvitation(identity, { secret, fingerprint, authority, addresses, expiresAt }) {
-  const json = JSON.stringify({ ...identity, fingerprint, authority, addresses, secret, expires_at: expiresAt ?? '0001-01-01T00:00:00Z' });
+export function encodeInvitation(identity, { secret, fingerprint, authority, addresses, expiresAt, verifier }) {
+  const json = JSON.stringify({ ...identity, fingerprint, authority, addresses, secret, expires_at: expiresAt ?? '0001-01-01T00:00:00Z', verifier });
   return btoa(String.fromCharCode(...new TextEncoder().encode(json)));
 }
 
