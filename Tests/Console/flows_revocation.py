@@ -153,5 +153,12 @@ def reasons(desk, cluster):
 @flow("the audit log is verified in the browser", long=True)
 def verify_audit_log(desk, cluster):
     page = desk.admin("audit")
+    page.run("""{
+        const realFetch = fetch, held = new Promise(resolve => (window.release = resolve));
+        window.fetch = async (url, options) => (url.pathname.endsWith('/audit/head') && await held, realFetch(url, options));
+    }""")
     page.press("Verify integrity")
+    page.until("the button is busy", "Boolean(document.querySelector('main button:is(:disabled, [aria-disabled])'))")
+    page.run("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done))).then(release)")
     page.sees("are intact")
+    assert page.run("document.activeElement.innerText") == "Verify integrity", "the button lost the focus"

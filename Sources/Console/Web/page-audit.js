@@ -31,7 +31,7 @@ export default async view => {
   const [found, status] = await Promise.all([search, hasScope('read') ? clusterStatus() : {}]);
   return [
     pageHeader(view.title, 'Every change to the cluster, newest first. The entries form a hash chain, so that tampering can be detected.',
-      h('button', { onclick: () => verify(view), disabled: state.isVerifying }, 'Verify integrity')),
+      h('button', { onclick: () => verify(view), 'aria-disabled': state.isVerifying && 'true' }, 'Verify integrity')),
     gapNotice(found.missing),
     h('div', { role: 'status', hidden: !state.report }, state.report?.()),
     panel(null, null,
@@ -45,6 +45,8 @@ export default async view => {
 
 async function verify(view) {
   const { state, refresh } = view;
+  // The button is not disabled meanwhile, because it would lose the keyboard focus.
+  if (state.isVerifying) return;
   const report = (render, isVerifying) => {
     Object.assign(state, { report: render, isVerifying });
     refresh();
