@@ -147,6 +147,16 @@ def layout(desk, cluster):
         looks.check(page, "a dialog at 390 px")
 
 
+@flow("the button that signs out is in sight on a laptop, also with a wide font")
+def sign_out_in_sight(desk, cluster):
+    page = desk.admin()
+    page.run("document.documentElement.style.setProperty('--sans', 'DejaVu Sans')")
+    for height in (800, 650):
+        page.look(1280, height)
+        bottom = page.run("document.querySelector('#account button:last-child').getBoundingClientRect().bottom")
+        assert bottom <= height, f"the button ends at {bottom} of {height} px"
+
+
 @flow("the theme button follows the system's theme", long=True)
 def theme(desk, cluster):
     page = desk.admin()
