@@ -71,6 +71,17 @@ def revoked_name(desk, cluster):
         page.sees("judy-tablet of judy")
 
 
+@flow("the secret of auth create-token is not shown as an imported key")
+def own_secret(desk, cluster):
+    first = cluster.members[0]
+    first.command("auth", "create-token", "--perm", "read")
+    [secret] = [key for key in first.get("/1.0/keys") if key.get("origin") == "cluster"]
+    page = desk.admin(f"keys/{secret['id']}")
+    page.sees("Signs and verifies")
+    assert "Imported" not in page.text()
+    first.ask("DELETE", f"/1.0/keys/{secret['id']}?force=true")
+
+
 @flow("a read-only user can open every page and sees no buttons that make changes", long=True)
 def reader(desk, cluster):
     page = desk.page(token=mint(cluster, subject="bob", scopes=["read"], name="bob's browser"))

@@ -18,6 +18,10 @@ const states = {
   imported: { tone: 'neutral', use: 'Verifies only' },
   retired: { tone: 'neutral', use: 'Its tokens are rejected' },
 };
+/** The API lists the secret that the cluster generates for itself among the imported keys. */
+const ownSecret = { tone: 'ok', label: 'Active', use: 'Signs and verifies the tokens of “auth create-token”' };
+const isOwnSecret = key => key.origin === 'cluster';
+const stateOf = key => (isOwnSecret(key) ? ownSecret : { tone: 'neutral', label: capitalize(key.state), ...states[key.state] });
 
 /** @param {import('./router.js').View} view */
 export default async view => {
@@ -26,7 +30,7 @@ export default async view => {
 };
 
 const label = key => key.name ?? (key.id.length > idLengthShown ? `${key.id.slice(0, idLengthShown)}…` : key.id);
-const status = key => h('span.tags', badge(states[key.state]?.tone ?? 'neutral', capitalize(key.state)), key.default && badge('accent', 'Default'));
+const status = key => h('span.tags', badge(stateOf(key).tone, stateOf(key).label), key.default && badge('accent', 'Default'));
 
 /** @param {object[]} expiries they have the date of an active key's automatic rotation */
 function nextStep(key, expiries) {
@@ -46,7 +50,7 @@ async function all(view, keys) {
       Key: key => link(address('keys', key.id), key.name ?? h('code', label(key))),
       Algorithm: key => key.algorithm,
       State: status,
-      Use: key => states[key.state]?.use,
+      Use: key => stateOf(key).use,
       Created: key => timestamp(key.created_at),
       Scheduled: key => nextStep(key, expiries.items),
     }, 'There are no keys.')),
@@ -63,8 +67,8 @@ function details(view, key) {
     panel(null, null, facts({
       'Key ID': h('code', key.id),
       Algorithm: key.algorithm,
-      Use: states[key.state]?.use,
-      'Imported from': key.origin && capitalize(key.origin),
+      Use: stateOf(key).use,
+      'Imported from': key.origin && !isOwnSecret(key) && capitalize(key.origin),
       Created: timestamp(key.created_at),
       'Activates after': key.state === 'pending' && timestamp(key.activate_after),
       Activated: timestamp(key.activated_at),
