@@ -188,5 +188,9 @@ def long_lists(desk, cluster):
         second_page = page.run(names)
         assert (len(first_page), len(second_page)) == (100, second_page_rows) and not set(first_page) & set(second_page), path
     page.sees("5,000 certificates")
-    page.sees("Expiry by week")
+    page.look(1280, 800)
+    rows_in_sight = "[...document.querySelectorAll('tbody tr')].filter(row => row.getBoundingClientRect().bottom + scrollY <= innerHeight).length"
+    assert page.run(rows_in_sight) >= 6, page.run(rows_in_sight)
+    page.press("Expiry by week")
+    page.sees("Manual renewal")
     looks.check(page, "5,000 certificates")

@@ -3,7 +3,6 @@
 import { plot, plotSize, valueTicks } from './axes.js';
 import { h, svg } from './dom.js';
 import { dayAndMonth, dayMs, now } from './text.js';
-import { panel } from './widgets.js';
 
 const weeksPerTick = 13;
 
@@ -15,7 +14,8 @@ export function expiryChart(weeks) {
   const bar = (week, color, below, amount) => amount > 0 &&
     svg(`rect.series-${color}`, { x: (week + 0.1) * width, width: 0.8 * width, y: plotSize - (below + amount) * scale, height: amount * scale });
   const labeled = [...weeks.keys()].filter(week => week % weeksPerTick === 0);
-  return panel('Expiry by week', null, h('figure.chart',
+  // It starts collapsed, because it would push the list out of a laptop's window.
+  return h('details.panel', h('summary', 'Expiry by week'), h('figure.chart',
     h('ul.legend', h('li', h('span.swatch.series-warn'), 'Manual renewal'), h('li', h('span.swatch.series-accent'), 'Renewed by the client')),
     plot({ title: 'Certificates', ticks },
       { title: 'Week starting', ticks: labeled.map(week => ({ share: (week + 0.5) / weeks.length, label: start(week) })) },

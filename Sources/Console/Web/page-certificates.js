@@ -40,7 +40,7 @@ async function all(view) {
       changeButtonIf(may('certificates'), 'Create enrollment token', createEnrollmentToken),
       changeButtonIf(may('certificates'), 'Issue from CSR', issueCertificate),
       changeButton('Add certificate', addCertificate, 'primary')),
-    h('div.expiry-chart', { hidden: page.total < chartedMin }, page.total >= chartedMin && expiryChart(page.weeks)),
+    page.total >= chartedMin && expiryChart(page.weeks),
     panel(count(page.total, 'certificate'), null,
       searchForm(view, { name: 'about', label: 'Search certificates', placeholder: 'Name or fingerprint' }),
       table(page.items, item => item.id, {
