@@ -23,12 +23,16 @@ const plan = body => post('/revoke', { ...body, dry_run: true });
 /**
  * @param {string} [text] fills in the identifier
  * @param {string} [kind] the kind of that identifier
+ * @param {string} [fingerprint] of a certificate with the name `text`, which the user can select instead
  */
-export const revokeAccess = (text, kind) => openDialog({
+export const revokeAccess = (text, kind, fingerprint) => openDialog({
   title: 'Revoke access',
   description: 'The next step shows what will be revoked.',
   fields: [
-    { name: 'text', label: 'Subject, name, ID or token', value: text, required: true },
+    {
+      name: 'text', label: 'Subject, name, ID or token', value: text, required: true,
+      presets: fingerprint && text !== fingerprint && [[text, 'Everything with this name'], [fingerprint, 'Only this certificate']],
+    },
     {
       name: 'descendants', label: 'Also revoke everything it issued', type: 'checkbox', when: () => hasScope('admin'),
       hint: 'Select this after a theft. It covers tokens that are not stored, at any depth.',
@@ -39,14 +43,15 @@ export const revokeAccess = (text, kind) => openDialog({
     },
   ],
   command: values => {
-    const hidesText = values.text !== text && couldBeSecret(values.text);
+    const hidesText = values.text !== text && values.text !== fingerprint && couldBeSecret(values.text);
     return cli('revoke', { ...flags(values), 'dry-run': true }, hidesText ? 'TEXT' : values.text);
   },
   button: 'Next', isPreview: true,
   submit: async values => {
     const { since } = flags(values);
     const body = { text: values.text, with_descendants: values.descendants, since: since ? Math.floor(now() / 1000) - seconds(since) : undefined };
-    const found = await plan({ ...body, kind: values.text === text ? kind : undefined });
+    const knownKinds = new Map([[text, kind], [fingerprint, 'certificate']]);
+    const found = await plan({ ...body, kind: knownKinds.get(values.text) });
     if (found.outcome !== 'no_match') return { body, found };
     if (values.text.includes('eyJ')) throw new Error(found.message);
     // The user can still revoke an ID or a subject that is not stored, after a warning.

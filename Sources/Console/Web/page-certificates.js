@@ -73,16 +73,15 @@ async function readListed(certificate, kept) {
 }
 
 async function details(view) {
-  const certificate = await get(path`/certificates/${view.id}`), { fingerprint, name, revoked, previous } = certificate;
+  const certificate = await get(path`/certificates/${view.id}`), { fingerprint, name, previous } = certificate;
   const listed = await readListed(certificate, view.kept);
   const isClient = certificate.type !== 'server';
   const mayRemove = hasScope('admin') || certificate.restricted && rolesAllowing('certificates').some(role => role.name === certificate.role);
   return [
     detailsHeader(view, name || shortId(fingerprint), isClient && statusBadge(certificate),
       isClient && changeButton('Edit', () => editCertificate(certificate)),
-      isClient && changeButtonIf(may('revoke', name), 'Revoke access', () => revokeAccess(name || fingerprint)),
-      isClient && (!revoked || Boolean(certificate.status_detail)) && changeButtonIf(may('revoke', name), 'Revoke certificate', () => revokeAccess(fingerprint, 'certificate'), 'danger'),
-      isClient && changeButtonIf(mayRemove, 'Remove', () => removeCertificate(certificate), 'danger')),
+      isClient && changeButtonIf(mayRemove, 'Remove', () => removeCertificate(certificate)),
+      isClient && changeButtonIf(may('revoke', name), 'Revoke access', () => revokeAccess(name || fingerprint, undefined, fingerprint), 'danger')),
     panel(null, null, facts({
       Fingerprint: h('code', fingerprint),
       'Rejected because': certificate.status_detail,

@@ -1,0 +1,24 @@
+"""What the console tells an operator about a client certificate."""
+
+import samples
+from flow import flow
+from samples import certificates_named, mint, verify
+
+
+def trust(cluster, name, **fields):
+    pem = samples.certificate(cluster, name)
+    cluster.members[0].post("/1.0/certificates", {"name": name, "type": "client", "certificate": pem, **fields})
+    return certificates_named(cluster, name)[0]
+
+
+@flow("a certificate is revoked without the tokens of its name")
+def revoke_certificate(desk, cluster):
+    entry = trust(cluster, "turnstile", restricted=True)
+    token = mint(cluster, subject="turnstile", name="gate")
+    page = desk.admin(f"certificates/{entry['fingerprint']}")
+    page.open_dialog("Revoke access")
+    page.press("Only this certificate")
+    page.press("Next")
+    page.submit("Revoke access")
+    page.press("Done")
+    assert certificates_named(cluster, "turnstile")[0]["revoked"] and verify(cluster, token)["valid"]
