@@ -27,6 +27,13 @@ def blocked_authority(desk, cluster):
     page.sees("Blocked")
     page.sees("has not been fetched")
 
+    desk.go(page, "")
+    page.open_dialog("Import CRL")
+    page.sees("Import a CRL for plant")
+    page.press("Cancel")
+    page.press("Show CA")
+    page.sees("Certificate revocation list")
+
     desk.go(page, "authorities")
     page.press("plant")
     page.sees("cannot fetch its CRL")

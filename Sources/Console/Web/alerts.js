@@ -1,5 +1,6 @@
 // The overview's alerts: doctor findings, and certificates that expire soon.
 
+import { importCrl } from './actions-authorities.js';
 import { renewalCommand } from './actions-certificates.js';
 import { removeMember } from './actions-members.js';
 import { get, path } from './api.js';
@@ -8,15 +9,33 @@ import { changeButton } from './dialog.js';
 import { h } from './dom.js';
 import { needsAttention } from './health.js';
 import { arePeers, isUnreachable } from './member-text.js';
-import { addressOfItem } from './routes.js';
+import { address, addressOfItem } from './routes.js';
 import { capitalize, count, dateTime, dayMs, duration, kindLabel, msUntil, relative, sentence, shortId } from './text.js';
 import { copyable, notice } from './widgets.js';
 
 const expiryAlertMs = 7 * dayMs;
 const expiryAlertsMax = 4;
 
+const crlCheck = 'CRL of ';
+const authorityChecks = [crlCheck, 'trusted CA '];
+
+/** A finding has only the name of its CA. The CAs are read only if there is an alert for one. */
+export function readAlertedAuthorities(findings) {
+  const isNeeded = findings.some(finding => needsAttention(finding) && authorityChecks.some(prefix => finding.check.startsWith(prefix)));
+  return isNeeded ? get('/authorities', { recursion: 1 }).catch(() => []) : [];
+}
+
+function authorityActions({ check, detail }, authorities) {
+  // Several CAs can have the same name.
+  const authority = authorities.find(({ name, problems }) =>
+    authorityChecks.some(prefix => check === prefix + name) && problems?.some(problem => problem.detail === detail));
+  return authority && h('div.actions',
+    check.startsWith(crlCheck) && changeButton('Import CRL', () => importCrl(authority)),
+    h('a.button', { href: address('authorities', authority.fingerprint) }, 'Show CA'));
+}
+
 /** @param {import('./health.js').Health} health */
-export function findingAlerts(findings, members, health) {
+export function findingAlerts(findings, members, health, authorities) {
   const online = members.filter(peer => !isUnreachable(peer));
   // That the others cannot reach an offline member is not a separate problem.
   const isPartitioned = online.some(a => a.hears && online.some(b => arePeers(a, b) && !a.hears.includes(b.name)));
@@ -27,7 +46,7 @@ export function findingAlerts(findings, members, health) {
       const peer = members.find(candidate => isUnreachable(candidate) && finding.check === `member ${candidate.name}`);
       if (peer) return unreachableAlert(peer);
       return notice(finding.outcome === 'failure' ? 'bad' : 'warn', `${capitalize(finding.check)}: ${finding.detail}`,
-        finding.advice && h('p', withCommands(sentence(finding.advice))));
+        finding.advice && h('p', withCommands(sentence(finding.advice))), authorityActions(finding, authorities));
     });
 }
 

@@ -1,7 +1,7 @@
 // The overview: whether the cluster is healthy, and what to do if it is not.
 
 import { revokeAccess } from './actions-access.js';
-import { expiryAlerts, findingAlerts, readExpiring } from './alerts.js';
+import { expiryAlerts, findingAlerts, readAlertedAuthorities, readExpiring } from './alerts.js';
 import { clusterStatus, get, readExpiries, settle } from './api.js';
 import { describeEntry, isRoutine, namesById } from './change-text.js';
 import { clusterMap } from './cluster-map.js';
@@ -30,8 +30,10 @@ export default async view => {
   const isCovered = finding => finding.check === 'expiring client certificates' && expiring.some(item => item.kind === 'certificate');
   const findings = reported instanceof Error ? reported : reported.filter(finding => !isCovered(finding));
   const health = assessHealth(findings, status, expiring.length);
+  const knownFindings = findings instanceof Error ? [] : findings;
+  const authorities = health.level === 'outage' ? [] : await readAlertedAuthorities(knownFindings);
   const alerts = [
-    ...findingAlerts(findings instanceof Error ? [] : findings, status.members ?? [], health),
+    ...findingAlerts(knownFindings, status.members ?? [], health, authorities),
     // Routine renewals would only distract from an outage.
     ...(health.level === 'outage' ? [] : expiryAlerts(expiring)),
   ];
