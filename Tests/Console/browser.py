@@ -248,14 +248,14 @@ class Page:
         }})()""", seconds)
         self.send("Input.insertText", text=value)
 
-    def pick(self, label, file):
+    def pick(self, label, file, button="Choose file"):
         """Presses the file picker of the field with this label, and selects the file."""
         def choosers():
             return [event["params"] for event in self.events if event["method"] == "Page.fileChooserOpened"]
 
         count = len(choosers())
         self.send("Page.setInterceptFileChooserDialog", enabled=True)
-        self.press(f"Choose file for {label}")
+        self.press(f"{button} for {label}")
         until("the file chooser opens", lambda: len(choosers()) > count)
         self.send("DOM.setFileInputFiles", files=[str(file)], backendNodeId=choosers()[-1]["backendNodeId"])
 

@@ -22,3 +22,25 @@ def revoke_certificate(desk, cluster):
     page.submit("Revoke access")
     page.press("Done")
     assert certificates_named(cluster, "turnstile")[0]["revoked"] and verify(cluster, token)["valid"]
+
+    page.press("Explain")
+    page.sees("Rejected: certificate revoked")
+
+
+@flow("the debugger explains a pasted or picked certificate")
+def explain_certificate(desk, cluster):
+    entry = trust(cluster, "badge-reader", restricted=True)
+    samples.certificate(cluster, "unknown-reader")
+    page = desk.admin("debugger")
+    page.fill("Token", entry["certificate"])
+    page.sees("Certificate accepted")
+    page.sees("Trust store")
+    page.pick("Token or certificate", cluster.folder / "unknown-reader.crt", button="Choose certificate")
+    page.sees("Rejected: unknown certificate")
+    page.fill("Token", mint(cluster))
+    page.sees("Subject: alice")
+
+    reader = desk.page("debugger", token=mint(cluster))
+    reader.fill("Token", entry["certificate"])
+    reader.sees("Sign in with the admin scope")
+    cluster.members[0].command("trust", "remove", "badge-reader")

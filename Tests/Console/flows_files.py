@@ -149,6 +149,14 @@ def private_keys(desk, cluster):
     page.fill("Search", key)
     page.press("Search")
     page.sees("This text is a secret")
+    page.press("Close")
+
+    for text, verdict in ((key, NOT_SENT), (pem + key, "Checks"), ("\n".join(key.splitlines()[1:-1]), NOT_SENT)):
+        desk.go(page, "settings")
+        desk.go(page, "debugger")
+        page.fill("Token", text)
+        page.sees(verdict)
+        assert key.splitlines()[1] not in page.run("document.querySelector('#token').value"), "the key is displayed"
 
     sent = page.sent()
     assert pem.splitlines()[1] in sent, "the requests were not recorded"

@@ -24,10 +24,11 @@ async function readPem(file, kind) {
  * @param {string} options.id the ID of the field's control
  * @param {string} options.label
  * @param {import('./pem.js').PublicKind} options.kind
+ * @param {string} [options.button]
  * @param {(pem: string) => void} options.onRead
  * @param {(error: Error) => void} options.onError
  */
-export function labelWithFilePicker({ id, label, kind, onRead, onError }) {
+export function labelWithFilePicker({ id, label, kind, button = 'Choose file', onRead, onError }) {
   /** @param {{ target: HTMLInputElement }} event */
   const onchange = ({ target }) => {
     const file = target.files?.[0];
@@ -40,6 +41,6 @@ export function labelWithFilePicker({ id, label, kind, onRead, onError }) {
   const onclick = () => document.getElementById(`${id}-file`)?.click();
   return h('div.field-header',
     h('label', { for: id }, label),
-    h('button.small', { type: 'button', 'aria-label': `Choose file for ${label}`, onclick }, 'Choose file'),
+    h('button.small', { type: 'button', 'aria-label': `${button} for ${label}`, onclick }, button),
     h('input', { id: `${id}-file`, type: 'file', hidden: true, onchange, oninput }));
 }

@@ -14,7 +14,7 @@ import { lastUse } from './last-use.js';
 import { pager, rowsMax, table } from './listing.js';
 import { may, rolesAllowing } from './permissions.js';
 import { renewalAdvice, renewalBadge } from './renewal-status.js';
-import { address } from './routes.js';
+import { address, addressWith } from './routes.js';
 import { emptyText } from './scan.js';
 import { searchForm } from './search-form.js';
 import { hasScope } from './session.js';
@@ -79,6 +79,7 @@ async function details(view) {
   const mayRemove = hasScope('admin') || certificate.restricted && rolesAllowing('certificates').some(role => role.name === certificate.role);
   return [
     detailsHeader(view, name || shortId(fingerprint), isClient && statusBadge(certificate),
+      isClient && hasScope('admin') && h('a.button', { href: addressWith({ name: 'debugger' }, { certificate: fingerprint }) }, 'Explain'),
       isClient && changeButton('Edit', () => editCertificate(certificate)),
       isClient && changeButtonIf(mayRemove, 'Remove', () => removeCertificate(certificate)),
       isClient && changeButtonIf(may('revoke', name), 'Revoke access', () => revokeAccess(name || fingerprint, undefined, fingerprint), 'danger')),

@@ -1,18 +1,22 @@
-// Explains why a token is accepted or rejected. The token stays in memory only, and its signature is never displayed.
+// Explains why a token or a certificate is accepted or rejected. The token stays in memory only, and its signature is never displayed.
 
 import { revokeToken } from './actions-revocations.js';
 import { createToken } from './actions-tokens.js';
 import { clusterStatus, get, path, post } from './api.js';
+import { cannotExplain, certificateReport } from './certificate-report.js';
+import { checksPanel, describeStep } from './check-list.js';
 import { changeButtonIf } from './dialog.js';
 import { h, icon } from './dom.js';
+import { labelWithFilePicker } from './file-picker.js';
 import { optional } from './input.js';
 import { isStale, isUnreachable, unreachableText } from './member-text.js';
+import { extractPem, isPemOrDer } from './pem.js';
 import { may } from './permissions.js';
 import { describeReason } from './reasons.js';
 import { address } from './routes.js';
 import { extractToken } from './secret-text.js';
 import { hasScope } from './session.js';
-import { capitalize, dateTime, humanize, list, now, principal, relative, sentence } from './text.js';
+import { dateTime, humanize, list, now, principal, relative, sentence } from './text.js';
 import { audiencesOf, claimsOf, issuedAtOf, scopesOf } from './token-claims.js';
 import { tokenTimeline } from './token-timeline.js';
 import { member } from './transport.js';
@@ -21,47 +25,77 @@ import { copyButton, notice, pageHeader, panel } from './widgets.js';
 export const refreshMs = 5_000;
 
 const hiddenSignature = '.(signature hidden)', hiddenKey = '…(key hidden)';
-const checkLabels = { form: 'Format', key: 'Key', times: 'Validity period', binding: 'Certificate binding', freshness: 'Member up to date' };
-const outcomes = { pass: { icon: 'ok', label: 'passed' }, fail: { icon: 'bad', label: 'failed' }, skipped: { icon: 'none', label: 'skipped' } };
 
 /** @param {import('./router.js').View} view */
-export default async view => [
-  pageHeader(view.title, 'Find out why a token is accepted or rejected.'),
-  inputForm(view),
-  view.state.token && await report(view.state),
-];
+export default async view => {
+  const { state } = view;
+  // One of `token`, `certificate` and `problem`.
+  state.input ??= { certificate: view.query.get('certificate') };
+  const { token, certificate, problem } = state.input;
+  return [
+    pageHeader(view.title, 'Find out why a token or a client certificate is accepted or rejected.'),
+    inputForm(view),
+    problem && cannotExplain(problem),
+    certificate && await certificateReport(certificate),
+    token && await report(token, state),
+  ];
+};
 
 /** True for text that was pasted, dropped or autofilled, and false for a single keystroke. */
 const isBulkInput = ({ inputType = '', data }) => data?.length !== 1 && !inputType.startsWith('delete');
 
+function parseInput(text) {
+  if (!isPemOrDer(text)) return { token: extractToken(text) };
+  try {
+    return { certificate: extractPem(text, 'certificate') };
+  } catch (error) {
+    return { problem: error.message };
+  }
+}
+
+function withoutSecret(token) {
+  // An imported key has no format of its own, so every long word that is not a JWT is hidden.
+  const mayBeKey = /^\S{20,}$/.test(token) && !/^eyJ.*\./.test(token);
+  return mayBeKey ? token.slice(0, 4) + hiddenKey : token.replace(/^([^.]+\.[^.]+)\..*$/, `$1${hiddenSignature}`);
+}
+
 function inputForm({ state, refresh }) {
-  const readToken = ({ target }) => {
-    if ([hiddenSignature, hiddenKey].some(end => target.value.endsWith(end))) return;
-    state.token = extractToken(target.value);
-    // An imported key has no format of its own, so every long word that is not a JWT is hidden.
-    const mayBeKey = /^\S{20,}$/.test(state.token) && !/^eyJ.*\./.test(state.token);
-    target.value = mayBeKey ? state.token.slice(0, 4) + hiddenKey : state.token.replace(/^([^.]+\.[^.]+)\..*$/, `$1${hiddenSignature}`);
+  const setInput = (input, control = document.getElementById('token')) => {
+    state.input = input;
+    state.shownText = input.certificate ?? withoutSecret(input.token ?? '');
+    if (control) control.value = state.shownText;
     refresh();
+  };
+  const readText = ({ target }) => {
+    const isUnchanged = target.value === state.shownText || [hiddenSignature, hiddenKey].some(end => target.value.endsWith(end));
+    if (!isUnchanged) setInput(parseInput(target.value), target);
+  };
+  const picker = {
+    id: 'token', label: 'Token or certificate', kind: 'certificate', button: 'Choose certificate',
+    onRead: certificate => setInput({ certificate }), onError: error => setInput({ problem: error.message }),
   };
   const expectation = (name, label) => {
     const onchange = ({ target }) => {
       state[name] = target.value.trim();
       refresh();
     };
-    return h('div.field', h('label', { for: name }, label), h('input', { id: name, onchange, placeholder: 'Optional', spellcheck: 'false', autocomplete: 'off' }));
+    return h('div.field', { hidden: Boolean(state.input.certificate) }, h('label', { for: name }, label),
+      h('input', { id: name, onchange, placeholder: 'Optional', spellcheck: 'false', autocomplete: 'off' }));
   };
   return h('form.panel.debugger-input', { onsubmit: event => event.preventDefault() },
     h('div.field',
-      h('label', { for: 'token' }, 'Token'),
+      // Only an administrator can have a certificate explained.
+      hasScope('admin') ? labelWithFilePicker(picker) : h('label', { for: 'token' }, 'Token'),
       h('textarea', {
-        id: 'token', rows: 4, spellcheck: 'false', autocomplete: 'off', 'aria-describedby': 'token-hint',
-        onchange: readToken, onpaste: ({ target }) => target.select(), oninput: event => isBulkInput(event) && readToken(event),
+        id: 'token', rows: 4, value: state.input.certificate, spellcheck: 'false', autocomplete: 'off', 'aria-describedby': 'token-hint',
+        onchange: readText, onpaste: ({ target }) => target.select(), oninput: event => isBulkInput(event) && readText(event),
       }),
-      h('p.small.muted', { id: 'token-hint' }, 'Paste a token, an API key or the ID of a key. The secret part is checked but never displayed.')),
+      h('p.small.muted', { id: 'token-hint' },
+        'Paste a token, an API key, the ID of a key, or a certificate. A token’s secret part is never displayed, and a private key is never sent.')),
     expectation('scope', 'Required scope'), expectation('audience', 'Expected audience'));
 }
 
-async function report({ token, scope, audience }) {
+async function report(token, { scope, audience }) {
   const [result, status] = await Promise.all([
     post('/tokens/explain', { token, accept_id: true, scope: optional(scope), audience: optional(audience) })
       .catch(error => (/limits of the role/.test(error.challenge) ? error : Promise.reject(error))),
@@ -97,7 +131,7 @@ async function report({ token, scope, audience }) {
       isAuthentic && template.subject && changeButtonIf(may('tokens', template.subject), 'Create a similar token', () => createToken(template)),
       knownSubject && h('a.button', { href: address('subjects', knownSubject) }, 'Show subject'),
       copyButton(summary, 'Copy summary')))),
-    h('div.debugger-report', checks(result.steps), h('div.stack',
+    h('div.debugger-report', checksPanel(result.steps), h('div.stack',
       tokenTimeline(claims, revocation),
       opinions.length > 0 && panel('Result on each member', null, h('ul.member-list.padded',
         opinions.map(({ name, tone, text }) => h('li', icon(tone), h('strong', name), h('span', text))))))),
@@ -110,11 +144,6 @@ async function findRevocation(failure) {
   return revocation?.kind ? revocation : null;
 }
 
-/** Drops the Unix time in front of each date, and shortens long IDs. */
-const readable = text => text
-  .replace(/\d{9,11} \((\d{4}-[^)]*Z)\)/g, (_, time) => dateTime(time, true))
-  .replace(/([\w-]{12})[\w-]{28,}/g, '$1…');
-
 function describeFailure(result, failure, revocation) {
   if (revocation) {
     const what = { token: 'this token', everything: 'all tokens', descendants: `everything issued by ${revocation.subject}` }[revocation.kind]
@@ -125,7 +154,7 @@ function describeFailure(result, failure, revocation) {
       revocation.kind === 'token' && 'Other tokens with the same subject are not affected.',
     ].filter(Boolean).join(' ');
   }
-  if (failure) return [readable(failure.detail), failure.hint].filter(Boolean).map(sentence).join(' ');
+  if (failure) return describeStep(failure);
   return result.valid ? 'The token passed all checks.' : `${member.name} cannot verify tokens at the moment.`;
 }
 
@@ -147,15 +176,4 @@ function opinionOf(peer, result, status, revocation) {
   if (isStale(peer)) return { tone: 'warn', text: member.servesWhenStale ? 'Not up to date' : 'Not up to date, rejects all tokens' };
   if (result.reason === 'member_stale') return { tone: 'none', text: 'Unknown' };
   return (peer.match_index ?? 0) >= (revocation?.index ?? status.applied_index) ? same : { tone: 'warn', text: 'Still catching up' };
-}
-
-function checks(steps) {
-  const tally = Object.entries(outcomes)
-    .map(([outcome, { label }]) => ({ label, total: steps.filter(step => step.outcome === outcome).length }))
-    .filter(({ total }) => total > 0).map(({ total, label }) => `${total} ${label}`);
-  return panel('Checks', h('span.small.muted', tally.join(', ')), h('ol.checks', steps.map(({ check, outcome, detail, hint }) =>
-    h(outcome === 'fail' ? 'li.failed' : 'li',
-      icon(outcomes[outcome].icon, outcomes[outcome].label),
-      h('strong', checkLabels[check] ?? capitalize(check)),
-      h('div', h('p', readable(detail)), hint && h('p', h('strong', sentence(hint))))))));
 }

@@ -99,3 +99,10 @@ export const extractPem = (input, kind) => extractDer(input, kind).map(bytes => 
  * @param {string} text
  */
 export const hasPrivateKey = text => privateKeyLabel.test(text) || base64Items(text).some(({ kind }) => kind === 'key');
+
+/**
+ * Whether the text has PEM data, or is a certificate, a CSR, a CRL or a private key in base64.
+ *
+ * @param {string} text
+ */
+export const isPemOrDer = text => /-----BEGIN\s/.test(text) || privateKeyLabel.test(text) || base64Items(text).length > 0;
