@@ -44,3 +44,15 @@ def explain_certificate(desk, cluster):
     reader.fill("Token", entry["certificate"])
     reader.sees("Sign in with the admin scope")
     cluster.members[0].command("trust", "remove", "badge-reader")
+
+
+@flow("the debugger requires a project, and says when the API rejects a token that passes")
+def explain_project(desk, cluster):
+    page = desk.admin("debugger")
+    page.fill("Token", mint(cluster, audience=["billing"]))
+    page.sees("Accepted")
+    assert "own API" in page.run("document.querySelector('main .notice').innerText"), page.text()
+    assert '"project"' not in page.sent()
+    page.fill("Required project", "shop")
+    page.key("Tab")
+    page.until("the project is checked", "document.querySelector('.checks .failed')?.innerText.startsWith('Project')")

@@ -4,6 +4,7 @@ import { revokeToken } from './actions-revocations.js';
 import { createToken } from './actions-tokens.js';
 import { clusterStatus, get, path, post } from './api.js';
 import { cannotExplain, certificateReport } from './certificate-report.js';
+import { withCommands } from './certificate-status.js';
 import { checksPanel, describeStep } from './check-list.js';
 import { changeButtonIf } from './dialog.js';
 import { h, icon } from './dom.js';
@@ -92,13 +93,13 @@ function inputForm({ state, refresh }) {
       }),
       h('p.small.muted', { id: 'token-hint' },
         'Paste a token, an API key, the ID of a key, or a certificate. A token’s secret part is never displayed, and a private key is never sent.')),
-    expectation('scope', 'Required scope'), expectation('audience', 'Expected audience'));
+    expectation('scope', 'Required scope'), expectation('audience', 'Expected audience'), expectation('project', 'Required project'));
 }
 
-async function report(token, { scope, audience }) {
+async function report(token, { scope, audience, project }) {
   const [result, status] = await Promise.all([
-    post('/tokens/explain', { token, accept_id: true, scope: optional(scope), audience: optional(audience) })
-      .catch(error => (/limits of the role/.test(error.challenge) ? error : Promise.reject(error))),
+    post('/tokens/explain', { token, accept_id: true, scope: optional(scope), audience: optional(audience), project: optional(project) })
+      .catch(error => (error.status === 400 || /limits of the role/.test(error.challenge) ? error : Promise.reject(error))),
     hasScope('read') ? clusterStatus() : { members: [] },
   ]);
   if (result instanceof Error) return h('div', { role: 'status' }, notice('warn', 'This token cannot be explained', h('p', sentence(result.message))));
@@ -120,12 +121,14 @@ async function report(token, { scope, audience }) {
   const isAuthentic = result.steps.some(step => step.check === 'signature' && step.outcome === 'pass');
   // Only this cluster's own tokens, which have a trace, have their subject in `sub`.
   const knownSubject = verified.subject ?? (isAuthentic && claims.credence_trace && claims.sub);
+  // A token can pass a check and still be rejected elsewhere, for example by Credence's own API.
+  const caveats = result.valid ? result.steps.filter(step => step.hint).map(step => sentence(step.hint)) : [];
   const summary = [
-    `Token ${claims.jti ?? '(no ID)'}, subject ${template.subject ?? '(none)'}. ${verdict}.`, explanation,
+    `Token ${claims.jti ?? '(no ID)'}, subject ${template.subject ?? '(none)'}. ${verdict}.`, explanation, ...caveats,
     ...opinions.map(({ name, text }) => `${name}: ${text}`), `Checked on ${member.name} at ${dateTime(now(), true)} UTC.`,
   ].join('\n');
   return [
-    h('div', { role: 'status' }, notice(result.valid ? 'ok' : 'bad', verdict, h('p', explanation), h('div.actions',
+    h('div', { role: 'status' }, notice(result.valid ? 'ok' : 'bad', verdict, h('p', explanation), caveats.map(text => h('p', h('strong', withCommands(text)))), h('div.actions',
       result.valid && changeButtonIf(may('revoke', verified.subject), 'Revoke token',
         () => revokeToken({ token, id: verified.token_id, subject: verified.subject }), 'danger'),
       isAuthentic && template.subject && changeButtonIf(may('tokens', template.subject), 'Create a similar token', () => createToken(template)),
