@@ -11,6 +11,10 @@ def trust(cluster, name, **fields):
     return certificates_named(cluster, name)[0]
 
 
+def changes(page):
+    return page.run("[...document.querySelectorAll('td[data-label=Change]')].map(cell => cell.innerText)")
+
+
 @flow("a certificate is revoked without the tokens of its name")
 def revoke_certificate(desk, cluster):
     entry = trust(cluster, "turnstile", restricted=True)
@@ -56,3 +60,27 @@ def explain_project(desk, cluster):
     page.fill("Required project", "shop")
     page.key("Tab")
     page.until("the project is checked", "document.querySelector('.checks .failed')?.innerText.startsWith('Project')")
+
+
+@flow("the pages of a certificate and a CA show subject, issuer and serial number, and lead to the history")
+def identity(desk, cluster):
+    first = cluster.members[0]
+    entry = trust(cluster, "fay")
+    authority = samples.certificate(cluster, "harbor", is_ca=True)
+    first.post("/1.0/authorities", {"name": "harbor", "certificate": authority})
+    page = desk.admin()
+    for path, name in (("certificates?about=fay", "fay"), ("authorities", "harbor")):
+        desk.go(page, path)
+        page.press(name)
+        page.sees("Serial number")
+        facts = page.run("Object.fromEntries([...document.querySelectorAll('.facts dt')].map(term => "
+                         "[term.innerText, term.nextSibling.innerText]))")
+        serial = samples.openssl("x509", "-in", cluster.folder / f"{name}.crt", "-noout", "-serial").partition("=")[2]
+        assert (facts["Subject"], facts["Issuer"]) == (f"CN={name}", f"CN={name}"), facts
+        assert int(facts["Serial number"], 16) == int(serial, 16), facts
+        page.press("History")
+        page.sees("Verify integrity")
+        [row] = changes(page)
+        assert "added" in row and name in row, row
+    first.command("trust", "remove", entry["fingerprint"])
+    first.command("authority", "remove", "harbor")

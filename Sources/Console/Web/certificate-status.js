@@ -1,8 +1,10 @@
-// Displays the status that the member reports for a trust store entry or a trusted CA.
+// Displays the status and the details that the member reports for a trust store entry or a trusted CA.
 
 import { h } from './dom.js';
+import { may } from './permissions.js';
+import { addressWith } from './routes.js';
 import { capitalize } from './text.js';
-import { badge, none, notice, wrapAtSpaces } from './widgets.js';
+import { badge, none, notice, timestamp, wrapAtSpaces } from './widgets.js';
 
 /** @typedef {{ kind: string, outcome: string, detail: string, advice: string }} Problem */
 
@@ -45,3 +47,15 @@ export const withCommands = text =>
 /** @param {Problem} problem */
 export const problemNotice = ({ outcome, detail, advice }) =>
   notice(outcome === 'failure' ? 'bad' : 'warn', capitalize(detail), h('p', withCommands(advice)));
+
+/** @param {{ subject?: string, issuer?: string, serial?: string, not_before?: string }} certificate */
+export const identityFacts = ({ subject, issuer, serial, not_before: notBefore }) => ({
+  Subject: subject,
+  Issuer: issuer,
+  'Serial number': serial && h('code', serial),
+  'Valid from': timestamp(notBefore),
+});
+
+/** @param {{ fingerprint: string }} certificate */
+export const historyButton = ({ fingerprint }) =>
+  may('audit') && h('a.button', { href: addressWith({ name: 'audit' }, { subject: fingerprint }) }, 'History');

@@ -35,8 +35,8 @@ export default async view => {
     gapNotice(found.missing),
     h('div', { role: 'status', hidden: !state.report }, state.report?.()),
     panel(null, null,
-      searchForm(view, { name: 'subject', label: 'Subject' }, { name: 'actor', label: 'Actor' }, { name: 'kind', label: 'Type', options: kinds },
-        { name: 'since', label: 'Since', placeholder: '12h or 2026-01-31' }),
+      searchForm(view, { name: 'subject', label: 'Subject, certificate or CA' }, { name: 'actor', label: 'Actor' },
+        { name: 'kind', label: 'Type', options: kinds }, { name: 'since', label: 'Since', placeholder: '12h or 2026-01-31' }),
       found.error
         ? h('div.padded', h('p.error', { role: 'alert' }, sentence(found.error.message)))
         : auditTable(view, found, namesById({ status, entries: found.items }))),

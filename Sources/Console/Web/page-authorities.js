@@ -2,7 +2,7 @@
 
 import { addAuthority, editAuthority, fetchCrl, importCrl, removeAuthority } from './actions-authorities.js';
 import { get, path } from './api.js';
-import { crlBadge, problemNotice, statusBadge } from './certificate-status.js';
+import { crlBadge, historyButton, identityFacts, problemNotice, statusBadge } from './certificate-status.js';
 import { accessBadge } from './client-access.js';
 import { changeButton } from './dialog.js';
 import { h, link } from './dom.js';
@@ -36,7 +36,7 @@ async function details(view) {
   const siblings = await Promise.all((authority.siblings ?? []).map(id => get(path`/authorities/${id}`)));
   const source = [authority, ...siblings].find(certificate => certificate.crl_url);
   return [
-    detailsHeader(view, authority.name || shortId(authority.fingerprint), statusBadge(authority),
+    detailsHeader(view, authority.name || shortId(authority.fingerprint), statusBadge(authority), historyButton(authority),
       changeButton('Edit', () => editAuthority(authority)), changeButton('Remove', () => removeAuthority(authority), 'danger')),
     h('div.alerts', { hidden: !authority.problems?.length }, authority.problems?.map(problemNotice)),
     panel(null, null, facts({
@@ -44,6 +44,7 @@ async function details(view) {
       Description: authority.description,
       'Client access': accessBadge(authority),
       Projects: authority.restricted && tags(authority.projects),
+      ...identityFacts(authority),
       Expires: authority.expires_at && expiry(authority.expires_at),
       'Clients accepted until': acceptedUntil(authority),
       'Other certificates of this CA': siblings.length > 0

@@ -3,7 +3,7 @@
 import { revokeAccess } from './actions-access.js';
 import { addCertificate, createEnrollmentToken, editCertificate, issueCertificate, removeCertificate } from './actions-certificates.js';
 import { get, path, readExpiries } from './api.js';
-import { statusBadge } from './certificate-status.js';
+import { historyButton, identityFacts, statusBadge } from './certificate-status.js';
 import { accessBadge } from './client-access.js';
 import { costlyRead } from './costly-read.js';
 import { changeButton, changeButtonIf } from './dialog.js';
@@ -58,7 +58,7 @@ async function all(view) {
 }
 
 /**
- * Only the list of expiries has the expiry date. It leaves out expired and revoked certificates.
+ * Only the list of expiries has the renewal status. It leaves out expired and revoked certificates.
  * The member has to search it, so it is read again only when the certificate has changed or expired.
  */
 async function readListed(certificate, kept) {
@@ -79,6 +79,7 @@ async function details(view) {
   const mayRemove = hasScope('admin') || certificate.restricted && rolesAllowing('certificates').some(role => role.name === certificate.role);
   return [
     detailsHeader(view, name || shortId(fingerprint), isClient && statusBadge(certificate),
+      isClient && historyButton(certificate),
       isClient && hasScope('admin') && h('a.button', { href: addressWith({ name: 'debugger' }, { certificate: fingerprint }) }, 'Explain'),
       isClient && changeButton('Edit', () => editCertificate(certificate)),
       isClient && changeButtonIf(mayRemove, 'Remove', () => removeCertificate(certificate)),
@@ -91,7 +92,8 @@ async function details(view) {
       Projects: certificate.restricted && tags(certificate.projects),
       'Issued through role': certificate.role && link(address('roles', certificate.role), certificate.role),
       'Last used': isClient && lastUse(certificate),
-      Expires: listed && expiry(listed.ends_at, !listed.renews),
+      ...identityFacts(certificate),
+      Expires: listed ? expiry(listed.ends_at, !listed.renews) : certificate.expires_at && expiry(certificate.expires_at),
       Renewal: listed && h('span', renewalBadge(listed), ' ', renewalAdvice(listed)),
       'Previous certificate': previous && h('span', h('code', shortId(previous.fingerprint)), ', trusted until ', expiry(previous.trusted_until)),
     })),
