@@ -15,7 +15,7 @@ def changes(page):
     return page.run("[...document.querySelectorAll('td[data-label=Change]')].map(cell => cell.innerText)")
 
 
-@flow("a certificate is revoked without the tokens of its name")
+@flow("a certificate is revoked without the tokens of its name, and is still explained and found")
 def revoke_certificate(desk, cluster):
     entry = trust(cluster, "turnstile", restricted=True)
     token = mint(cluster, subject="turnstile", name="gate")
@@ -29,6 +29,12 @@ def revoke_certificate(desk, cluster):
 
     page.press("Explain")
     page.sees("Rejected: certificate revoked")
+
+    desk.go(page, "certificates")
+    assert "turnstile" not in page.text()
+    desk.go(page, "certificates?about=turnstile")
+    row = page.run("document.querySelector('tbody tr')?.innerText ?? ''")
+    assert "Revoked" in row and "Manual" not in row, row
 
 
 @flow("the debugger explains a pasted or picked certificate")

@@ -19,7 +19,7 @@ import { emptyText } from './scan.js';
 import { searchForm } from './search-form.js';
 import { hasScope } from './session.js';
 import { count, msUntil, shortId } from './text.js';
-import { detailsHeader, expiry, facts, pageHeader, panel, pemPanel, tags } from './widgets.js';
+import { detailsHeader, expiry, facts, none, pageHeader, panel, pemPanel, tags } from './widgets.js';
 
 /** A shorter list is easier to read than a chart of it. */
 const chartedMin = 20;
@@ -29,14 +29,18 @@ export const holdsRows = true;
 /** @param {import('./router.js').View} view */
 export default view => (view.id ? details(view) : all(view));
 
+const hasEnded = ({ status }) => status === 'expired' || status === 'revoked';
+
 async function all(view) {
   const about = view.query.get('about');
   const [page, enrollments] = await Promise.all([
-    costlyRead(view, () => get('/expiries', { kind: 'certificate', about, after: view.query.get('after'), limit: rowsMax })),
+    costlyRead(view, () => get('/expiries', {
+      kind: 'certificate', about, include_ended: about ? true : null, after: view.query.get('after'), limit: rowsMax,
+    })),
     readInvitations('add_token', about),
   ]);
   return [
-    pageHeader(view.title, 'Client certificates for mutual TLS (mTLS), ordered by expiry. Expired and revoked certificates are not listed.',
+    pageHeader(view.title, 'Client certificates for mutual TLS (mTLS), ordered by expiry. A search also finds expired and revoked ones.',
       changeButtonIf(may('certificates'), 'Create enrollment token', createEnrollmentToken),
       changeButtonIf(may('certificates'), 'Issue from CSR', issueCertificate),
       changeButton('Add certificate', addCertificate, 'primary')),
@@ -48,9 +52,9 @@ async function all(view) {
         Fingerprint: item => h('code.unbroken', shortId(item.id)),
         Access: item => accessBadge({ type: item.may, restricted: item.may !== 'admin' }),
         Status: statusBadge,
-        Expires: item => expiry(item.ends_at, !item.renews),
+        Expires: item => expiry(item.ends_at, !item.renews && !hasEnded(item)),
         'Last used': lastUse,
-        Renewal: renewalBadge,
+        Renewal: item => (hasEnded(item) ? none() : renewalBadge(item)),
       }, emptyText(view, {}, 'certificates', 'No client certificates are trusted yet.')),
       pager(view, 'after', page.next_after)),
     invitationPanel('add_token', enrollments, about),
