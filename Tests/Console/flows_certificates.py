@@ -90,3 +90,15 @@ def identity(desk, cluster):
         assert "added" in row and name in row, row
     first.command("trust", "remove", entry["fingerprint"])
     first.command("authority", "remove", "harbor")
+
+
+@flow("the list of enrollment tokens shows which one creates an administrator")
+def enrollment_access(desk, cluster):
+    first = cluster.members[0]
+    first.command("trust", "add", "invited-admin")
+    first.command("trust", "add", "invited-guest", "--restricted")
+    page = desk.admin("certificates?about=invited-")
+    rows = page.run("[...document.querySelectorAll('tbody tr')].map(row => row.innerText.split(/\\s+/).slice(0, 2))")
+    assert sorted(rows) == [["invited-admin", "Administrator"], ["invited-guest", "Restricted"]], rows
+    for name, _ in rows:
+        first.command("trust", "revoke-token", name)

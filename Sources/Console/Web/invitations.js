@@ -1,6 +1,7 @@
 // Join tokens and enrollment tokens: the secrets that add a member or a client certificate.
 
 import { path, readExpiries, remove } from './api.js';
+import { accessBadge } from './client-access.js';
 import { changeButtonIf, openDialog } from './dialog.js';
 import { h } from './dom.js';
 import { rowsMax, table } from './listing.js';
@@ -8,7 +9,7 @@ import { may } from './permissions.js';
 import { hasScope } from './session.js';
 import { cli } from './shell.js';
 import { dateTime } from './text.js';
-import { expiry, panel, unavailable } from './widgets.js';
+import { expiry, none, panel, unavailable } from './widgets.js';
 
 const kinds = {
   join_token: { title: 'Join tokens', noun: 'join token', use: 'join the cluster', subcommand: 'cluster revoke-token' },
@@ -24,6 +25,8 @@ export function encodeInvitation(identity, { secret, fingerprint, authority, add
 /** Lists them through `/expiries`, which unlike `/operations` does not return their secrets. */
 export const readInvitations = (kind, about) => readExpiries({ kind, about, limit: rowsMax });
 
+const enrolledAccess = ({ administrator }) => (administrator == null ? none('Unknown') : accessBadge({ restricted: !administrator }));
+
 /** @param {'join_token' | 'add_token'} kind */
 export function invitationPanel(kind, result, about) {
   const { title, noun } = kinds[kind];
@@ -32,6 +35,7 @@ export function invitationPanel(kind, result, about) {
   return panel(title, next != null && h('span.small.muted', `Only the first ${items.length} are shown`),
     table(items, item => item.id, {
       Name: item => item.name,
+      ...(kind === 'add_token' && { Access: enrolledAccess }),
       Expires: item => expiry(item.ends_at),
       Actions: item => changeButtonIf(kind === 'add_token' ? may('certificates', item.name) : hasScope('admin'), 'Revoke', () => revokeInvitation(item), 'small'),
     }, about ? `No ${noun}s match your search.` : `There are no unused ${noun}s.`));
