@@ -1,5 +1,7 @@
 """What the console tells an operator about a client certificate."""
 
+import re
+
 import samples
 from flow import flow
 from samples import certificates_named, mint, verify
@@ -102,3 +104,34 @@ def enrollment_access(desk, cluster):
     assert sorted(rows) == [["invited-admin", "Administrator"], ["invited-guest", "Restricted"]], rows
     for name, _ in rows:
         first.command("trust", "revoke-token", name)
+
+
+@flow("the audit log names certificates and CAs, shows a CRL import once, and filters by them")
+def audit_names(desk, cluster):
+    first = cluster.members[0]
+    entry = trust(cluster, "gus")
+    first.command("trust", "edit", "gus", "--restricted")
+    authority = samples.certificate(cluster, "wharf", is_ca=True)
+    first.post("/1.0/authorities", {"name": "wharf", "restricted": True, "certificate": authority})
+    crl = cluster.folder / "wharf.crl"
+    crl.write_text(samples.empty_crl(cluster, "wharf"))
+    first.command("authority", "import-crl", "wharf", str(crl))
+
+    page = desk.admin("audit")
+    rows = [row for row in changes(page) if "gus" in row or "wharf" in row]
+    expected = [
+        r"imported a CRL of wharf \(\w{12}\)$", "added trusted CA wharf$",
+        rf"changed certificate gus \({entry['fingerprint'][:12]}\) \(restricted\)$",
+        "added certificate gus with administrator access$"]
+    assert len(rows) == len(expected) and all(map(re.search, expected, rows)), rows
+
+    first.command("trust", "remove", "gus")
+    first.command("authority", "remove", "wharf")
+    key = first.post("/1.0/keys", {"algorithm": "ES512"})
+    first.ask("DELETE", f"/1.0/keys/{key['id']}?force=true")
+    for option, newest in (
+            ("Certificates edited or removed", "removed certificate gus"), ("Trusted CAs", "removed trusted CA wharf"),
+            ("CRLs", "a CRL"), ("Signing keys", "deleted signing key")):
+        kinds = page.run(f"[...document.querySelectorAll('option')].find(one => one.text == '{option}').value")
+        desk.go(page, f"audit?kind={kinds}")
+        assert newest in "".join(changes(page)[:1]), (option, changes(page))

@@ -1,7 +1,7 @@
 // Reads and shows a page of the audit log.
 
 import { get } from './api.js';
-import { describeEntry } from './change-text.js';
+import { describeEntry, foldCrlImports } from './change-text.js';
 import { costlyRead } from './costly-read.js';
 import { h } from './dom.js';
 import { rowsMax, table } from './listing.js';
@@ -34,7 +34,7 @@ async function followCursor(view, filter) {
 /** @param {Map<string, string>} names for `describeEntry` */
 export const auditTable = (view, found, names) => [
   partialNote(view, found, 'before'),
-  table(found.items, entry => entry.index, {
+  table(foldCrlImports(found.items), entry => entry.index, {
     'Time (UTC)': entry => timestamp(entry.time) || none('Unknown'),
     Change: entry => describeEntry(entry, names),
     Index: entry => h('span.muted.unbroken', entry.index),

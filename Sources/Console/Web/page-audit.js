@@ -15,8 +15,12 @@ const kinds = [
   ['', 'All changes'], ['record_token', 'Tokens created'], ['revoke_token', 'Tokens revoked'], ['revoke', 'All revocations'],
   ['edit_api_keys', 'API keys edited'], ['rotate_api_key', 'API keys rotated'], ['import_api_keys', 'API keys imported'],
   ['suspend_subject', 'Subjects suspended'], ['resume_subject', 'Subjects resumed'],
-  ['issue_certificate', 'Certificates issued'], ['add_certificate', 'Certificates added'], ['join_member', 'Members joined'],
-  ['remove_member', 'Members removed'], ['change_settings', 'Settings changed'],
+  ['issue_certificate', 'Certificates issued'], ['add_certificate', 'Certificates added'],
+  ['change_certificate,remove_certificate', 'Certificates edited or removed'],
+  ['add_authority,change_authority,remove_authority', 'Trusted CAs'],
+  ['begin_revocation_list,commit_revocation_list,remove_revocation_list', 'CRLs'],
+  ['add_signing_key,activate_signing_key,retire_signing_key,remove_signing_key,import_key,remove_imported_key', 'Signing keys'],
+  ['join_member', 'Members joined'], ['remove_member', 'Members removed'], ['change_settings', 'Settings changed'],
 ];
 
 export const holdsRows = true;
