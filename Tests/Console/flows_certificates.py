@@ -68,6 +68,7 @@ def explain_project(desk, cluster):
     page.fill("Required project", "shop")
     page.key("Tab")
     page.until("the project is checked", "document.querySelector('.checks .failed')?.innerText.startsWith('Project')")
+    page.sees("Rejected: required project missing")
 
 
 @flow("the pages of a certificate and a CA show subject, issuer and serial number, and lead to the history")

@@ -25,6 +25,7 @@ const descriptions = {
   issuer_mismatch: 'wrong issuer',
   audience_mismatch: 'wrong audience',
   insufficient_scope: 'required scope missing',
+  project_mismatch: 'required project missing',
   no_rule_met: 'no issuer rule matches',
   certificate_binding_mismatch: 'bound to a different certificate',
   member_stale: 'member is not up to date',
