@@ -113,7 +113,7 @@ def replace_member(desk, cluster):
     page.sees("3 of 3 voters are online")
 
 
-@flow("a verifier joins with a token from the console")
+@flow("a verifier joins with a token from the console", long=True)
 def add_verifier(desk, cluster):
     first = cluster.members[0]
     page = desk.admin("members")
