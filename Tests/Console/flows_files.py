@@ -21,6 +21,10 @@ def der(pem):
     return base64.b64decode("".join(line for line in pem.splitlines() if "-----" not in line))
 
 
+def encoded(text):
+    return base64.b64encode(text.encode()).decode()
+
+
 def pick(page, label, file):
     page.pick(label, file)
     page.until("the file is read", "document.querySelector('dialog textarea').value.startsWith('-----BEGIN')")
@@ -108,6 +112,20 @@ def formats(desk, cluster):
     for data in [*keys, base64.b64encode(der(key)), ssl.DER_cert_to_PEM_cert(der(key)).encode()]:
         assert NOT_SENT in extract(data), (data, extract(data))
 
+    def has_key(text):
+        return page.run(f"""import(document.querySelector('script').src.replace('main.js', 'pem.js'))
+            .then(pem => pem.hasPrivateKey({json.dumps(text)}))""")
+
+    for one in (key, (cluster.folder / "saved.sec1.pem").read_text(), openssl("genrsa", "-traditional", 1024)):
+        body = "\n".join(one.splitlines()[1:-1])
+        wrapped = base64.encodebytes((pem + one).encode()).decode()
+        for text in (f"client-key-data: {encoded(one)}", wrapped, f"KEY={body}", body[:-7], json.dumps("\n" + body)):
+            assert has_key(text), text
+    public = [pem, samples.empty_crl(cluster, "saved-ca"), samples.signing_request(cluster, "saved")]
+    public += [base64.b64encode(der(one)).decode() for one in public]
+    for text in (*public, encoded(pem), samples.mint(cluster), samples.api_key(cluster, "saved")["token"]):
+        assert not has_key(text), text
+
 
 @flow("a private key never leaves the browser, whether it is pasted or picked")
 def private_keys(desk, cluster):
@@ -146,12 +164,14 @@ def private_keys(desk, cluster):
     page.press("Cancel")
 
     desk.go(page, "certificates")
-    page.fill("Search", key)
-    page.press("Search")
-    page.sees("This text is a secret")
-    page.press("Close")
+    for text in (key, encoded(key)):
+        page.fill("Search", text)
+        page.press("Search")
+        page.sees("This text is a secret")
+        page.press("Close")
 
-    for text, verdict in ((key, NOT_SENT), (pem + key, "Checks"), ("\n".join(key.splitlines()[1:-1]), NOT_SENT)):
+    body = "\n".join(key.splitlines()[1:-1])
+    for text, verdict in ((key, NOT_SENT), (pem + key, "Checks"), (body, NOT_SENT), (f"KEY={body}", NOT_SENT)):
         desk.go(page, "settings")
         desk.go(page, "debugger")
         page.fill("Token", text)
@@ -161,4 +181,5 @@ def private_keys(desk, cluster):
     sent = page.sent()
     assert pem.splitlines()[1] in sent, "the requests were not recorded"
     assert not any(line in sent for line in key.splitlines()[1:3]), "the key was sent"
+    assert encoded(key)[40:100] not in sent + "".join(page.requested()), "the key was sent in base64"
     first.command("trust", "remove", "erik")

@@ -92,7 +92,7 @@ function inputForm({ state, refresh }) {
         onchange: readText, onpaste: ({ target }) => target.select(), oninput: event => isBulkInput(event) && readText(event),
       }),
       h('p.small.muted', { id: 'token-hint' },
-        'Paste a token, an API key, the ID of a key, or a certificate. A token’s secret part is never displayed, and a private key is never sent.')),
+        'Paste a token, an API key, the ID of a key, or a certificate. A token’s secret part is never displayed, and a private key in PEM format is not sent.')),
     expectation('scope', 'Required scope'), expectation('audience', 'Expected audience'), expectation('project', 'Required project'));
 }
 

@@ -15,6 +15,10 @@ const privateKeyLabel = /(BEGIN|END)\s[A-Z0-9\s]{0,24}PRIVATE\sKEY/;
 const publicBlock = /-----BEGIN\s[A-Z0-9\s]{0,24}(?:CERTIFICATE|REQUEST|CRL|PKCS7|CMS)-----([^-]*)/g;
 /** White space, invisible characters, the quote marks of an email, and the escaped line breaks of a JSON string. */
 const filler = /[\s\p{Cf}>"']|\\[rn]/gu;
+/** Long base64, with its further lines. A word that continues with other characters, such as a token, is not one of them. */
+const base64Run = new RegExp(String.raw`(?<!\\)[A-Za-z0-9+/]{24,}(?:(?:${filler.source})+[A-Za-z0-9+/]+(?=={0,2}(?![\w:=+/-]|\.\w)))*={0,2}`, 'gu');
+/** In hexadecimal: a sequence, followed by the version and the next field of PKCS #8, PKCS #1 or SEC 1. */
+const keyOpening = /^30(?:[0-7].|81..|82....)0201(?:0030..06|00028[12]|0104[1-4].)/;
 
 /** @param {string} text */
 function base64Items(text) {
@@ -34,7 +38,7 @@ function textItems(text) {
   if (blocks.some(items => items.length === 0)) throw new Error('The PEM data is truncated or damaged. Copy it again, or choose the file.');
   /** @type {Item[]} */
   const items = blocks.length ? blocks.flat() : base64Items(text);
-  if (privateKeyLabel.test(text)) items.push({ kind: 'key', bytes: new Uint8Array() });
+  if (hasPrivateKey(text)) items.push({ kind: 'key', bytes: new Uint8Array() });
   return items;
 }
 
@@ -93,16 +97,41 @@ export const extractPem = (input, kind) => extractDer(input, kind).map(bytes => 
   return `-----BEGIN ${labels[kind]}-----\n${base64.replace(/.{1,64}/g, '$&\n')}-----END ${labels[kind]}-----\n`;
 }).join('');
 
-/**
- * Whether the text has a private key in PEM, or is one in base64.
- *
- * @param {string} text
- */
-export const hasPrivateKey = text => privateKeyLabel.test(text) || base64Items(text).some(({ kind }) => kind === 'key');
+/** @param {string} digits base64 without padding, which may be truncated */
+const decodeDigits = digits => atob(digits.slice(0, digits.length - (digits.length % 4)));
+
+/** @param {string} digits */
+function opensKey(digits) {
+  const bytes = Array.from(decodeDigits(digits.slice(0, 16)), character => character.charCodeAt(0));
+  return keyOpening.test(bytes.map(byte => byte.toString(16).padStart(2, '0')).join(''));
+}
 
 /**
- * Whether the text has PEM data, or is a certificate, a CSR, a CRL or a private key in base64.
+ * Cuts off a run of base64 at the line where a private key begins, in DER or in a PEM file.
+ *
+ * @param {string} run
+ */
+function cutAtKey(run) {
+  const lines = run.replace(/=+$/, '').split(filler);
+  const digits = lines.join('');
+  // The run may begin with an unrelated word of any length.
+  const hasLabel = [0, 1, 2, 3].some(offset => privateKeyLabel.test(decodeDigits(digits.slice(offset))));
+  const start = lines.findIndex(line => opensKey(line) || (hasLabel && decodeDigits(line).includes('-----')));
+  if (start >= 0) return lines.slice(0, start).join(' ');
+  return hasLabel ? '' : run;
+}
+
+/**
+ * Whether the text has a private key in PEM, or in base64 of PEM or DER. Other encodings are not recognized.
  *
  * @param {string} text
  */
-export const isPemOrDer = text => /-----BEGIN\s/.test(text) || privateKeyLabel.test(text) || base64Items(text).length > 0;
+export const hasPrivateKey = text =>
+  privateKeyLabel.test(text) || text.replace(base64Run, cutAtKey) !== text || base64Items(text).some(({ kind }) => kind === 'key');
+
+/**
+ * Whether the text has PEM data or a private key, or is a certificate, a CSR or a CRL in base64.
+ *
+ * @param {string} text
+ */
+export const isPemOrDer = text => /-----BEGIN\s/.test(text) || hasPrivateKey(text) || base64Items(text).length > 0;
