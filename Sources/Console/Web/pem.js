@@ -11,6 +11,9 @@ const labels = { certificate: 'CERTIFICATE', request: 'CERTIFICATE REQUEST', crl
 const nouns = { certificate: 'certificate', request: 'certificate signing request (CSR)', crl: 'CRL' };
 
 const privateKeyLabel = /(BEGIN|END)\s[A-Z0-9\s]{0,24}PRIVATE\sKEY/;
+const privateBlock = /-{0,5}BEGIN\s[A-Z0-9\s]{0,24}PRIVATE\sKEY(?:(?!BEGIN\s).)*?END\s[A-Z0-9\s]{0,24}PRIVATE\sKEY-{0,5}/gs;
+/** `openssl pkey -text` prints the key in hexadecimal next to its block. */
+const keyDump = /\b(?:priv|privateExponent):/;
 /** A block ends at the next hyphen, so a truncated one cannot swallow the block that follows it. */
 const publicBlock = /-----BEGIN\s[A-Z0-9\s]{0,24}(?:CERTIFICATE|REQUEST|CRL|PKCS7|CMS)-----([^-]*)/g;
 /** White space, invisible characters, the quote marks of an email, and the escaped line breaks of a JSON string. */
@@ -128,6 +131,17 @@ function cutAtKey(run) {
  */
 export const hasPrivateKey = text =>
   privateKeyLabel.test(text) || text.replace(base64Run, cutAtKey) !== text || base64Items(text).some(({ kind }) => kind === 'key');
+
+/**
+ * The text without its private keys. It is empty if a key cannot be separated from the rest, as in a block without an end.
+ *
+ * @param {string} text
+ */
+export function withoutPrivateKeys(text) {
+  if (!hasPrivateKey(text)) return text;
+  const rest = text.replace(privateBlock, '\n').replace(base64Run, cutAtKey).trim();
+  return hasPrivateKey(rest) || keyDump.test(rest) ? '' : rest;
+}
 
 /**
  * Whether the text has PEM data or a private key, or is a certificate, a CSR or a CRL in base64.
