@@ -51,6 +51,8 @@ def explain_certificate(desk, cluster):
     page.sees("Rejected: unknown certificate")
     page.fill("Token", mint(cluster))
     page.sees("Subject: alice")
+    page.fill("Token", f"{entry['certificate']}Authorization: Bearer {mint(cluster, subject='logged')}\n")
+    page.sees("Subject: logged")
 
     reader = desk.page("debugger", token=mint(cluster))
     reader.fill("Token", entry["certificate"])

@@ -11,11 +11,11 @@ import { h, icon } from './dom.js';
 import { labelWithFilePicker } from './file-picker.js';
 import { optional } from './input.js';
 import { isStale, isUnreachable, unreachableText } from './member-text.js';
-import { extractPem, isPemOrDer } from './pem.js';
+import { extractPem, isPemOrDer, withoutPrivateKeys } from './pem.js';
 import { may } from './permissions.js';
 import { describeReason } from './reasons.js';
 import { address } from './routes.js';
-import { extractToken } from './secret-text.js';
+import { extractToken, findToken } from './secret-text.js';
 import { hasScope } from './session.js';
 import { dateTime, humanize, list, now, principal, relative, sentence } from './text.js';
 import { audiencesOf, claimsOf, issuedAtOf, scopesOf } from './token-claims.js';
@@ -47,6 +47,9 @@ const isBulkInput = ({ inputType = '', data }) => data?.length !== 1 && !inputTy
 
 function parseInput(text) {
   if (!isPemOrDer(text)) return { token: extractToken(text) };
+  // A log can have a certificate or a private key next to the token.
+  const token = findToken(withoutPrivateKeys(text));
+  if (token) return { token };
   try {
     return { certificate: extractPem(text, 'certificate') };
   } catch (error) {

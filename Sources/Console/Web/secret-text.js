@@ -18,10 +18,10 @@ const unbrokenRun = /[0-9a-z]{20}/i;
 const capitalsMin = 3;
 
 /** Finds a JWT or an API key in surrounding text, even if an email client or a terminal has wrapped it. */
-export function extractToken(text) {
-  const match = jwt.exec(text) ?? jwt.exec(text.replace(/\s+/g, '')) ?? apiKey.exec(text);
-  return match?.[0] ?? text.trim().replace(/^(authorization: *)?bearer +/i, '');
-}
+export const findToken = text => (jwt.exec(text) ?? jwt.exec(text.replace(/\s+/g, '')) ?? apiKey.exec(text))?.[0];
+
+/** Like `findToken`, but takes any other text for an imported key. */
+export const extractToken = text => findToken(text) ?? text.trim().replace(/^(authorization: *)?bearer +/i, '');
 
 export const hasSecretFormat = text => [jwt, apiKey, encodedJson].some(format => format.test(text)) || hasPrivateKey(text);
 
