@@ -23,7 +23,7 @@ def revoke_certificate(desk, cluster):
     token = mint(cluster, subject="turnstile", name="gate")
     page = desk.admin(f"certificates/{entry['fingerprint']}")
     page.open_dialog("Revoke access")
-    page.press("Only this certificate")
+    assert page.run("document.querySelector('dialog [aria-pressed=true]').innerText") == "Only this certificate"
     page.press("Next")
     page.submit("Revoke access")
     page.press("Done")

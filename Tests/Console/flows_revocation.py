@@ -60,6 +60,7 @@ def lost_laptop(desk, cluster):
     page = desk.admin("certificates?about=laptop")
     page.press("laptop")
     page.open_dialog("Revoke access")
+    page.press("Everything with this name")
     page.press("Next")
     page.sees("Token \"laptop's own\"")
     page.submit("Revoke access", {"Reason": "left on a train"})

@@ -30,15 +30,15 @@ const keyNotice = () => notice('warn', 'The private key was not sent',
 /**
  * @param {string} [text] fills in the identifier
  * @param {string} [kind] the kind of that identifier
- * @param {string} [fingerprint] of a certificate with the name `text`, which the user can select instead
+ * @param {string} [fingerprint] of a certificate with the name `text`. It is the default, and the user can select the name instead.
  */
 export const revokeAccess = (text, kind, fingerprint) => openDialog({
   title: 'Revoke access',
   description: 'The next step shows what will be revoked.',
   fields: [
     {
-      name: 'text', label: 'Subject, name, ID or token', value: text, required: true,
-      presets: fingerprint && text !== fingerprint && [[text, 'Everything with this name'], [fingerprint, 'Only this certificate']],
+      name: 'text', label: 'Subject, name, ID or token', value: fingerprint ?? text, required: true,
+      presets: fingerprint && text !== fingerprint && [[fingerprint, 'Only this certificate'], [text, 'Everything with this name']],
     },
     {
       name: 'descendants', label: 'Also revoke everything it issued', type: 'checkbox', when: () => hasScope('admin'),
