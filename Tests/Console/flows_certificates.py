@@ -93,6 +93,17 @@ def identity(desk, cluster):
         page.sees("Verify integrity")
         [row] = changes(page)
         assert "added" in row and name in row, row
+
+    desk.go(page, f"certificates/{entry['fingerprint']}")
+    page.open_dialog("Edit")
+    page.submit("Save", {"Replacement certificate": samples.certificate(cluster, "fay-next")})
+    [entry] = certificates_named(cluster, "fay")
+    desk.go(page, f"certificates/{entry['fingerprint']}")
+    page.press("History")
+    page.sees("Verify integrity")
+    rows = changes(page)
+    assert len(rows) == 2 and "added certificate fay" in rows[1], rows
+    assert re.search(rf"replaced certificate fay .* with {entry['fingerprint'][:12]}", rows[0]), rows
     first.command("trust", "remove", entry["fingerprint"])
     first.command("authority", "remove", "harbor")
 

@@ -56,6 +56,10 @@ export const identityFacts = ({ subject, issuer, serial, not_before: notBefore }
   'Valid from': timestamp(notBefore),
 });
 
-/** @param {{ fingerprint: string }} certificate */
-export const historyButton = ({ fingerprint }) =>
-  may('audit') && h('a.button', { href: addressWith({ name: 'audit' }, { subject: fingerprint }) }, 'History');
+/**
+ * A replacement changes the fingerprint, so only the name finds the whole history.
+ *
+ * @param {{ name?: string, fingerprint: string }} certificate
+ */
+export const historyButton = ({ name, fingerprint }) =>
+  may('audit') && h('a.button', { href: addressWith({ name: 'audit' }, { subject: name || fingerprint }) }, 'History');

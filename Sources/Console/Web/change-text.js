@@ -163,6 +163,7 @@ function templateOf(entry) {
   if (isSignIn(entry)) return 'signed in to the console';
   if (entry.kind === 'record_token' && entry.summary?.last_four) return 'created API key {token_id} for {subject}';
   if (entry.kind === 'edit_api_keys' && entry.summary?.token_id) return editTemplate(entry.summary);
+  if (entry.kind === 'change_certificate' && entry.summary?.replaced_by) return 'replaced certificate {fingerprint} with {replaced_by}';
   if (entry.kind === 'put_role' && entry.summary?.role_id) return 'created role {name}';
   if (crlKinds.has(entry.kind) && (entry.target_name || entry.summary?.authority)) return `${sentences[entry.kind]} of {authority}`;
   const template = entry.kind === 'revoke'
@@ -194,7 +195,7 @@ export function describeEntry(entry, names) {
     const isStored = entry.token_subject != null;
     if (value && name === 'token_id' && isStored) return tokenLink(value, tokenName);
     if (name === 'token_id' && tokenName) return h('span.name', tokenName);
-    return h(/(_id|fingerprint|authority)$/.test(name) ? 'code' : 'span.name', format(value ?? '(unknown)'));
+    return h(/(_id|fingerprint|authority|replaced_by)$/.test(name) ? 'code' : 'span.name', format(value ?? '(unknown)'));
   };
   const hasExpiry = summary.expires_at && !(summary.last_four && summary.expires_at > 2.5e11)
     && ['record_token', 'note_issued_token', 'issue_certificate'].includes(entry.kind);
