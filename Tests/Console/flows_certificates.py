@@ -1,6 +1,7 @@
 """What the console tells an operator about a client certificate."""
 
 import re
+import secrets
 
 import samples
 from flow import flow
@@ -49,6 +50,13 @@ def explain_certificate(desk, cluster):
     page.sees("Trust store")
     page.pick("Token or certificate", cluster.folder / "unknown-reader.crt", button="Choose certificate")
     page.sees("Rejected: unknown certificate")
+    page.fill("Token", entry["fingerprint"])
+    page.sees("Certificate accepted")
+    hex_key = secrets.token_hex(32)
+    samples.import_keys(cluster, {hex_key: "hex-reader"})
+    page.fill("Token", hex_key)
+    page.sees("Subject: hex-reader")
+    assert hex_key not in "".join(page.requested()), "the key is in a URL"
     page.fill("Token", mint(cluster))
     page.sees("Subject: alice")
     page.fill("Token", f"{entry['certificate']}Authorization: Bearer {mint(cluster, subject='logged')}\n")

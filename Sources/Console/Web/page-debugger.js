@@ -3,7 +3,7 @@
 import { revokeToken } from './actions-revocations.js';
 import { createToken } from './actions-tokens.js';
 import { clusterStatus, get, path, post } from './api.js';
-import { cannotExplain, certificateReport } from './certificate-report.js';
+import { cannotExplain, certificateReport, fingerprintReport } from './certificate-report.js';
 import { withCommands } from './certificate-status.js';
 import { checksPanel, describeStep } from './check-list.js';
 import { changeButtonIf } from './dialog.js';
@@ -105,6 +105,8 @@ async function report(token, { scope, audience, project }) {
       .catch(error => (error.status === 400 || /limits of the role/.test(error.challenge) ? error : Promise.reject(error))),
     hasScope('read') ? clusterStatus() : { members: [] },
   ]);
+  const ofCertificate = !result.valid && await fingerprintReport(token);
+  if (ofCertificate) return ofCertificate;
   if (result instanceof Error) return h('div', { role: 'status' }, notice('warn', 'This token cannot be explained', h('p', sentence(result.message))));
   const failure = result.steps.find(step => step.outcome === 'fail');
   const revocation = await findRevocation(failure);
