@@ -1,5 +1,7 @@
 """The status of trusted CAs and of their certificates."""
 
+import json
+
 import samples
 from flow import flow
 
@@ -42,6 +44,12 @@ def blocked_authority(desk, cluster):
     page.sees("accepted again")
     page.press("Done")
     page.sees("Fetch failed")
+
+    command = "credence authority remove 'plant`s'\\''`'"
+    advice = json.dumps(f"""The CA's name is "plant`s'`". Run `{command}` now.""")
+    shown = page.run(f"""import(document.querySelector('script').src.replace('main.js', 'certificate-status.js'))
+        .then(status => status.withCommands({advice}).map(part => part.textContent ?? part))""")
+    assert command in shown and "plant`s'`" in "".join(shown), shown
     # The CA's page refreshes itself, and would request the removed CA.
     desk.go(page, "settings")
     first.command("authority", "remove", "plant")

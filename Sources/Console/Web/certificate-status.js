@@ -40,9 +40,12 @@ export function crlBadge({ crl_status: status, problems = [] }) {
   return kinds.includes('crl_due') ? badge('warn', 'Due soon') : badge('ok', 'Current');
 }
 
+/** A name can contain backticks. It is in double quotes in a sentence, and in single quotes in a command. */
+const nameOrCommand = /("(?:\\.|[^"\\])*"|`(?:'[^']*'|\\.|[^`'\\])*`)/;
+
 /** @param {string} text has commands in backticks */
 export const withCommands = text =>
-  text.split('`').map((part, index) => (index % 2 ? h('code', wrapAtSpaces(part)) : part));
+  text.split(nameOrCommand).map((part, index) => (index % 2 && part.startsWith('`') ? h('code', wrapAtSpaces(part.slice(1, -1))) : part));
 
 /** @param {Problem} problem */
 export const problemNotice = ({ outcome, detail, advice }) =>
