@@ -79,7 +79,8 @@ struct CertificateQuestionTests {
     func administrators() async throws {
         try await ServedMember.with { served async throws in
             func names() async throws -> Set<String> {
-                let items = try await served.operate("GET", "/1.0/access")["items"]?.arrayValue ?? []
+                let items =
+                    try await served.operate("GET", "/1.0/access?administrators=true")["items"]?.arrayValue ?? []
                 return Set(items.map { "\($0["kind"]?.stringValue ?? "") \($0["name"]?.stringValue ?? "")" })
             }
             let before = try await names()
@@ -103,7 +104,9 @@ struct CertificateQuestionTests {
                 try await names().subtracting(before) == [
                     "certificate yes", "token yes", "client yes", "add_token yes",
                 ])
-            #expect(try await served.send("GET", "/1.0/access?of=", over: ServedMember.root).status == 400)
+            #expect(
+                try await served.send("GET", "/1.0/access?administrators=true&of=yes", over: ServedMember.root).status
+                    == 400)
 
             for (query, count) in [("", 0), ("&include_ended=true", 1)] {
                 let page = try await served.operate("GET", "/1.0/expiries?kind=certificate&about=revoked" + query)

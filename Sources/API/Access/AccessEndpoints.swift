@@ -83,9 +83,9 @@ enum AccessEndpoints {
     }
 
     private static func list(_ exchange: Exchange) async throws(Problem) -> Answer {
-        guard exchange.query.isGiven("of") else { return try await listAdministrators(exchange) }
+        if exchange.query.isGiven("administrators", as: "true") { return try await listAdministrators(exchange) }
         guard let holder = try exchange.query.value("of"), !holder.isEmpty else {
-            throw .badRequest("query parameter of must be \(AccessRevocationRequestFields.ownerForms)")
+            throw .badRequest("query parameter of is required: \(AccessRevocationRequestFields.ownerForms)")
         }
         guard let since = Int64(try exchange.query.value("since") ?? "0"), since >= 0 else {
             throw .badRequest("query parameter since must be a time in Unix seconds")
@@ -106,7 +106,9 @@ enum AccessEndpoints {
     }
 
     private static func listAdministrators(_ exchange: Exchange) async throws(Problem) -> Answer {
-        guard !exchange.query.isGiven("since") else { throw .badRequest("query parameter since requires of") }
+        guard !exchange.query.isGiven("of"), !exchange.query.isGiven("since") else {
+            throw .badRequest("query parameter administrators cannot be combined with of or since")
+        }
         let view: TokenView = exchange.view.tokens
         let now: Int64 = exchange.member.time.roughSeconds
         return try await exchange.lookUp {
@@ -134,11 +136,11 @@ enum AccessEndpoints {
         summary:
             "List an owner's stored credentials and the stored credentials that descend from them. The response has at most \(AccessReport.itemsMax) items, working ones first. Unnamed tokens are not stored and do not appear",
         query: [
+            EndpointDocument.Parameter(name: "of", summary: "The owner: \(AccessRevocationRequestFields.ownerForms)."),
             EndpointDocument.Parameter(
-                name: "of",
+                name: "administrators",
                 summary:
-                    "The owner: \(AccessRevocationRequestFields.ownerForms). Without it, the response lists everything that grants cluster administration."
-            ),
+                    "Set to true, instead of giving an owner, to list everything that grants cluster administration."),
             EndpointDocument.Parameter(
                 name: "since", schema: .integer,
                 summary: "Unix seconds. Omits descendants that the owner issued before this time."),

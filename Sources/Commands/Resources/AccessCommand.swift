@@ -57,7 +57,7 @@ extension AccessCommand {
             guard since == nil else { throw .usage("--since requires an owner") }
             let remote: Remote = try connection.remote()
             try await remote.requireVersion(minor: 7, alternative: "name an owner")
-            return try await remote.get("/1.0/access", as: OwnerAccessFields.self)
+            return try await remote.get("/1.0/access?administrators=true", as: OwnerAccessFields.self)
         }
     }
 
