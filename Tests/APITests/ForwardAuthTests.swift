@@ -47,7 +47,7 @@ struct ForwardAuthTests {
             let token = try await served.mint("alice", ["write", "reports"], ["audience": ["a", "b"]])
             let cases: [(query: String, status: Int)] = [
                 ("scope=read", 200), ("scope=write", 200), ("scope=reports", 200), ("scope=write+reports", 200),
-                ("scope=write%20reports&audience=b", 200), ("audience=a", 200), ("scope=", 400), ("project=x", 400),
+                ("scope=write%20reports&audience=b", 200), ("audience=a", 200), ("scope=", 400), ("projects=x", 400), ("project=x", 403),
                 ("scope=admin", 403), ("scope=report", 403), ("scope=write+admin", 403), ("scope=%20", 403),
                 ("audience=c", 403), ("audience=A", 403), ("scope=read&audience=c", 403),
                 ("audience=a&audience=c", 400), ("scope=read&scope=admin", 400), ("scope=%4", 400),

@@ -82,6 +82,7 @@ struct PermissionTests {
     /// Verification, JWKS and health checks, as documented for `--listen-loopback`.
     private static let servedInClear: Set = [
         "/healthz", "/readyz", "/1.0/tokens/verify", "/.well-known/jwks.json", ForwardAuth.path, "/auth/envoy/{path}",
+        "/auth/envoy-project/{path}",
     ]
 
     /// Runs `body` on all members concurrently and sums the results.
