@@ -130,10 +130,11 @@ struct DocumentedMachines {
         }
         sudo() { [ "$1 $2" = "-u credence" ] && "${@:3}"; }
         printed() {
-            local line rest=$'\n'$(tr -d '\r' <"$FOLDER/output")$'\n'
+            local line end rest=$'\n'$(tr -d '\r' <"$FOLDER/output")$'\n'
             while IFS= read -r line; do
-                [[ $rest = *$'\n'"$line"$'\n'* ]] || { echo "the output lacks the line: $line" >&2; exit 1; }
-                rest=$'\n'${rest#*$'\n'"$line"$'\n'}
+                if [[ $line = *" ..." ]]; then line=${line%...} end=; else end=$'\n'; fi
+                [[ $rest = *$'\n'"$line$end"* ]] || { echo "the output lacks the line: $line" >&2; exit 1; }
+                rest=$'\n'${rest#*$'\n'"$line$end"}
             done
         }
         served() {
