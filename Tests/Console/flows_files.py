@@ -178,26 +178,13 @@ def private_keys(desk, cluster):
         page.sees(verdict)
         assert key.splitlines()[1] not in page.run("document.querySelector('#token').value"), "the key is displayed"
 
-    def plan_revocation(text):
+    desk.go(page, "revocations")
+    for text in (key + pem, f"KEY={body}", "Private-Key: (256 bit) priv: 0f:1e:2d", '{"kty": "EC", "d": "AAAA"}'):
         page.open_dialog("Revoke access")
         page.fill("Subject, name, ID or token", text)
         page.press("Next")
         page.sees("credence revoke - < FILE")
-
-    desk.go(page, "revocations")
-    for text in (key, f"KEY={body}", pem + key[:-40]):
-        plan_revocation(text)
-        assert NOT_SENT in page.run("document.querySelector('dialog .error').innerText"), page.text()
         page.press("Cancel")
-    one, other = (samples.api_key(cluster, "erik-app", name=name)["token"] for name in ("one", "other"))
-    for text in (f"API_KEY={one}\n{key}client-key-data: {encoded(key)}\n{body}\n{other}", key + pem):
-        assert not certificates_named(cluster, "erik")[0].get("revoked")
-        plan_revocation(text)
-        page.submit("Revoke access")
-        page.sees(NOT_SENT)
-        page.press("Done")
-    assert certificates_named(cluster, "erik")[0]["revoked"]
-    assert not any(samples.verify(cluster, token)["valid"] for token in (one, other))
 
     sent = page.sent()
     assert pem.splitlines()[1] in sent, "the requests were not recorded"

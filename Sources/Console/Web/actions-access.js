@@ -1,12 +1,10 @@
 // The dialogs that revoke whatever a text identifies. The server resolves the text and plans, exactly as for `credence revoke`.
 
 import { post } from './api.js';
-import { withCommands } from './certificate-status.js';
 import { openDialog, presentResult } from './dialog.js';
-import { h } from './dom.js';
 import { reasonField } from './fields.js';
 import { optional, seconds } from './input.js';
-import { withoutPrivateKeys } from './pem.js';
+import { hasPrivateKey } from './pem.js';
 import { entryList, lossText, permanence, remainder } from './plan.js';
 import { propagation } from './propagation.js';
 import { couldBeSecret } from './secret-text.js';
@@ -15,6 +13,9 @@ import { cli } from './shell.js';
 import { kindLabel, list, now, shortId } from './text.js';
 import { notice } from './widgets.js';
 
+const keyAdvice = 'The text contains a private key, so it was not sent. Paste only the certificate or the token that you want to revoke. '
+  + 'To revoke everything in a leak, including the certificate of that key, run credence revoke - < FILE.';
+
 const stopsListedMax = 10;
 /** The server revokes a limited number of items per request. */
 const roundsMax = 50;
@@ -22,10 +23,6 @@ const roundsMax = 50;
 const matchName = match => match.name || shortId(match.id);
 const matchTarget = ({ kind, id, subject }) => (kind === 'owner' ? { Subject: id } : { Type: kindLabel(kind), Subject: subject, ID: id });
 const plan = body => post('/revoke', { ...body, dry_run: true });
-
-const keyAdvice = 'To revoke by the private key, run `credence revoke - < FILE`.';
-const keyNotice = () => notice('warn', 'The private key was not sent',
-  h('p', 'The certificate of that key is revoked only if it is listed in the plan. ', withCommands(keyAdvice)));
 
 /**
  * @param {string} [text] fills in the identifier
@@ -56,13 +53,12 @@ export const revokeAccess = (text, kind, fingerprint) => openDialog({
   button: 'Next', isPreview: true,
   submit: async values => {
     const { since } = flags(values);
-    const rest = withoutPrivateKeys(values.text), hadKey = rest !== values.text;
-    if (hadKey && !rest) throw new Error(`The text contains a private key, so it was not sent. ${keyAdvice}`);
-    const body = { text: rest, with_descendants: values.descendants, since: since ? Math.floor(now() / 1000) - seconds(since) : undefined };
+    // Only the member can tell which certificate belongs to a key, so the rest of the text is not sent either.
+    if (hasPrivateKey(values.text)) throw new Error(keyAdvice);
+    const body = { text: values.text, with_descendants: values.descendants, since: since ? Math.floor(now() / 1000) - seconds(since) : undefined };
     const knownKinds = new Map([[text, kind], [fingerprint, 'certificate']]);
     const found = await plan({ ...body, kind: knownKinds.get(values.text) });
-    if (found.outcome !== 'no_match') return { body, found, hadKey };
-    if (hadKey) throw new Error(`The private key was not sent, and the rest of the text matches nothing. ${keyAdvice}`);
+    if (found.outcome !== 'no_match') return { body, found };
     if (values.text.includes('eyJ')) throw new Error(found.message);
     // The user can still revoke an ID or a subject that is not stored, after a warning.
     let unseen = await plan({ ...body, unseen: true });
@@ -70,7 +66,7 @@ export const revokeAccess = (text, kind, fingerprint) => openDialog({
     if (unseen.outcome === 'no_match') throw new Error(found.message);
     return { body, found: { ...unseen, near_matches: found.near_matches } };
   },
-  then: ({ body, found, hadKey }, values) => (found.outcome === 'ambiguous' ? choose : confirm)(body, found, flags(values), hadKey),
+  then: ({ body, found }, values) => (found.outcome === 'ambiguous' ? choose : confirm)(body, found, flags(values)),
 });
 
 const flags = values => ({ 'with-descendants': values.descendants, since: values.descendants ? values.since : '' });
@@ -81,7 +77,7 @@ const exactly = (body, { kind, id, matched_by: way }) => ({ ...body, kind, unsee
 const command = ({ kind, id, matched_by: way }, options) =>
   cli('revoke credential', { kind, unseen: way === 'format', ...options }, kind === 'token' && way === 'secret' ? 'TOKEN' : id);
 
-function choose(body, { matches }, options, hadKey) {
+function choose(body, { matches }, options) {
   const label = match => [
     kindLabel(match.kind), matchName(match), match.subject && `of ${match.subject}`, match.id !== match.name && `(${shortId(match.id)})`,
   ].filter(Boolean).join(' ');
@@ -91,17 +87,16 @@ function choose(body, { matches }, options, hadKey) {
     command: ({ choice }) => command(matches[choice], { ...options, 'dry-run': true }),
     button: 'Next', isPreview: true,
     submit: ({ choice }) => plan(exactly(body, matches[choice])),
-    then: found => confirm(body, found, options, hadKey),
+    then: found => confirm(body, found, options),
   });
 }
 
-function confirm(body, found, options, hadKey) {
+function confirm(body, found, options) {
   const [match] = found.matches, isLeak = found.matches.length > 1, name = isLeak ? `${found.matches.length} credentials` : matchName(match);
   openDialog({
     title: `Revoke ${name}?`,
     target: !isLeak && matchTarget(match),
     description: [
-      hadKey && keyNotice(),
       found.near_matches?.length > 0 && notice('warn', `Did you mean ${list(found.near_matches, 'or')}?`),
       entryList('Stops working', found.stops.slice(0, stopsListedMax), found.stops_count),
       ...remainder(found),
@@ -112,7 +107,7 @@ function confirm(body, found, options, hadKey) {
     command: ({ reason }) => (isLeak ? cli('revoke', { ...options, reason }, 'TEXT') : command(match, { ...options, reason })),
     button: 'Revoke access', isDestructive: true,
     submit: ({ reason }) => revokeUntilComplete({ ...(isLeak ? body : exactly(body, match)), reason: optional(reason) }),
-    then: result => presentResult(`Revoked ${name}`, hadKey && keyNotice(), remainder(result), propagation(result)),
+    then: result => presentResult(`Revoked ${name}`, remainder(result), propagation(result)),
   });
 }
 

@@ -12,8 +12,10 @@ const nouns = { certificate: 'certificate', request: 'certificate signing reques
 
 const privateKeyLabel = /(BEGIN|END)\s[A-Z0-9\s]{0,24}PRIVATE\sKEY/;
 const privateBlock = /-{0,5}BEGIN\s[A-Z0-9\s]{0,24}PRIVATE\sKEY(?:(?!BEGIN\s).)*?END\s[A-Z0-9\s]{0,24}PRIVATE\sKEY-{0,5}/gs;
-/** `openssl pkey -text` prints the key in hexadecimal next to its block. */
-const keyDump = /\b(?:priv|privateExponent):/;
+/** `openssl pkey -text` prints the key in hexadecimal. */
+const keyDump = /\b(?:priv|privateExponent):\s+(?:[0-9a-f]{2}:){2}/;
+/** A JWK is private if it has the member `d` (RFC 7518 §6). */
+const privateJwk = /^(?=[^]*"kty"\s*:)[^]*"d"\s*:\s*"/;
 /** A block ends at the next hyphen, so a truncated one cannot swallow the block that follows it. */
 const publicBlock = /-----BEGIN\s[A-Z0-9\s]{0,24}(?:CERTIFICATE|REQUEST|CRL|PKCS7|CMS)-----([^-]*)/g;
 /** White space, invisible characters, the quote marks of an email, and the escaped line breaks of a JSON string. */
@@ -125,12 +127,13 @@ function cutAtKey(run) {
 }
 
 /**
- * Whether the text has a private key in PEM, or in base64 of PEM or DER. Other encodings are not recognized.
+ * Whether the text has a private key in PEM, in base64 of PEM or DER, as a JWK or as a dump. Other encodings are not recognized.
  *
  * @param {string} text
  */
 export const hasPrivateKey = text =>
-  privateKeyLabel.test(text) || text.replace(base64Run, cutAtKey) !== text || base64Items(text).some(({ kind }) => kind === 'key');
+  [privateKeyLabel, keyDump, privateJwk].some(pattern => pattern.test(text))
+  || text.replace(base64Run, cutAtKey) !== text || base64Items(text).some(({ kind }) => kind === 'key');
 
 /**
  * The text without its private keys. It is empty if a key cannot be separated from the rest, as in a block without an end.
@@ -140,7 +143,7 @@ export const hasPrivateKey = text =>
 export function withoutPrivateKeys(text) {
   if (!hasPrivateKey(text)) return text;
   const rest = text.replace(privateBlock, '\n').replace(base64Run, cutAtKey).trim();
-  return hasPrivateKey(rest) || keyDump.test(rest) ? '' : rest;
+  return hasPrivateKey(rest) ? '' : rest;
 }
 
 /**
