@@ -72,7 +72,7 @@ def der_files(desk, cluster):
     page.pick("CRL", authority)
     page.sees("This is a certificate, but a CRL is needed.")
     page.pick("CRL", save(cluster, "large.crl", bytes(3 << 20)))
-    page.sees("Run the equivalent command on a member")
+    page.sees("Run the equivalent command instead")
     pick(page, "CRL", save(cluster, "depot.crl", der(samples.empty_crl(cluster, "depot"))))
     assert "too large" not in page.text()
     page.submit("Import")

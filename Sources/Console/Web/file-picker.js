@@ -3,7 +3,7 @@
 import { h } from './dom.js';
 import { extractPem } from './pem.js';
 
-/** A member accepts 1 MiB over the network, and the same data is larger in PEM. */
+/** The file becomes the text of a field, which must stay responsive. */
 const fileBytesMax = 2 * 1024 * 1024;
 
 /**
@@ -12,7 +12,7 @@ const fileBytesMax = 2 * 1024 * 1024;
  */
 async function readPem(file, kind) {
   if (file.size > fileBytesMax) {
-    throw new Error(`This file is too large for the console.${kind === 'crl' ? ' Run the equivalent command on a member instead.' : ''}`);
+    throw new Error(`This file is too large for the console.${kind === 'crl' ? ' Run the equivalent command instead.' : ''}`);
   }
   return extractPem(new Uint8Array(await file.arrayBuffer()), kind);
 }
