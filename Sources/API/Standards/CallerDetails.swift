@@ -6,6 +6,11 @@ import Tokens
 
 /// The projects and claims that a service receives about an accepted token.
 enum CallerDetails {
+    /// The projects to which a token is restricted. Nil if it has none.
+    static func projects(of token: VerifiedToken, _ exchange: Exchange) -> [String]? {
+        exchange.view.tokens.projectAccess(of: token, at: exchange.member.time.roughSeconds).names.unlessEmpty
+    }
+
     /// `X-Auth-Projects` is sent even if it is empty, so that a proxy always replaces a client's header of that name.
     static func appendFields(
         _ token: VerifiedToken, projects: ProjectAccess, claims: RequestedClaims?, to bytes: inout [UInt8]
@@ -20,13 +25,6 @@ enum CallerDetails {
             HeaderText.append(claims.values(in: token).encodedString, to: &bytes)
         }
         bytes += "\r\n".utf8
-    }
-}
-
-extension Exchange {
-    /// The projects to which an accepted token is restricted. Nil if it has none.
-    func projects(of token: VerifiedToken) -> [String]? {
-        view.tokens.projectAccess(of: token, at: member.time.roughSeconds).names.unlessEmpty
     }
 }
 

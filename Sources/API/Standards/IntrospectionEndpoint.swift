@@ -95,7 +95,7 @@ struct IntrospectionEndpoint {
         body.iat = token.issuedAt
         body.nbf = token.notBeforeAt
         body.aud = token.claims["aud"]
-        body.projects = exchange.projects(of: token)
+        body.projects = CallerDetails.projects(of: token, exchange)
         body.claims = claims?.values(in: token).objectValue
         body.cnf = token.claims["cnf"]
         return body

@@ -48,7 +48,7 @@ extension TokenEndpoints {
         answer.claims = token.claims
         answer.tokenID = token.tokenID
         answer.keyID = token.keyID
-        answer.projects = exchange.projects(of: token)
+        answer.projects = CallerDetails.projects(of: token, exchange)
         answer.expiresAt = token.expiresAt
     }
 }
