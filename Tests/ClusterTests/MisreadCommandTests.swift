@@ -13,7 +13,8 @@ extension ClusterTests {
                 #expect(try await shell.run("credence trust list-tokens --format json") == "[]")
                 let added = try await shell.attempt("credence trust add-certificate kiosk.crt")
                 #expect(added.output.isEmpty && added.errorOutput.contains("cluster administrator"))
-                #expect(try await shell.run("credence trust edit kiosk --restricted 2>&1") == "")
+                let edited = try await shell.run("credence trust edit kiosk --restricted 2>&1")
+                #expect(edited.wholeMatch(of: /Changed the certificate "kiosk", fingerprint [0-9a-f]{64}/) != nil)
             }
         }
 
