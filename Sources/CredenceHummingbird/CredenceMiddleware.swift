@@ -18,9 +18,14 @@
     ///     .get { _, context in "Hello, \(try context.requireCaller().subject)" }
     /// ```
     public struct CredenceMiddleware<Context: CredenceRequestContext>: RouterMiddleware {
+        private struct RequiredProject: Sendable {
+            let name: String
+            let verifier: any CredenceProjectVerifying
+        }
+
         private let verifier: any CredenceVerifying
         private let audience: String?
-        private let project: String?
+        private let project: RequiredProject?
         private let scopes: [String]
         private let claims: [String]
 
@@ -45,18 +50,20 @@
         /// Creates a middleware that also requires a project. A token must have it, or come from an unrestricted
         /// certificate.
         public init(
-            _ verifier: any CredenceVerifying, audience: String?, project: String, scopes: [String] = [],
+            _ verifier: any CredenceProjectVerifying, audience: String?, project: String, scopes: [String] = [],
             claims: [String] = []
         ) {
-            self.init(verifier: verifier, audience: audience, project: project, scopes: scopes, claims: claims)
+            let required = RequiredProject(name: project, verifier: verifier)
+            self.init(verifier: verifier, audience: audience, project: required, scopes: scopes, claims: claims)
         }
 
         private init(
-            verifier: any CredenceVerifying, audience: String?, project: String?, scopes: [String], claims: [String]
+            verifier: any CredenceVerifying, audience: String?, project: RequiredProject?, scopes: [String],
+            claims: [String]
         ) {
             do {
                 try CredenceClient.checkRequirements(
-                    audience: audience, project: project, scopes: scopes, claims: claims)
+                    audience: audience, project: project?.name, scopes: scopes, claims: claims)
             } catch {
                 // The initializer cannot throw, and no request could ever succeed.
                 fatalError("CredenceMiddleware is misconfigured: \(error)")
@@ -113,7 +120,8 @@
             guard let project else {
                 return try await verifier.whileValid(token, audience: audience, scopes: scopes, claims: [], body)
             }
-            try await verifier.whileValid(token, audience: audience, project: project, scopes: scopes, claims: [], body)
+            try await project.verifier.whileValid(
+                token, audience: audience, project: project.name, scopes: scopes, claims: [], body)
         }
 
         private func verify(_ token: String, logger: Logger) async throws -> CredenceClient.Verification {
@@ -121,8 +129,8 @@
                 guard let project else {
                     return try await verifier.verify(token, audience: audience, scopes: scopes, claims: claims)
                 }
-                return try await verifier.verify(
-                    token, audience: audience, project: project, scopes: scopes, claims: claims)
+                return try await project.verifier.verify(
+                    token, audience: audience, project: project.name, scopes: scopes, claims: claims)
             } catch let error as CredenceError {
                 logger.warning("cannot verify a bearer token", metadata: ["error": "\(error)"])
                 guard error.code == .unavailable else { throw HTTPError(.internalServerError) }

@@ -20,31 +20,35 @@ struct ClientVerificationTests {
         #expect(cluster.calls.allSatisfy { $0["Authorization"] == "Bearer a.b.c" })
     }
 
-    @Test("A required project reaches the member, and a test double that lacks projects refuses it")
+    @Test("A required project reaches the member, and a test double")
     func project() async throws {
         let cluster = FakeCluster(replies: .accepted)
-        let verifier: any CredenceVerifying = try cluster.client()
+        let verifier: any CredenceProjectVerifying = try cluster.client()
         _ = try await verifier.verify("a.b.c", audience: nil, project: "a&b", scopes: [], claims: [])
         // The request matters here, and not whether the acceptance outlasts the body.
         try? await verifier.whileValid("a.b.c", audience: nil, project: "a&b", scopes: [], claims: []) { _ in }
         #expect(
             Set(cluster.calls.map(\.line)) == ["GET /auth/verify?project=a%26b&claims=exp"] && cluster.calls.count >= 2)
 
-        struct AcceptingAll: CredenceVerifying {
+        struct WithoutProjects: CredenceProjectVerifying {
             func verify(_ token: String, audience: String?, scopes: [String], claims: [String])
                 -> CredenceClient.Verification
             {
                 .accepted(CredenceClient.Caller(subject: "ann", scopes: [], tokenID: "t1"))
             }
+
+            func verify(_ token: String, audience: String?, project: String, scopes: [String], claims: [String])
+                -> CredenceClient.Verification
+            {
+                .rejected(CredenceClient.Rejection(.projectMismatch))
+            }
         }
-        await #expect(throws: CredenceError.self) {
-            try await AcceptingAll().verify("a.b.c", audience: nil, project: "orders", scopes: [], claims: [])
-        }
-        await #expect(throws: CredenceError.self) {
-            try await AcceptingAll().whileValid("a.b.c", audience: nil, project: "orders", scopes: [], claims: []) {
+        let rejection = await #expect(throws: CredenceClient.Rejection.self) {
+            try await WithoutProjects().whileValid("a.b.c", audience: nil, project: "orders", scopes: [], claims: []) {
                 _ in
             }
         }
+        #expect(rejection?.status == .forbidden)
     }
 
     @Test("An accepted token gives the decoded identity and the requested claims")

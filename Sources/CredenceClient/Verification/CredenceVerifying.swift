@@ -1,6 +1,6 @@
 /// Verifies tokens. Depend on this protocol instead of ``CredenceClient`` to test an application without a cluster.
 ///
-/// A test double needs only the method `verify`, in each form that your application calls.
+/// A test double needs only the method `verify`.
 public protocol CredenceVerifying: Sendable {
     /// Decides whether a token is valid, or throws a ``CredenceError`` if that is unknown.
     func verify(
@@ -10,17 +10,6 @@ public protocol CredenceVerifying: Sendable {
     /// Runs `body`, and cancels it when the token stops being valid.
     func whileValid<Value: Sendable>(
         _ token: String, audience: String?, scopes: [String], claims: [String],
-        _ body: @escaping @Sendable (CredenceClient.Caller) async throws -> Value
-    ) async throws -> Value
-
-    /// Decides whether a token is valid, and can use a project.
-    func verify(
-        _ token: String, audience: String?, project: String, scopes: [String], claims: [String]
-    ) async throws -> CredenceClient.Verification
-
-    /// Runs `body`, and cancels it when the token stops being valid or loses the project.
-    func whileValid<Value: Sendable>(
-        _ token: String, audience: String?, project: String, scopes: [String], claims: [String],
         _ body: @escaping @Sendable (CredenceClient.Caller) async throws -> Value
     ) async throws -> Value
 }
@@ -40,27 +29,7 @@ extension CredenceVerifying {
         }
     }
 
-    /// Throws, so that a verifier that knows nothing about projects never ignores a required one.
-    public func verify(
-        _ token: String, audience: String?, project: String, scopes: [String], claims: [String]
-    ) async throws -> CredenceClient.Verification {
-        throw CredenceError(
-            .invalidRequest,
-            "\(Self.self) must implement verify(_:audience:project:scopes:claims:) to require a project")
-    }
-
-    /// Calls `verify` with the project several times a second, and relies on each acceptance for one second.
-    public func whileValid<Value: Sendable>(
-        _ token: String, audience: String?, project: String, scopes: [String], claims: [String],
-        _ body: @escaping @Sendable (CredenceClient.Caller) async throws -> Value
-    ) async throws -> Value {
-        let query = try VerificationQuery(token, audience: audience, project: project, scopes: scopes, claims: claims)
-        return try await poll(query, body) {
-            try await self.verify(token, audience: audience, project: project, scopes: scopes, claims: claims)
-        }
-    }
-
-    private func poll<Value: Sendable>(
+    func poll<Value: Sendable>(
         _ query: VerificationQuery, _ body: @escaping @Sendable (CredenceClient.Caller) async throws -> Value,
         verify: @escaping @Sendable () async throws -> CredenceClient.Verification
     ) async throws -> Value {
