@@ -2624,7 +2624,13 @@ paths:
         -
           name: of
           in: query
-          description: "The owner: a token subject, the name or fingerprint of a certificate, or the name or id of an OAuth client. Without it, the response lists everything that grants cluster administration."
+          description: "The owner: a token subject, the name or fingerprint of a certificate, or the name or id of an OAuth client."
+          schema:
+            type: string
+        -
+          name: administrators
+          in: query
+          description: "Set to true, instead of giving an owner, to list everything that grants cluster administration."
           schema:
             type: string
         -
