@@ -15,7 +15,7 @@ const privateBlock = /-{0,5}BEGIN\s[A-Z0-9\s]{0,24}PRIVATE\sKEY(?:(?!BEGIN\s).)*
 /** `openssl pkey -text` prints the key in hexadecimal. */
 const keyDump = /\b(?:priv|privateExponent):\s+(?:[0-9a-f]{2}:){2}/;
 /** A JWK is private if it has the member `d` (RFC 7518 §6). */
-const privateJwk = /^(?=.*"kty"\s*:).*"d"\s*:\s*"/s;
+const privateJwk = /^(?=.*["']kty\\*["']\s*:).*["']d\\*["']\s*:\s*\\*["']/s;
 /** A block ends at the next hyphen, so a truncated one cannot swallow the block that follows it. */
 const publicBlock = /-----BEGIN\s[A-Z0-9\s]{0,24}(?:CERTIFICATE|REQUEST|CRL|PKCS7|CMS)-----([^-]*)/g;
 /** White space, invisible characters, the quote marks of an email, and the escaped line breaks of a JSON string. */
