@@ -179,12 +179,19 @@ def private_keys(desk, cluster):
         assert key.splitlines()[1] not in page.run("document.querySelector('#token').value"), "the key is displayed"
 
     desk.go(page, "revocations")
-    for text in (key + pem, f"KEY={body}", "Private-Key: (256 bit) priv: 0f:1e:2d", '{"kty": "EC", "d": "AAAA"}'):
+    for text in (key + pem, f"KEY={body}", "Private-Key: (256 bit) priv: 0f:1e:2d", r'{\"kty\": \"EC\", \"d\": \"A\"}'):
         page.open_dialog("Revoke access")
         page.fill("Subject, name, ID or token", text)
         page.press("Next")
         page.sees("credence revoke - < FILE")
         page.press("Cancel")
+
+    page.open_dialog("Revoke access")
+    page.fill("Subject, name, ID or token", f"Certificate:\n    Data:\n{pem}")
+    page.press("Next")
+    page.submit("Revoke access")
+    page.press("Done")
+    assert certificates_named(cluster, "erik")[0]["revoked"]
 
     sent = page.sent()
     assert pem.splitlines()[1] in sent, "the requests were not recorded"

@@ -4,7 +4,7 @@ import { post } from './api.js';
 import { openDialog, presentResult } from './dialog.js';
 import { reasonField } from './fields.js';
 import { optional, seconds } from './input.js';
-import { hasPrivateKey } from './pem.js';
+import { extractPem, hasPrivateKey } from './pem.js';
 import { entryList, lossText, permanence, remainder } from './plan.js';
 import { propagation } from './propagation.js';
 import { couldBeSecret } from './secret-text.js';
@@ -59,6 +59,13 @@ export const revokeAccess = (text, kind, fingerprint) => openDialog({
     const knownKinds = new Map([[text, kind], [fingerprint, 'certificate']]);
     const found = await plan({ ...body, kind: knownKinds.get(values.text) });
     if (found.outcome !== 'no_match') return { body, found };
+    // Text around a certificate hides it from the member, and must not become a subject.
+    if (values.text.includes('-----BEGIN')) {
+      const ofCertificate = { ...body, text: extractPem(values.text, 'certificate') };
+      const match = await plan(ofCertificate);
+      if (match.outcome === 'no_match') throw new Error(match.message);
+      return { body: ofCertificate, found: match };
+    }
     if (values.text.includes('eyJ')) throw new Error(found.message);
     // The user can still revoke an ID or a subject that is not stored, after a warning.
     let unseen = await plan({ ...body, unseen: true });
