@@ -82,7 +82,6 @@ struct PermissionTests {
     /// Verification, JWKS and health checks, as documented for `--listen-loopback`.
     private static let servedInClear: Set = [
         "/healthz", "/readyz", "/1.0/tokens/verify", "/.well-known/jwks.json", ForwardAuth.path, "/auth/envoy/{path}",
-        "/auth/envoy-project/{path}",
     ]
 
     /// Runs `body` on all members concurrently and sums the results.
@@ -224,9 +223,11 @@ struct PermissionTests {
                     #expect(answer.status.code == 200, "\(target): \(answer.status)")
                 } else if certificateChecks.contains(endpoint.path.template) {
                     #expect(answer.status.code == 401, "\(target): \(answer.status)")
+                } else if endpoint.path.template == ForwardAuth.envoyProjectPath {
+                    #expect(answer.status.code == 400, "the request names no project: \(answer.status)")
                 }
             }
-            #expect(found == Self.servedInClear.union(certificateChecks))
+            #expect(found == Self.servedInClear.union(certificateChecks).union([ForwardAuth.envoyProjectPath]))
         }
     }
 
