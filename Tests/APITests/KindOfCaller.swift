@@ -126,22 +126,23 @@ extension KindOfCaller {
         _ = try await served.operate("DELETE", "/1.0/certificates/\(removed.fingerprint)")
         let bound = try await served.mint("b", ["admin"], ["certificate_fingerprint": .string(stranger.fingerprint)])
         var ofRestricted = withToken(
-            "a restricted certificate's token", try restricted.token(["scope": "admin"]), ["restricted"])
+            "a restricted certificate's token", try restricted.token(seconds: 3_600, ["scope": "admin"]), ["restricted"]
+        )
         ofRestricted.challenge = Self.restricted
         return [
             withCertificate("a certificate", full.certificate, administrators.union(["client-certificate"])),
-            withToken("a certificate's token", try full.token(), administrators),
-            withToken("a certificate's token for less", try full.token(["scope": "read"]), readers),
+            withToken("a certificate's token", try full.token(seconds: 3_600), administrators),
+            withToken("a certificate's token for less", try full.token(seconds: 3_600, ["scope": "read"]), readers),
             withCertificate("a restricted certificate", restricted.certificate, ["restricted", "client-certificate"]),
             ofRestricted,
             withCertificate("a metrics certificate", metrics.certificate, ["metrics"]),
-            withToken("a metrics certificate's token", try metrics.token()),
+            withToken("a metrics certificate's token", try metrics.token(seconds: 3_600)),
             withCertificate("a stranger's certificate", stranger.certificate),
-            withToken("a stranger's own token", try stranger.token()),
+            withToken("a stranger's own token", try stranger.token(seconds: 3_600)),
             withCertificate("a revoked certificate", revoked.certificate),
-            withToken("a revoked certificate's token", try revoked.token()),
+            withToken("a revoked certificate's token", try revoked.token(seconds: 3_600)),
             KindOfCaller(name: "a certificate that was removed, on its open connection", channel: .opened(open)),
-            withToken("a removed certificate's token", try removed.token()),
+            withToken("a removed certificate's token", try removed.token(seconds: 3_600)),
             withToken("a bound token without its certificate", bound),
             KindOfCaller(
                 name: "a bound token with its certificate", token: bound, channel: .tlsWith(stranger.certificate),
