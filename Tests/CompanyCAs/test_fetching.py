@@ -143,6 +143,7 @@ class Unsupported(GeneratedScenario):
     def test_partition_in_use_is_refreshed_from_a_file_with_others(self) -> None:
         own, other = (issuing_point(self.web.url(f"/{number}.crl")) for number in (1, 2))
         self.trust(self.ca.file, "--crl-url", self.web.publish("/all.crl", self.ca.crl(1, {}, own)))
+        self.wait_for_first_scheduled_fetch()
         for number, scope in (2, [other]), (4, []):
             beside = self.ca.crl(number, {self.phone: REVOKED}, *scope)
             self.web.publish("/all.crl", as_pem(beside) + as_pem(self.ca.crl(number + 1, {}, own)))
