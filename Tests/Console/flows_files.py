@@ -121,6 +121,10 @@ def formats(desk, cluster):
         wrapped = base64.encodebytes((pem + one).encode()).decode()
         for text in (f"client-key-data: {encoded(one)}", wrapped, f"KEY={body}", body[:-7], json.dumps("\n" + body)):
             assert has_key(text), text
+    for data in keys:
+        for digits in (base64.b64encode(data).decode(), base64.encodebytes(data).decode()):
+            for text in (f"data:\n  keystore: {digits}\nkind: Secret", json.dumps({"file": digits}), f"See {digits}"):
+                assert has_key(text), text
     public = [pem, samples.empty_crl(cluster, "saved-ca"), samples.signing_request(cluster, "saved")]
     public += [base64.b64encode(der(one)).decode() for one in public]
     for text in (*public, encoded(pem), samples.mint(cluster), samples.api_key(cluster, "saved")["token"]):
@@ -179,7 +183,9 @@ def private_keys(desk, cluster):
         assert key.splitlines()[1] not in page.run("document.querySelector('#token').value"), "the key is displayed"
 
     desk.go(page, "revocations")
-    for text in (key + pem, f"KEY={body}", "Private-Key: (256 bit) priv: 0f:1e:2d", r'{\"kty\": \"EC\", \"d\": \"A\"}'):
+    keystore = base64.b64encode((cluster.folder / "erik.p12").read_bytes()).decode()
+    dump = "Private-Key: (256 bit) priv: 0f:1e:2d"
+    for text in (key + pem, f"KEY={body}", f"erik.p12: {keystore}", dump, r'{\"kty\": \"EC\", \"d\": \"A\"}'):
         page.open_dialog("Revoke access")
         page.fill("Subject, name, ID or token", text)
         page.press("Next")
@@ -187,6 +193,9 @@ def private_keys(desk, cluster):
         page.press("Cancel")
 
     page.open_dialog("Revoke access")
+    page.fill("Subject, name, ID or token", f"certificate: {der(pem).hex()}")
+    page.press("Next")
+    page.sees("looks like part of a file")
     page.fill("Subject, name, ID or token", f"Certificate:\n    Data:\n{pem}")
     page.press("Next")
     page.submit("Revoke access")
@@ -197,4 +206,5 @@ def private_keys(desk, cluster):
     assert pem.splitlines()[1] in sent, "the requests were not recorded"
     assert not any(line in sent for line in key.splitlines()[1:3]), "the key was sent"
     assert encoded(key)[40:100] not in sent + "".join(page.requested()), "the key was sent in base64"
+    assert keystore[40:100] not in sent, "the PKCS #12 file was sent"
     first.command("trust", "remove", "erik")

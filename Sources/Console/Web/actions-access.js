@@ -16,6 +16,11 @@ import { notice } from './widgets.js';
 const keyAdvice = 'The text contains a private key, so it was not sent. Paste only the certificate or the token that you want to revoke. '
   + 'To revoke everything in a leak, including the certificate of that key, run credence revoke - < FILE.';
 
+const fileAdvice = 'The text matches nothing, and looks like part of a file. Paste only the certificate, the token or the name. '
+  + 'To revoke it as a subject, run credence revoke --kind owner --unseen SUBJECT.';
+
+/** The limit of OpenID Connect. A longer text is more likely a file, which may have a key in an unknown encoding. */
+const guessedSubjectLengthMax = 255;
 const stopsListedMax = 10;
 /** The server revokes a limited number of items per request. */
 const roundsMax = 50;
@@ -67,6 +72,7 @@ export const revokeAccess = (text, kind, fingerprint) => openDialog({
       return { body: ofCertificate, found: match };
     }
     if (values.text.includes('eyJ')) throw new Error(found.message);
+    if (values.text !== text && values.text.length > guessedSubjectLengthMax) throw new Error(fileAdvice);
     // The user can still revoke an ID or a subject that is not stored, after a warning.
     let unseen = await plan({ ...body, unseen: true });
     if (unseen.outcome === 'no_match') unseen = await plan({ ...body, unseen: true, kind: 'owner' });

@@ -22,8 +22,21 @@ const publicBlock = /-----BEGIN\s[A-Z0-9\s]{0,24}(?:CERTIFICATE|REQUEST|CRL|PKCS
 const filler = /[\s\p{Cf}>"']|\\[rn]/gu;
 /** Long base64, with its further lines. A word that continues with other characters, such as a token, is not one of them. */
 const base64Run = new RegExp(String.raw`(?<!\\)[A-Za-z0-9+/]{24,}(?:(?:${filler.source})+[A-Za-z0-9+/]+(?=={0,2}(?![\w:=+/-]|\.\w)))*={0,2}`, 'gu');
-/** In hexadecimal: a sequence, followed by the version and the next field of PKCS #8, PKCS #1 or SEC 1. */
-const keyOpening = /^30(?:[0-7].|81..|82....)0201(?:0030..06|00028[12]|0104[1-4].)/;
+const sequence = '30(?:[0-7].|80|81..|82....|83......)';
+/** The first bytes of each kind of key file, in hexadecimal. */
+const keyOpenings = [
+  // PKCS #8, PKCS #1 and SEC 1: the version and the next field.
+  `${sequence}0201(?:0[01]30..06|00028[12]|0104[1-4].)`,
+  // PKCS #12: version 3, and the start of a content type.
+  `${sequence}020103(?=308)${sequence}06092a8648`,
+  // Encrypted PKCS #8: an algorithm of PKCS #5 or PKCS #12.
+  `${sequence}${sequence}06..2a864886f70d010[5c]`,
+  // Java's JKS and JCEKS.
+  '(?:feedfeed|cececece)0000000[12]',
+];
+const keyOpening = new RegExp(`^(?:${keyOpenings.join('|')})`);
+/** This many digits of base64 contain the longest opening. */
+const openingDigits = 24;
 
 /** @param {string} text */
 function base64Items(text) {
@@ -107,7 +120,7 @@ const decodeDigits = digits => atob(digits.slice(0, digits.length - (digits.leng
 
 /** @param {string} digits */
 function opensKey(digits) {
-  const bytes = Array.from(decodeDigits(digits.slice(0, 16)), character => character.charCodeAt(0));
+  const bytes = Array.from(decodeDigits(digits.slice(0, openingDigits)), character => character.charCodeAt(0));
   return keyOpening.test(bytes.map(byte => byte.toString(16).padStart(2, '0')).join(''));
 }
 
@@ -127,7 +140,7 @@ function cutAtKey(run) {
 }
 
 /**
- * Whether the text has a private key in PEM, in base64 of PEM or DER, as a JWK or as a dump. Other encodings are not recognized.
+ * Whether the text has a private key in PEM, in base64 of a key file, as a JWK or as a dump. Other encodings are not recognized.
  *
  * @param {string} text
  */
