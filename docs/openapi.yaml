@@ -16050,6 +16050,7 @@ components:
             - current
             - overdue
             - delta_missing
+            - partial
           description: "The CA's revocations are fully enforced only while this is current."
         siblings:
           type: array
@@ -16103,6 +16104,7 @@ components:
             - crl_due
             - crl_fetch_failed
             - crl_delta_missing
+            - crl_partial
             - overridden
         outcome:
           type: string

@@ -101,6 +101,8 @@ package enum Feature: Sendable {
 
     /// The certificates of a CA share one CRL, which outlives the removal of any of them.
     case sharedRevocationLists
+    /// A CRL is retained if its successor does not cover it, and a CRL records that its file had other partitions.
+    case partialRevocationLists
     /// A CA whose CRL URL is set from now on needs a CRL.
     case requiredRevocationLists
     /// A failed CRL fetch is replicated.
@@ -137,7 +139,7 @@ package enum Feature: Sendable {
             6
         case .sharedRevocationLists, .requiredRevocationLists, .revocationListFetchFailures, .alternativeChains,
             .standardChains, .secureRevocationListURLs, .deltaRevocationLists, .revocationListAmendments,
-            .certificateLabels:
+            .certificateLabels, .partialRevocationLists:
             7
         }
     }

@@ -143,12 +143,13 @@ class Unsupported(GeneratedScenario):
     def test_partition_in_use_is_refreshed_from_a_file_with_others(self) -> None:
         own, other = (issuing_point(self.web.url(f"/{number}.crl")) for number in (1, 2))
         self.trust(self.ca.file, "--crl-url", self.web.publish("/all.crl", self.ca.crl(1, {}, own)))
-        self.wait_for_first_scheduled_fetch()
         for number, scope in (2, [other]), (4, []):
             beside = self.ca.crl(number, {self.phone: REVOKED}, *scope)
             self.web.publish("/all.crl", as_pem(beside) + as_pem(self.ca.crl(number + 1, {}, own)))
-            self.assertIn("the revocations of the others are not enforced", self.fetch_crl())
+            for _ in range(2):
+                self.assertEqual(self.fetch_crl().count("the revocations of the others are not enforced"), 1)
             self.assertEqual(self.record()["crl"]["number"], str(number + 1))
+            self.expect_status("partial")
 
     def test_new_partition_must_have_the_revocations_of_a_complete_crl_beside_it(self) -> None:
         self.trust(self.ca.file)

@@ -81,7 +81,7 @@ groups:
       # The second line is for members before 0.7.0, which report no status.
       - alert: CredenceListDue
         expr: |
-          max without (kind) (credence_authority_problem{kind=~"crl_(due|overdue|missing|delta_missing)"})
+          max without (kind) (credence_authority_problem{kind=~"crl_(due|overdue|missing|delta_missing|partial)"})
           or (credence_crl_next_update_timestamp_seconds - time() < 86400 unless credence_authority_accepts_clients)
         for: 10m
         labels: { severity: warning }

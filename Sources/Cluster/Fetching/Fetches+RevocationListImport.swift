@@ -27,10 +27,10 @@ package struct FetchedRevocationList: Sendable {
     /// What was left out, in whole sentences.
     package var warnings: [String] {
         var warnings: [String] = skipped.map { "A CRL in the file was skipped: \($0)." }
-        if omitsPartition {
-            warnings.append(
-                "The file has several partitions, and the revocations of the others are not enforced. Configure the CA to publish one complete CRL."
-            )
+        let isOmissionInStatus: Bool = list?.contents.omitsPartition ?? false
+        if omitsPartition, !isOmissionInStatus {
+            let problem: AuthorityProblem = .omittedPartition
+            warnings.append("This CA is only partly checked: \(problem.detail). \(problem.advice)")
         }
         if let refusal: DeltaRefusal = awaitsUpgrade ? .needsUpgrade : deltaRefusal {
             warnings.append("The delta CRL is not applied: \(refusal).")

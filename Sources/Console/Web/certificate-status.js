@@ -30,6 +30,9 @@ export function crlBadge({ crl_status: status, problems = [] }) {
   if (status === 'delta_missing') {
     return badge('warn', 'Delta missing');
   }
+  if (status === 'partial') {
+    return badge('warn', 'Partial');
+  }
   if (status !== 'current') {
     return badge('bad', capitalize(status));
   }

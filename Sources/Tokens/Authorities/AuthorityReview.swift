@@ -24,6 +24,7 @@ struct AuthorityReview {
         if let list, !problems.contains(where: { $0.kind == list.kind }) { problems.append(list) }
         if let fetch { problems.append(fetch) }
         if let problem: AuthorityProblem = delta ?? deltaWithoutBase { problems.append(problem) }
+        if omitsPartition { problems.append(.omittedPartition) }
         if let overriddenSettings { problems.append(overriddenSettings) }
         return problems
     }
@@ -162,6 +163,10 @@ struct AuthorityReview {
             !lists.contains { $0.covers(list) && $0.nextUpdateAt > list.nextUpdateAt }
         }
         return needed.min { $0.nextUpdateAt < $1.nextUpdateAt }
+    }
+
+    private var omitsPartition: Bool {
+        view.activeLists(ofIssuer: status.issuer).contains(where: \.contents.omitsPartition)
     }
 
     private var delta: AuthorityProblem? {

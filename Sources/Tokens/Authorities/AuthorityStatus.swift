@@ -15,6 +15,8 @@ package struct AuthorityStatus: Sendable {
         case current, overdue
         /// The complete CRL is current, but its delta CRL is not. That rejects no client.
         case deltaMissing = "delta_missing"
+        /// The CRL is current, but the other partitions in its file are not enforced.
+        case partial
     }
 
     package let record: AuthorityRecord
@@ -76,6 +78,7 @@ package struct AuthorityStatus: Sendable {
             listState = isExpected ? .missing : .none
         }
         problems = AuthorityReview(status: self, view: view, now: now).problems
+        if listState == .current, problems.contains(where: { $0.kind == .listPartial }) { listState = .partial }
         if listState == .current, problems.contains(where: { $0.kind == .deltaMissing }) { listState = .deltaMissing }
     }
 
@@ -105,6 +108,7 @@ package struct AuthorityProblem: Sendable, Equatable {
         case listDue = "crl_due"
         case fetchFailed = "crl_fetch_failed"
         case deltaMissing = "crl_delta_missing"
+        case listPartial = "crl_partial"
         /// A setting of another certificate of the same CA applies instead of this one's.
         case overridden
 
@@ -112,12 +116,17 @@ package struct AuthorityProblem: Sendable, Equatable {
         package var isFailure: Bool { [.clientsRejected, .listMissing, .listOverdue].contains(self) }
 
         package var isAboutList: Bool {
-            [.listMissing, .listOverdue, .listDue, .fetchFailed, .deltaMissing].contains(self)
+            [.listMissing, .listOverdue, .listDue, .fetchFailed, .deltaMissing, .listPartial].contains(self)
         }
     }
 
     /// Precedes a quoted name in the detail of each `overridden` problem, and in no other warning.
     package static let overridingCertificate: String = "the CA's other certificate"
+
+    package static let omittedPartition: AuthorityProblem = AuthorityProblem(
+        kind: .listPartial,
+        detail: "its CRL is one of several partitions in a file, and the revocations of the others are not enforced",
+        advice: "Configure the CA to publish one complete CRL.")
 
     package let kind: Kind
     /// A clause that follows the name of the CA.

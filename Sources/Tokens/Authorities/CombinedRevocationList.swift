@@ -60,7 +60,7 @@ struct CombinedRevocationList: Sendable {
     /// Returns nil if that CRL is newer, or is older than this complete CRL.
     func rebased(on complete: RevocationListContents) -> CombinedRevocationList? {
         guard complete.isBehindDelta(of: contents), complete.hasBase(notOlderThanThatOf: contents),
-            hasScope(of: complete)
+            contents.hasScope(of: complete)
         else { return nil }
         var rebased: CombinedRevocationList = self
         rebased.contents = complete
@@ -74,7 +74,7 @@ struct CombinedRevocationList: Sendable {
     /// A delta CRL that is overdue is applied too, because it is still the newest information.
     func applying(_ delta: RevocationList) throws(DeltaRefusal) -> CombinedRevocationList {
         if delta.hash == contents.delta?.hash { return self }
-        guard hasScope(of: delta.contents) else { throw .otherScope }
+        guard contents.hasScope(of: delta.contents) else { throw .otherScope }
         let hasLowerNumber: Bool = RevocationListContents.isNumber(delta.number, below: contents.latestNumber)
         guard let number: String = delta.number, !hasLowerNumber, delta.thisUpdateAt >= contents.latestUpdateAt else {
             let hasHigherNumber: Bool = RevocationListContents.isNumber(contents.latestNumber, below: delta.number)
@@ -100,8 +100,6 @@ struct CombinedRevocationList: Sendable {
         let needsNewerBase: Bool = RevocationListContents.isNumber(contents.number, below: delta.baseNumber)
         return needsNewerBase || earlier.basis == .older ? .older : .merged
     }
-
-    private func hasScope(of other: RevocationListContents) -> Bool { contents.covers(other) && other.covers(contents) }
 }
 
 extension SerialSet {

@@ -1,19 +1,27 @@
 internal import Crypto
 internal import TrustStore
 
+/// Only one complete CRL of a file is imported. The time to choose it grows with the file, so this must not run on a loop.
 extension RevocationListFile {
-    /// Whether the newest complete CRL, which is the only one that is imported, omits another part of the file: a CRL for
-    /// other certificates, or a wider CRL with further revocations. CRLs that were overdue at its time do not count.
-    ///
-    /// The time that this takes grows with the file, so it must not run on a loop.
-    var hasOtherPartition: Bool {
-        guard let newest: RevocationList = completeLists.first else { return false }
-        return completeLists.contains { other in
-            guard other.nextUpdateAt > newest.thisUpdateAt, !newest.contents.covers(other.contents) else {
-                return false
-            }
-            guard other.contents.covers(newest.contents) else { return true }
-            return other.serials.packed.subtracting(newest.serials.packed).serialCount > 0
+    /// The newest complete CRL. Among several partitions, the one in use is preferred, in whatever order they were signed.
+    func completeList(following stored: RevocationListContents?) -> RevocationList? {
+        guard let newest: RevocationList = completeLists.first else { return nil }
+        guard let stored, hasPartition(omittedBy: newest) else { return newest }
+        return currentLists.first { $0.contents.hasScope(of: stored) } ?? newest
+    }
+
+    /// Whether the file has a CRL for other certificates, or one with revocations that `chosen` neither has nor overrules.
+    func hasPartition(omittedBy chosen: RevocationList) -> Bool {
+        currentLists.contains { other in
+            if chosen.contents.supersedes(other.contents) { return false }
+            let areNested: Bool = other.contents.covers(chosen.contents) || chosen.contents.covers(other.contents)
+            return !areNested || other.serials.packed.subtracting(chosen.serials.packed).serialCount > 0
         }
+    }
+
+    /// Omits the CRLs that were overdue when the newest one was issued.
+    private var currentLists: [RevocationList] {
+        guard let newest: RevocationList = completeLists.first else { return [] }
+        return completeLists.filter { $0.nextUpdateAt > newest.thisUpdateAt }
     }
 }

@@ -32,7 +32,10 @@ package struct RevocationListImport: Sendable {
     /// - Parameter authority: The fingerprint of any trusted certificate of the CA.
     package init(_ file: RevocationListFile, of authority: String, in view: TokenView) throws(Refusal) {
         let issuer: String = view.keys.authorities.identity(of: authority) ?? ""
-        let bases: [CombinedRevocationList] = Self.bases(for: file.completeLists.first, of: issuer, in: view)
+        let inUse: RevocationListRecord? =
+            view.state.revocationList(ofAuthority: authority) ?? view.currentList(ofIssuer: issuer)
+        let complete: RevocationList? = file.completeList(following: inUse?.contents)
+        let bases: [CombinedRevocationList] = Self.bases(for: complete, of: issuer, in: view)
         let results = file.deltas.map { Self.apply($0, to: bases, in: view.state) }
         if case .failure(let refusal)? = results.first { deltaRefusal = refusal }
         let withDelta: CombinedRevocationList? = results.compactMap { try? $0.get() }.first
@@ -45,20 +48,23 @@ package struct RevocationListImport: Sendable {
         contents = combined.contents
         if view.state.supports(.sharedRevocationLists) { chooseHolder(among: issuer, in: view) }
         active = view.state.revocationList(ofAuthority: holder)
+        if let complete { try checkPartitions(of: file, beside: complete, in: view.state) }
         isNeeded = !superseded.isEmpty || !isActive
         guard isNeeded else { return }
         serials = combined.serials
         contents.count = Int64(serials.serialCount)
         try checkScope(in: view.state)
-        omitsPartition = file.hasOtherPartition
-        guard !omitsPartition || followsPartition else { throw .severalPartitions }
     }
 
-    /// Whether the CA already has an earlier CRL of the same partition. Refusing the next one would delay its revocations, and
-    /// then lock its clients out.
-    private var followsPartition: Bool {
-        guard let stored: RevocationListContents = active?.contents else { return false }
-        return stored.covers(contents) && contents.covers(stored)
+    /// A file with several partitions can only refresh the one in use. Refusing that would delay its revocations, and then
+    /// lock its clients out.
+    private mutating func checkPartitions(
+        of file: RevocationListFile, beside complete: RevocationList, in state: TrustState
+    ) throws(Refusal) {
+        omitsPartition = file.hasPartition(omittedBy: complete)
+        let isInUse: Bool = active?.contents.hasScope(of: contents) ?? false
+        guard !omitsPartition || isInUse else { throw .severalPartitions }
+        contents.omitsPartition = omitsPartition && state.supports(.partialRevocationLists)
     }
 
     /// Whether the holder's CRL was made from the same files.
@@ -66,7 +72,7 @@ package struct RevocationListImport: Sendable {
         guard let stored: RevocationListContents = active?.contents else { return false }
         // Earlier versions stored a CRL without the locations of its delta CRLs.
         return stored.hash == contents.hash && stored.delta == contents.delta
-            && stored.deltaPoints == contents.deltaPoints
+            && stored.deltaPoints == contents.deltaPoints && stored.omitsPartition == contents.omitsPartition
     }
 
     /// The CRLs to which a delta CRL may apply. The last one has the newest information.

@@ -18,6 +18,8 @@ package struct RevocationListContents: Sendable, Equatable, Record {
     /// The URLs in the extension freshestCRL. Nil if the CRL announces no delta CRLs.
     package var deltaPoints: [String]?
     package var delta: RevocationListDelta?
+    /// True if its file had another partition, whose revocations are not enforced.
+    package var omitsPartition: Bool = false
 
     package static let pointsMax = 16
     package static let pointBytesMax = 1_024
@@ -49,6 +51,7 @@ package struct RevocationListContents: Sendable, Equatable, Record {
         visit("points", &points, absent: [], since: 2)
         visit("delta_points", &deltaPoints, since: Feature.deltaRevocationLists.level)
         visit("delta", &delta, since: Feature.deltaRevocationLists.level)
+        visit("omits_partition", &omitsPartition, absent: false, since: Feature.partialRevocationLists.level)
     }
 
     func checkWhole() throws(CommandRefusal) {
@@ -80,9 +83,14 @@ package struct RevocationListContents: Sendable, Equatable, Record {
         return !other.points.isEmpty && other.points.allSatisfy(points.contains)
     }
 
-    /// Whether `other`, a CRL of the same CA, is no longer needed. A renewed CA may have restarted its numbering.
-    package func supersedes(_ other: RevocationListContents) -> Bool {
-        covers(other) && (mayFollow(other) || latestUpdateAt > other.latestUpdateAt)
+    package func hasScope(of other: RevocationListContents) -> Bool { covers(other) && other.covers(self) }
+
+    /// Whether `other`, a CRL of the same CA, is no longer needed.
+    package func supersedes(_ other: RevocationListContents) -> Bool { covers(other) && isAsRecent(as: other) }
+
+    /// A renewed CA may have restarted its numbering.
+    package func isAsRecent(as other: RevocationListContents) -> Bool {
+        mayFollow(other) || latestUpdateAt > other.latestUpdateAt
     }
 
     /// Whether this CRL may replace `previous`. An older CRL would make revoked certificates valid again.
