@@ -159,6 +159,15 @@ class Unsupported(GeneratedScenario):
         self.import_crl(complete + as_pem(self.ca.crl(2, {self.laptop: REVOKED}, point)))
         self.expect_revoked(self.laptop)
 
+    def test_url_in_use_may_change_its_distribution_point(self) -> None:
+        old, new = (issuing_point(self.web.url(path)) for path in ("/old.crl", "/new.crl"))
+        self.trust(self.ca.file, "--crl-url", self.web.publish("/crl", self.ca.crl(1, {self.laptop: REVOKED}, old)))
+        self.web.publish("/crl", self.ca.crl(2, {self.phone: REVOKED}, new))
+        self.fetch_crl()
+        self.expect_status("current")
+        self.expect_revoked(self.laptop, self.phone)
+        self.expect_accepted(self.ca.client("tablet"))
+
     def test_second_partition_changes_nothing(self) -> None:
         crl = self.ca.crl(2, {self.phone: REVOKED}, issuing_point(self.web.url("/2.crl")))
         self.expect_edit_fails(self.web.publish("/2.crl", crl), "(?i)partition")

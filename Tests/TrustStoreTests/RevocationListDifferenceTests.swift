@@ -39,6 +39,15 @@ struct RevocationListDifferenceTests {
         return [BeginRevocationList(authority: authority, contents: contents), commit, secure, note]
     }
 
+    /// The fields for partitions, for the golden file.
+    static var partialChanges: [any Change] {
+        var contents = Fixtures.list("2")
+        contents.omitsPartition = true
+        var commit = CommitRevocationList(id: "0000000000000003")
+        commit.retainedFor = "office"
+        return [BeginRevocationList(authority: authority, contents: contents), commit]
+    }
+
     /// Changes that a log at level 6 accepts after this many entries.
     static func refreshes(afterEntry count: Int) -> [any Change] {
         let authority = Fixtures.authority("9")
@@ -173,13 +182,14 @@ struct RevocationListDifferenceTests {
         var log = log(atLevel: 7)
         try upload([numbers(1...100, length: 3)], to: &log)
         let valid = try #require(try begin([numbers(0...100, length: 3)], in: &log).first as? CommitRevocationList)
-        var invalid = [CommitRevocationList](repeating: valid, count: 6)
+        var invalid = [CommitRevocationList](repeating: valid, count: 7)
         invalid[0].base = valid.id
         invalid[1].toggled[0].bytes = [0, 0, 1]
         invalid[2].toggled[0].bytes = [1, 0, 2, 1, 0, 1, 0, 0, 1]
         invalid[3].toggled[0].bytes = [0, 0]
         invalid[4].toggled[0].length = 0
         invalid[5].base = nil
+        invalid[6].retainedFor = "office"
         for change in invalid { #expect(log.apply(change).refusal == .invalid) }
         #expect(active(in: log.state) == [numbers(1...100, length: 3)])
         #expect(log.apply(valid).refusal == nil)

@@ -52,11 +52,12 @@ extension Fetches {
     ///
     /// In a rehearsal, it changes only the rehearsed state.
     func importRevocationList(
-        _ file: RevocationListFile, of authority: String, by actor: TrustStore.Actor
+        _ file: RevocationListFile, of authority: String, from source: RevocationListImport.Source,
+        by actor: TrustStore.Actor
     ) async throws(RevocationListFetchError) -> FetchedRevocationList {
         var attempt: Int = 1
         while true {
-            let plan: RevocationListImport = try await planImport(file, of: authority)
+            let plan: RevocationListImport = try await planImport(file, of: authority, from: source)
             do throws(ProposeError) {
                 if plan.isNeeded { try await upload(plan, by: actor) }
                 return result(of: plan, for: file, isNew: plan.isNeeded || attempt > 1)
@@ -71,7 +72,8 @@ extension Fetches {
     }
 
     /// Compares the file with the CRLs that the cluster has now.
-    func planImport(_ file: RevocationListFile, of authority: String) async throws(RevocationListFetchError)
+    func planImport(_ file: RevocationListFile, of authority: String, from source: RevocationListImport.Source)
+        async throws(RevocationListFetchError)
         -> RevocationListImport
     {
         do throws(ProposeError) {
@@ -80,7 +82,8 @@ extension Fetches {
             throw .notCommitted(error)
         }
         let plan: Result<RevocationListImport, RevocationListImport.Refusal> = await offLoop { view in
-            Result { () throws(RevocationListImport.Refusal) in try RevocationListImport(file, of: authority, in: view)
+            Result { () throws(RevocationListImport.Refusal) in
+                try RevocationListImport(file, of: authority, from: source, in: view)
             }
         }
         return try plan.mapError { RevocationListFetchError.refused(.conflict($0)) }.get()
@@ -113,9 +116,7 @@ extension Fetches {
                     CommandRefusal(
                         .revocationListUnknown, "another CRL of this CA was imported at the same time; try again"))
             }
-            let entries = await offLoop {
-                RevocationListParts.plan(plan.serials, asList: id, superseding: plan.superseded, in: $0.state)
-            }
+            let entries = await offLoop { plan.entries(asList: id, in: $0.state) }
             for part in entries.parts { try await upload(part, by: actor) }
             _ = try await change(entries.commit.withSubject(in: newestView.state), by: actor)
         } catch {

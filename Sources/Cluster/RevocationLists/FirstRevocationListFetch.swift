@@ -1,4 +1,5 @@
 import Crypto
+import Tokens
 package import TrustStore
 
 /// The fetch from a CRL URL that a request sets. Its steps are separate, so that the CRL can be stored before the URL
@@ -27,7 +28,7 @@ package struct FirstRevocationListFetch: Sendable {
     package func unsupportedSource(under fingerprint: String?) async -> RevocationListFetchError? {
         do throws(RevocationListFetchError) {
             if let error { throw error }
-            if let fingerprint { _ = try await fetches.planImport(fetch.file, of: fingerprint) }
+            if let fingerprint { _ = try await fetches.planImport(fetch.file, of: fingerprint, from: .request) }
             return nil
         } catch {
             return error.isUnsupportedSource ? error : nil

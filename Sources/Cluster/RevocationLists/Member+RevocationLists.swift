@@ -1,6 +1,7 @@
 package import Crypto
 import EventLoop
 import Synchronization
+import Tokens
 package import TrustStore
 
 extension Member {
@@ -8,7 +9,7 @@ extension Member {
     package func importRevocationList(
         _ file: RevocationListFile, of authority: String, by actor: TrustStore.Actor
     ) async throws(RevocationListFetchError) -> FetchedRevocationList {
-        try await driver.fetches.importRevocationList(file, of: authority, by: actor)
+        try await driver.fetches.importRevocationList(file, of: authority, from: .request, by: actor)
     }
 
     /// Fetches an authority's CRL from its `crl_url` now, from this member.

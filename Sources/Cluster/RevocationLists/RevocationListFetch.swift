@@ -103,7 +103,7 @@ struct RevocationListFetch: Sendable {
     private mutating func store(_ part: RevocationListFile, under fingerprint: String, by actor: TrustStore.Actor) async -> RevocationListFetchError? {
         do throws(RevocationListFetchError) {
             let earlier: FetchedRevocationList = result
-            result = try await fetches.importRevocationList(part, of: fingerprint, by: actor)
+            result = try await fetches.importRevocationList(part, of: fingerprint, from: .storedURL, by: actor)
             result.deltaError = earlier.deltaError
             result.isNew = result.isNew || earlier.isNew
             if let refusal: DeltaRefusal = result.deltaRefusal.take() { note(refusal) }

@@ -105,7 +105,7 @@ package struct AuthorityImpact {
         // These concern all certificates of the CA, so only one of them reports them.
         if new.acceptsClients, new.record == new.deciding {
             let loss: String? = old.flatMap { lostAccess(from: $0, to: new) }
-            texts += [loss, droppedRevocations(of: new)].compactMap(\.self)
+            texts += [loss, droppedRevocations(of: new), retainedRevocations(of: new)].compactMap(\.self)
             let known: [String] = old?.limits.map(\.detail) ?? []
             texts += new.limits.filter { !known.contains($0.detail) }.map { "\($0.detail). \($0.advice)" }
         }
@@ -131,6 +131,19 @@ package struct AuthorityImpact {
         guard count > 0 else { return nil }
         return "the new CRL undoes \(AuthorityWords.count(count, "revocation")). "
             + "That is normal for a certificate that has expired or was on hold."
+    }
+
+    private func retainedRevocations(of new: AuthorityStatus) -> String? {
+        let retained: RevocationListRecord? = before.activeLists(ofIssuer: new.issuer).first {
+            after.state.revocationLists[$0.id]?.retainedFor != nil
+        }
+        guard let retained, let list: RevocationListRecord = new.list else { return nil }
+        let omitted: [PackedSerials] = after.state.serials(of: retained).groups.subtracting(
+            after.state.serials(of: list).groups)
+        guard omitted.serialCount > 0 else { return nil }
+        return
+            "its CRL has another scope than the previous one, and omits \(AuthorityWords.count(omitted.serialCount, "revocation")). "
+            + "An omitted certificate stays revoked, unless it is among the \(AuthorityWords.scope(of: list.contents))."
     }
 
     private func hasRevokedNamesake(_ record: AuthorityRecord) -> Bool {

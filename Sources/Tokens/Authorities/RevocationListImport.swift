@@ -11,7 +11,16 @@ package struct RevocationListImport: Sendable {
         case delta(DeltaRefusal)
         /// The import would drop revocations that the new CRL does not cover.
         case otherPartition(scope: String, lostCount: Int)
+        /// The same, but the import succeeds once the cluster can retain the current CRL.
+        case needsUpgrade(scope: String, lostCount: Int)
         case severalPartitions
+    }
+
+    package enum Source: Sendable {
+        /// A file or a new URL, which may be a second partition.
+        case request
+        /// The CA's stored URL. What the CA publishes there is the successor of its CRL.
+        case storedURL
     }
 
     /// The fingerprint of the CA certificate under which the CRL is stored.
@@ -22,6 +31,8 @@ package struct RevocationListImport: Sendable {
     package private(set) var isNeeded: Bool = false
     /// The IDs of the CRLs that it replaces, in addition to the holder's.
     package private(set) var superseded: [String] = []
+    /// The CA's name and key, if the holder's CRL has revocations that the new one neither lists nor covers.
+    private var retainedFor: String?
     package private(set) var contents: RevocationListContents
     package private(set) var serials: [PackedSerials] = []
     /// Why the newest delta CRL of the file is left out.
@@ -30,7 +41,9 @@ package struct RevocationListImport: Sendable {
     package private(set) var omitsPartition: Bool = false
 
     /// - Parameter authority: The fingerprint of any trusted certificate of the CA.
-    package init(_ file: RevocationListFile, of authority: String, in view: TokenView) throws(Refusal) {
+    package init(_ file: RevocationListFile, of authority: String, from source: Source, in view: TokenView)
+        throws(Refusal)
+    {
         let issuer: String = view.keys.authorities.identity(of: authority) ?? ""
         let inUse: RevocationListRecord? =
             view.state.revocationList(ofAuthority: authority) ?? view.currentList(ofIssuer: issuer)
@@ -53,7 +66,15 @@ package struct RevocationListImport: Sendable {
         guard isNeeded else { return }
         serials = combined.serials
         contents.count = Int64(serials.serialCount)
-        try checkScope(in: view.state)
+        if try mustRetainActiveList(from: source, in: view.state) { retainedFor = issuer }
+    }
+
+    /// The log entries that follow `BeginRevocationList`.
+    ///
+    /// - Parameter id: The ID of the upload.
+    package func entries(asList id: String, in state: TrustState) -> (parts: [any Change], commit: CommitRevocationList)
+    {
+        RevocationListParts.plan(serials, asList: id, superseding: superseded, retainingFor: retainedFor, in: state)
     }
 
     /// A file with several partitions can only refresh the one in use. Refusing that would delay its revocations, and then
@@ -121,10 +142,18 @@ package struct RevocationListImport: Sendable {
         superseded = others.filter { contents.supersedes($0.contents) }.map(\.id).sorted()
     }
 
-    private func checkScope(in state: TrustState) throws(Refusal) {
-        guard let active, !contents.covers(active.contents) else { return }
+    /// A CA may narrow or move its CRL, and drop expired certificates at the same time. The cluster cannot tell those from
+    /// the certificates of another partition, so it keeps them revoked.
+    private func mustRetainActiveList(from source: Source, in state: TrustState) throws(Refusal) -> Bool {
+        guard let active, !contents.covers(active.contents) else { return false }
         let lostCount: Int = state.serials(of: active).groups.subtracting(serials).serialCount
-        if lostCount > 0 { throw .otherPartition(scope: AuthorityWords.scope(of: contents), lostCount: lostCount) }
+        guard lostCount > 0 else { return false }
+        let scope: String = AuthorityWords.scope(of: contents)
+        guard source == .storedURL || contents.overlaps(points: active.contents.points) else {
+            throw .otherPartition(scope: scope, lostCount: lostCount)
+        }
+        guard state.supports(.partialRevocationLists) else { throw .needsUpgrade(scope: scope, lostCount: lostCount) }
+        return true
     }
 }
 
@@ -135,10 +164,17 @@ extension RevocationListImport.Refusal: CustomStringConvertible {
         case .severalPartitions:
             "the file has several partitions of the CA's CRL, which are not supported; configure the CA to publish one complete CRL"
         case .otherPartition(let scope, let lostCount):
-            "this CRL covers only \(scope), and would undo \(AuthorityWords.count(lostCount, "revocation")) of the current CRL. "
+            Self.loss(of: lostCount, outside: scope)
                 + "Partitioned CRLs are not supported, so configure the CA to publish one complete CRL. "
                 + "If the CA has only moved its CRL, remove the CA and add it again"
+        case .needsUpgrade(let scope, let lostCount):
+            Self.loss(of: lostCount, outside: scope)
+                + "Use a complete CRL, or upgrade every member to version 0.7.0, which keeps those revocations"
         }
+    }
+
+    private static func loss(of count: Int, outside scope: String) -> String {
+        "this CRL covers only \(scope), and would undo \(AuthorityWords.count(count, "revocation")) of the current CRL. "
     }
 }
 

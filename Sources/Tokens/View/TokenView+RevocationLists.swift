@@ -7,8 +7,11 @@ extension RevocationListContents {
     /// several has to name them.
     fileprivate func isAbout(_ link: AuthoritySet.Link) -> Bool {
         if isForUsersOnly, link.isSubordinate { return false }
-        return points.isEmpty || link.points.isEmpty || !Set(points).isDisjoint(with: link.points)
+        return overlaps(points: link.points)
     }
+
+    /// A certificate without a distribution point may belong to any partition, so no partition can release it.
+    fileprivate func canRelease(_ link: AuthoritySet.Link) -> Bool { isAbout(link) && (points.isEmpty || !link.points.isEmpty) }
 }
 
 /// The rules for CRLs. A CRL belongs to the name and key of a CA, which is called `issuer` here.
@@ -50,8 +53,14 @@ extension TokenView {
         let fingerprints: [String] = keys.authorities.fingerprints(ofIssuer: link.issuer)
         return state.revocationLists.values.first { list in
             guard list.isInForce, list.retainedFor == link.issuer || fingerprints.contains(list.authority) else { return false }
-            return state.serials(of: list).contains(link.serial)
+            return state.serials(of: list).contains(link.serial) && !isOverruled(list, about: link)
         }
+    }
+
+    /// A retained CRL yields to a later CRL that covers the certificate, so that the CA can still end a hold.
+    private func isOverruled(_ list: RevocationListRecord, about link: AuthoritySet.Link) -> Bool {
+        guard list.retainedFor != nil else { return false }
+        return activeLists(ofIssuer: link.issuer).contains { $0.contents.canRelease(link) && $0.contents.isAsRecent(as: list.contents) }
     }
 
     /// Why no current CRL says that the certificate is not revoked. Nil if one does.

@@ -9,6 +9,8 @@ package struct CommitRevocationList: AppliedChange {
     package var id = ""
     /// The IDs of further CRLs that this one replaces: those of the CA's other certificates, and retained ones.
     package var superseded: [String] = []
+    /// The CA's name and key, if the active CRL is retained instead of deleted.
+    var retainedFor: String?
     /// The ID of the active CRL, if the new one consists of its serial numbers and `toggled`.
     var base: String?
     var toggled: [ToggledSerials] = []
@@ -28,10 +30,15 @@ package struct CommitRevocationList: AppliedChange {
         visit("id", &id, .key, shown: "list")
         visit(
             "superseded", &superseded, absent: [], max: Self.supersededMax, since: Feature.sharedRevocationLists.level)
+        visit("retained_for", &retainedFor, .text, since: Feature.partialRevocationLists.level)
         let level: Int64 = Feature.revocationListAmendments.level
         visit("base", &base, .key, since: level)
         visit("toggled", &toggled, absent: [], max: RevokedSerialsRecord.lengthMax, since: level)
         visit("authority", &authority, shown: true, since: Feature.certificateLabels.level)
+    }
+
+    func checkWhole() throws(CommandRefusal) {
+        guard base == nil || retainedFor == nil else { throw .invalid("base", "cannot be combined with retained_for") }
     }
 
     mutating func nameSubject(in state: TrustState) {
@@ -75,6 +82,9 @@ package struct CommitRevocationList: AppliedChange {
             // Only the record is removed, so its serial numbers stay.
             step.remove(RevocationListRecord.self, amended.id)
             list.amends = amended.serialsID
+        }
+        if let retainedFor, let active = step.state.revocationList(ofAuthority: list.authority) {
+            step.retain(active, for: retainedFor)
         }
         step.forgetLists { $0.isInForce && ($0.authority == list.authority || superseded.contains($0.id)) }
         list.isInForce = true

@@ -83,6 +83,11 @@ package struct RevocationListContents: Sendable, Equatable, Record {
         return !other.points.isEmpty && other.points.allSatisfy(points.contains)
     }
 
+    /// Whether this CRL may apply to a certificate or CRL with these distribution points. Having none excludes nothing.
+    package func overlaps(points others: [String]) -> Bool {
+        points.isEmpty || others.isEmpty || others.contains(where: points.contains)
+    }
+
     package func hasScope(of other: RevocationListContents) -> Bool { covers(other) && other.covers(self) }
 
     /// Whether `other`, a CRL of the same CA, is no longer needed.

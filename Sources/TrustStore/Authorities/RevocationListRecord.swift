@@ -15,8 +15,8 @@ package struct RevocationListRecord: Sendable, Equatable {
     /// The time of the last log entry that changed this CRL.
     package var changedAt: Int64 = 0
     package var createdBy = ""
-    /// The CA's name and key, if the CRL was retained when its CA was removed. A retained CRL keeps its certificates
-    /// revoked. It is never overdue, and does not count as the CA's CRL.
+    /// The CA's name and key, if the CRL was retained when its CA was removed, or when a CRL with another scope replaced
+    /// it. A retained CRL keeps its certificates revoked. It is never overdue, and does not count as the CA's CRL.
     package var retainedFor: String?
     /// True if it was stored under another certificate of its CA, which has been removed.
     var isInherited: Bool = false

@@ -65,14 +65,18 @@ struct AuthorityCluster {
     }
 
     /// Imports one PEM file with these CRLs. Returns nil if the import is rejected.
-    @discardableResult mutating func importFile(_ lists: [[UInt8]], of certificate: Certificate) throws
+    @discardableResult mutating func importFile(
+        _ lists: [[UInt8]], of certificate: Certificate, from source: RevocationListImport.Source = .request
+    ) throws
         -> RevocationListImport?
     {
         let file = try RevocationListFile(lists.flatMap { PEM.encode(label: "X509 CRL", $0).utf8 }, issuer: certificate)
-        guard let plan = try? RevocationListImport(file, of: certificate.fingerprint, in: view) else { return nil }
+        guard let plan = try? RevocationListImport(file, of: certificate.fingerprint, from: source, in: view) else {
+            return nil
+        }
         guard plan.isNeeded else { return plan }
         guard let id = apply(BeginRevocationList(authority: plan.holder, contents: plan.contents)) else { return nil }
-        let entries = RevocationListParts.plan(plan.serials, asList: id, superseding: plan.superseded, in: view.state)
+        let entries = plan.entries(asList: id, in: view.state)
         for part in entries.parts { apply(part) }
         return apply(entries.commit) == nil ? nil : plan
     }

@@ -202,13 +202,15 @@ struct AuthorityHistory {
     }
 
     /// Sometimes the operator imports an outdated file. A delta CRL comes alone, or together with its base.
-    @discardableResult private mutating func importList(under position: Int) throws -> Bool {
+    @discardableResult private mutating func importList(
+        under position: Int, from source: RevocationListImport.Source = .request
+    ) throws -> Bool {
         let facts = oracle.certificates[position]
         let earlier = published.filter { $0.issuer == facts.subject && oracle.now < $0.validity.upperBound }
         let list = !earlier.isEmpty && chance(usesDeltas ? 30 : 15) ? pick(earlier) : publish(by: facts.subject)
         var file = [list]
         if let base = earlier.first(where: { $0.number == list.base }), chance(40) { file = [base, list] }
-        let plan = try cluster.importFile(file.map(bytes), of: certificate(facts.serial))
+        let plan = try cluster.importFile(file.map(bytes), of: certificate(facts.serial), from: source)
         let applied = plan == nil ? [] : file.filter { $0.base == nil || plan?.deltaRefusal == nil }
         log.append("import under \(facts.name): \(file), applied: \(applied.map(\.number))")
         let known = oracle.knowledge[facts.subject]
@@ -234,7 +236,7 @@ struct AuthorityHistory {
         oracle.knowledge[facts.subject].awaitsList =
             oracle.isUpgraded && oracle.knowledge[facts.subject].lastList == nil
         _ = publish(by: facts.subject)
-        let hasFailed = try chance(50) || !importList(under: position)
+        let hasFailed = try chance(50) || !importList(under: position, from: .storedURL)
         cluster.noteFetch(of: certificate, error: hasFailed ? "the server returned status 404" : nil)
         lastFetch = (facts.serial, hasFailed)
     }

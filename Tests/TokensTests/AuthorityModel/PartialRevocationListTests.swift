@@ -1,0 +1,122 @@
+import Crypto
+import HashTreeCollections
+import Testing
+import Tokens
+import TrustStore
+
+/// Clients 1 and 2 belong to the partitions with their numbers. Client 3 has no distribution point.
+@Suite("CRLs that cover only some certificates")
+struct PartialRevocationListTests {
+    private static let day: Int64 = 86_400
+    private let start: Int64 = 1_800_000_000
+    private let signer: ModelSigner
+    private let authority: Certificate
+    private var cluster: AuthorityCluster
+
+    init() throws {
+        signer = try ModelSigner("office")
+        authority = try signer.issue(
+            to: signer, serial: 99, validity: start...start + 999 * Self.day, isAuthority: true)
+        cluster = try AuthorityCluster(now: start, featureLevel: 6)
+        // Under this policy, only a revocation rejects a client.
+        cluster.trust(authority, as: "office", overdue: .warn)
+    }
+
+    private func list(_ number: Int, partition: Int?, _ onHold: Set<Int> = [], base: Int? = nil) throws -> [UInt8] {
+        try signer.list(
+            number: number, validity: start...start + Self.day, onHold: onHold, partition: partition, base: base)
+    }
+
+    @discardableResult private mutating func add(
+        _ lists: [UInt8]..., from source: RevocationListImport.Source = .request
+    ) throws -> RevocationListImport? {
+        try cluster.importFile(lists, of: authority, from: source)
+    }
+
+    private mutating func upgrade() { cluster.apply(RaiseFeatureLevel(7)) }
+
+    private func rejected() throws -> [Int] {
+        let view = try cluster.restartedView()
+        return try (1...3).filter { serial in
+            let client = try signer.issue(
+                to: ModelSigner("client"), serial: serial, validity: start...start + Self.day, isAuthority: false,
+                partition: serial == 3 ? nil : serial)
+            return view.refusal(of: client, at: cluster.now) != nil
+        }
+    }
+
+    private func status() throws -> AuthorityStatus {
+        try #require(cluster.status(of: authority, in: cluster.restartedView()))
+    }
+
+    @Test("an omitted partition is reported even if the CRL in use has not changed")
+    mutating func omittedPartition() throws {
+        let own = try list(2, partition: 1, [1])
+        let other = try list(1, partition: 2, [2])
+        try add(own)
+        let beforeUpgrade = try #require(try add(own, other))
+        #expect(beforeUpgrade.omitsPartition && !beforeUpgrade.isNeeded)
+
+        upgrade()
+        try add(own, other)
+        #expect(try status().problems == [.omittedPartition])
+        #expect(try add(own, other)?.isNeeded == false)
+        #expect(try add(list(3, partition: 1, [3], base: 2)) != nil)
+        #expect(try status().listState == .partial)
+
+        try add(list(4, partition: nil, [1, 2]))
+        #expect(try status().listState == .current && rejected() == [1, 2])
+    }
+
+    @Test("the partition in use is refreshed although another one is newer", arguments: [1, nil])
+    mutating func olderPartition(inUse: Int?) throws {
+        upgrade()
+        try add(list(1, partition: inUse))
+        try add(list(2, partition: inUse, [1]), list(3, partition: 2, [2]))
+        #expect(try rejected() == [1])
+        #expect(try status().listState == .partial)
+    }
+
+    @Test("a narrower CRL takes effect, and releases only the certificates that it covers")
+    mutating func narrowerList() throws {
+        let expired = Set(10..<90)
+        try add(list(1, partition: nil, expired.union([1, 2, 3])))
+        let narrower = try list(2, partition: 1, expired.union([1]))
+        #expect(try add(narrower) == nil, "older members cannot retain a CRL")
+
+        upgrade()
+        let before = cluster.view
+        try add(narrower)
+        #expect(cluster.warnings(since: before).contains { $0.contains("omits 2 revocations") })
+        #expect(try status().list?.contents.number == "2")
+        #expect(try rejected() == [1, 2, 3])
+        try add(list(3, partition: 1))
+        #expect(try rejected() == [2, 3])
+        try add(list(4, partition: nil, [2]))
+        #expect(try rejected() == [2])
+        #expect(cluster.view.state.revocationLists.count == 1)
+    }
+
+    @Test("only the stored URL can switch to another partition, and the retained CRLs do not accumulate")
+    mutating func movedList() throws {
+        upgrade()
+        try add(list(1, partition: 1, [1]))
+        #expect(try add(list(2, partition: 2, [2])) == nil)
+        for number in 2...6 {
+            let partition = 2 - number % 2
+            #expect(try add(list(number, partition: partition, [partition]), from: .storedURL) != nil)
+            #expect(try rejected() == [1, 2])
+            #expect(cluster.view.state.revocationLists.count == 2)
+        }
+    }
+
+    @Test("an older partition releases nothing after its CA is added again")
+    mutating func olderListAfterRemoval() throws {
+        upgrade()
+        try add(list(2, partition: nil, [1]))
+        cluster.remove(authority)
+        cluster.trust(authority, as: "office", overdue: .warn)
+        #expect(try add(list(1, partition: 1)) != nil)
+        #expect(try rejected() == [1])
+    }
+}
