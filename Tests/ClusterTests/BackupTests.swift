@@ -365,7 +365,10 @@ extension ClusterTests {
                 let plain = try await rekey("--keystore-passphrase-file", new, "--encrypt-keystore", "false")
                 #expect(plain.exitCode == 0 && plain.errorOutput.contains("WARNING"), "\(plain.transcript)")
                 #expect(try await Files.permissions("\(member.data)/keystore.key") == "600")
+                let warning = "the keystore is not encrypted"
+                #expect(!Files.text(member.log).contains(warning))
                 try await cluster.start(member)
+                _ = try await eventually("the member warns") { Files.text(member.log).contains(warning) ? true : nil }
                 try await cluster.kill(member)
                 let back = try await rekey("--new-passphrase-file", new)
                 #expect(back.exitCode == 0, "\(back.transcript)")

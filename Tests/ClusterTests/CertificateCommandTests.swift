@@ -47,6 +47,33 @@ extension ClusterTests {
             }
         }
 
+        @Test("an untrusted client learns of auth_tls_jwt, and only an administrator can upload a large CRL")
+        func overTheNetwork() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let member = await cluster[0]
+                let server = try await member.call("GET", "/1.0")
+                #expect(server.body.contains("untrusted") && server.body.contains("auth_tls_jwt"))
+
+                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
+                try await run(
+                    #"""
+                    openssl req -x509 -newkey ed25519 -nodes -subj /CN=office -keyout office.key -out office.crt
+                    seq --format $'R\t491231000000Z\t250101000000Z\t10%030.0f\tunknown\t/CN=gone' 30000 > index
+                    printf '[d]\ndatabase=index\ndefault_md=default\n' > ca.cnf
+                    openssl ca -config ca.cnf -name d -cert office.crt -keyfile office.key -gencrl -crldays 7 -out office.crl
+                    [ "$(wc -c < office.crl)" -gt $((1 << 20)) ]
+                    credence authority add office.crt --restricted
+                    fingerprint=$(credence authority show office --format json | jq -r .fingerprint)
+                    for scope in read admin; do
+                        curl -s --noproxy '*' --cacert ca.crt --output /dev/null --write-out "$scope %{http_code}, " \
+                            --oauth2-bearer "$(credence token create --subject ann --scope $scope)" \
+                            --upload-file office.crl "https://\#(member.address)/1.0/authorities/$fingerprint/crl"
+                    done
+                    credence authority show office --format json | jq .crl.entries
+                    """#, in: shell, says: "read 413, admin 200, 30000")
+            }
+        }
+
         @Test("revoke - takes a certificate as tools save it, but not one that a log contains")
         func revoking() async throws {
             try await withCluster(["m1"]) { cluster in

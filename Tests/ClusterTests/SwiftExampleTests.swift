@@ -147,6 +147,33 @@ extension ClusterTests {
             #expect(run.exitCode != 0 && run.errorOutput.contains("one name without spaces"), "\(run.transcript)")
         }
 
+        @Test("The middleware requires a project, and ends a stream when the certificate loses it")
+        func project() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let port = try await FreePorts.take()
+                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
+                var environment = try await SwiftExample.environment(for: cluster)
+                environment["PROJECT_SERVICE_PORT"] = "\(port)"
+                let server = try await Server.start(
+                    [], log: "\(cluster.directory)/service.log", binary: SwiftExample.program("API"),
+                    environment: environment)
+                // curl exits with code 18 if the server aborts a response.
+                let run = try? await shell.attempt(
+                    """
+                    openssl req -x509 -newkey ed25519 -nodes -subj /CN=laptop -keyout c.key -out c.crt
+                    credence trust add-certificate c.crt --restricted --project orders >&2
+                    token=$(credence token sign --cert c.crt --key c.key --audience api.example)
+                    get() { curl -sN --noproxy '*' --max-time 40 --oauth2-bearer "$token" "http://127.0.0.1:\(port)$@"; }
+                    get / --retry 30 --retry-delay 1 --retry-connrefused --write-out ' %{http_code}, '
+                    get /events | { read -r && credence trust edit laptop --project lab >&2 && cat > /dev/null; } ||
+                        printf 'stream %s, ' "${PIPESTATUS[0]}"
+                    get / --output /dev/null --write-out '%{http_code}'
+                    """)
+                try await server.end(by: .kill)
+                #expect(run?.output == "orders 200, stream 18, 403", "\(run?.transcript ?? "the script did not run")")
+            }
+        }
+
         /// Each member fails in turn, so the faults hit the leader and the member that the service prefers.
         @Test("Freezing or killing any one member causes no failed request")
         func failover() async throws {

@@ -36,6 +36,9 @@ struct Scenario {
         }
         do {
             let scenario = Scenario()
+            if let port = Int(scenario.setting("PROJECT_SERVICE_PORT")) {
+                return try await ProjectService(credence: scenario.client(.connection)).run(port: port)
+            }
             let admin = try scenario.client(.bearerToken(scenario.setting("ADMIN_TOKEN")))
             try await scenario.tokens(admin)
             try await scenario.certificates(admin)
