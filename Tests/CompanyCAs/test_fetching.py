@@ -3,7 +3,7 @@
 from cryptography import x509
 from cryptography.hazmat.primitives.serialization import Encoding
 from cryptography.x509 import ocsp
-from generated import REVOKED, GeneratedCA, as_pem, issuing_point
+from generated import REVOKED, GeneratedCA, as_pem, distribution_points, issuing_point
 from scenario import GeneratedScenario
 
 
@@ -143,20 +143,29 @@ class Unsupported(GeneratedScenario):
     def test_partition_in_use_is_refreshed_from_a_file_with_others(self) -> None:
         own, other = (issuing_point(self.web.url(f"/{number}.crl")) for number in (1, 2))
         self.trust(self.ca.file, "--crl-url", self.web.publish("/all.crl", self.ca.crl(1, {}, own)))
-        for number, scope in (2, [other]), (4, []):
-            beside = self.ca.crl(number, {self.phone: REVOKED}, *scope)
-            self.web.publish("/all.crl", as_pem(beside) + as_pem(self.ca.crl(number + 1, {}, own)))
+        for number, other_number in (3, 2), (4, 5):
+            scopes = {number: own, other_number: other}
+            self.web.publish("/all.crl", b"".join(as_pem(self.ca.crl(n, {}, scopes[n])) for n in sorted(scopes)))
             for _ in range(2):
                 self.assertEqual(self.fetch_crl().count("the revocations of the others are not enforced"), 1)
-            self.assertEqual(self.record()["crl"]["number"], str(number + 1))
+            self.assertEqual(self.record()["crl"]["number"], str(number))
             self.expect_status("partial")
 
-    def test_new_partition_must_have_the_revocations_of_a_complete_crl_beside_it(self) -> None:
+    def test_delta_of_the_partition_in_use_is_fetched(self) -> None:
+        own, other = (issuing_point(self.web.url(f"/{number}.crl")) for number in (1, 2))
+        self.trust(self.ca.file, "--crl-url", self.web.publish("/all.crl", self.ca.crl(1, {}, own)))
+        base = self.ca.crl(2, {}, own, x509.FreshestCRL(distribution_points(self.web.url("/delta.crl"))))
+        self.web.publish("/delta.crl", self.ca.crl(3, {self.laptop: REVOKED}, own, x509.DeltaCRLIndicator(2)))
+        self.web.publish("/all.crl", as_pem(base) + as_pem(self.ca.crl(4, {}, other)))
+        self.fetch_crl()
+        self.expect_revoked(self.laptop)
+
+    def test_first_file_needs_one_crl_with_all_of_its_revocations(self) -> None:
         self.trust(self.ca.file)
         complete = as_pem(self.ca.crl(1, {self.laptop: REVOKED}))
         point = issuing_point(self.web.url("/1.crl"))
-        self.expect_import_fails(complete + as_pem(self.ca.crl(2, {}, point)), "several partitions")
-        self.import_crl(complete + as_pem(self.ca.crl(2, {self.laptop: REVOKED}, point)))
+        self.expect_import_fails(complete + as_pem(self.ca.crl(2, {self.phone: REVOKED}, point)), "several partitions")
+        self.import_crl(complete + as_pem(self.ca.crl(2, {}, point)))
         self.expect_revoked(self.laptop)
 
     def test_url_in_use_may_change_its_distribution_point(self) -> None:

@@ -71,6 +71,12 @@ extension Fetches {
         }
     }
 
+    /// The complete CRL that an import of this file would choose.
+    func completeList(in file: RevocationListFile, of authority: String) async -> RevocationList? {
+        let now: Int64 = shared.time.roughSeconds
+        return await offLoop { file.completeList(for: authority, in: $0, at: now) }
+    }
+
     /// Compares the file with the CRLs that the cluster has now.
     func planImport(_ file: RevocationListFile, of authority: String, from source: RevocationListImport.Source)
         async throws(RevocationListFetchError)
@@ -81,9 +87,10 @@ extension Fetches {
         } catch {
             throw .notCommitted(error)
         }
+        let now: Int64 = shared.time.roughSeconds
         let plan: Result<RevocationListImport, RevocationListImport.Refusal> = await offLoop { view in
             Result { () throws(RevocationListImport.Refusal) in
-                try RevocationListImport(file, of: authority, from: source, in: view)
+                try RevocationListImport(file, of: authority, from: source, in: view, at: now)
             }
         }
         return try plan.mapError { RevocationListFetchError.refused(.conflict($0)) }.get()
@@ -97,7 +104,7 @@ extension Fetches {
         result.deltaRefusal = plan.deltaRefusal
         result.skipped = file.skipped
         result.omitsPartition = plan.omitsPartition
-        let hasDeltas: Bool = !file.deltas.isEmpty || file.completeLists.first?.deltaPoints != nil
+        let hasDeltas: Bool = !file.deltas.isEmpty || file.completeLists.contains { $0.deltaPoints != nil }
         result.awaitsUpgrade = hasDeltas && !state.supports(.deltaRevocationLists)
         return result
     }

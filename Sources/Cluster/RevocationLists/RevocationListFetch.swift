@@ -18,6 +18,7 @@ struct RevocationListFetch: Sendable {
 
     let authority: AuthorityRecord
     private(set) var file = RevocationListFile()
+    private var complete: RevocationList?
     /// Why the complete CRL is not active.
     private(set) var error: RevocationListFetchError?
     private(set) var result = FetchedRevocationList(list: nil, isNew: false)
@@ -37,6 +38,7 @@ struct RevocationListFetch: Sendable {
         do throws(RevocationListFetchError) {
             guard let url = authority.listURL.flatMap(RevocationListURL.init) else { throw .noURL }
             file = try await download(.complete, timeout).run(url)
+            complete = await fetches.completeList(in: file, of: authority.fingerprint)
         } catch {
             self.error = error
         }
@@ -48,7 +50,7 @@ struct RevocationListFetch: Sendable {
 
     /// Downloads the delta CRL, and activates both CRLs.
     mutating func finish(by actor: TrustStore.Actor) async {
-        let hasNewBase: Bool = file.completeLists.first.map { $0.hash != stored?.hash } ?? false
+        let hasNewBase: Bool = complete.map { $0.hash != stored?.hash } ?? false
         let holdsUpNextFetch: Bool = actor == .system && mayClientsBeWaiting
         await downloadDelta(within: hasNewBase || holdsUpNextFetch ? Self.urgentDeltaTimeout : Self.deltaTimeout)
         await store(under: authority.fingerprint, by: actor)
@@ -67,7 +69,7 @@ struct RevocationListFetch: Sendable {
     /// Only a complete CRL that the CA signed can name the locations. All are asked at once, because any may be stale or slow.
     mutating func downloadDelta(within timeout: Duration = Self.deltaTimeout) async {
         let state: TrustState = fetches.newestView.state
-        guard state.supports(.deltaRevocationLists), let base: RevocationListContents = file.completeLists.first?.contents(in: state) ?? stored else { return }
+        guard state.supports(.deltaRevocationLists), let base: RevocationListContents = complete?.contents(in: state) ?? stored else { return }
         let urls = base.deltaURLs.prefix(Self.deltaURLsMax)
         let downloads: [Task<RevocationListFile, any Error>] = urls.enumerated().map { position, url in
             Task { [download = download(.delta(position: position), timeout)] in try await download.run(url) }

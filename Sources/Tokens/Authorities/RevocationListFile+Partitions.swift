@@ -1,27 +1,43 @@
-internal import Crypto
+package import Crypto
 internal import TrustStore
 
 /// Only one complete CRL of a file is imported. The time to choose it grows with the file, so this must not run on a loop.
 extension RevocationListFile {
-    /// The newest complete CRL. Among several partitions, the one in use is preferred, in whatever order they were signed.
-    func completeList(following stored: RevocationListContents?) -> RevocationList? {
+    /// A CA signs the CRLs of one publication within this time, and in any order.
+    private static let publicationSeconds: Int64 = 300
+
+    /// Prefers a CRL of the last publication that includes all others, and then the newest one for the partition in use.
+    ///
+    /// - Parameter authority: The fingerprint of any certificate of the CA.
+    package func completeList(for authority: String, in view: TokenView, at now: Int64) -> RevocationList? {
         guard let newest: RevocationList = completeLists.first else { return nil }
-        guard let stored, hasPartition(omittedBy: newest) else { return newest }
-        return currentLists.first { $0.contents.hasScope(of: stored) } ?? newest
+        let inUse: RevocationListRecord? =
+            view.state.revocationList(ofAuthority: authority) ?? view.currentList(ofAuthority: authority)
+        let current: [RevocationList] = currentLists(at: now)
+        let candidates: [RevocationList] = current.filter { list in
+            guard list.hash != newest.hash, let stored: RevocationListContents = inUse?.contents else { return true }
+            return list.contents.hasBase(notOlderThanThatOf: stored)
+        }
+        let whole: RevocationList? = candidates.first { list in
+            let isRecent: Bool = newest.thisUpdateAt - list.thisUpdateAt <= Self.publicationSeconds
+            let coversAll: Bool = current.allSatisfy { list.contents.covers($0.contents) }
+            return isRecent && coversAll && !hasRevocations(omittedBy: list, at: now)
+        }
+        return whole ?? candidates.first { $0.contents.overlaps(points: inUse?.contents.points ?? []) } ?? newest
     }
 
-    /// Whether the file has a CRL for other certificates, or one with revocations that `chosen` neither has nor overrules.
-    func hasPartition(omittedBy chosen: RevocationList) -> Bool {
-        currentLists.contains { other in
+    /// Whether the file has a CRL that is neither wider nor narrower than `chosen`.
+    func hasPartition(beside chosen: RevocationList, at now: Int64) -> Bool {
+        currentLists(at: now).contains { !$0.contents.covers(chosen.contents) && !chosen.contents.covers($0.contents) }
+    }
+
+    /// Whether the file has a revocation that `chosen` neither lists nor overrules.
+    func hasRevocations(omittedBy chosen: RevocationList, at now: Int64) -> Bool {
+        currentLists(at: now).contains { other in
             if chosen.contents.supersedes(other.contents) { return false }
-            let areNested: Bool = other.contents.covers(chosen.contents) || chosen.contents.covers(other.contents)
-            return !areNested || other.serials.packed.subtracting(chosen.serials.packed).serialCount > 0
+            return other.serials.packed.subtracting(chosen.serials.packed).serialCount > 0
         }
     }
 
-    /// Omits the CRLs that were overdue when the newest one was issued.
-    private var currentLists: [RevocationList] {
-        guard let newest: RevocationList = completeLists.first else { return [] }
-        return completeLists.filter { $0.nextUpdateAt > newest.thisUpdateAt }
-    }
+    private func currentLists(at now: Int64) -> [RevocationList] { completeLists.filter { now < $0.nextUpdateAt } }
 }

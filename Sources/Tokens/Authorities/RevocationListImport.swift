@@ -41,13 +41,13 @@ package struct RevocationListImport: Sendable {
     package private(set) var omitsPartition: Bool = false
 
     /// - Parameter authority: The fingerprint of any trusted certificate of the CA.
-    package init(_ file: RevocationListFile, of authority: String, from source: Source, in view: TokenView)
+    package init(
+        _ file: RevocationListFile, of authority: String, from source: Source, in view: TokenView, at now: Int64
+    )
         throws(Refusal)
     {
         let issuer: String = view.keys.authorities.identity(of: authority) ?? ""
-        let inUse: RevocationListRecord? =
-            view.state.revocationList(ofAuthority: authority) ?? view.currentList(ofIssuer: issuer)
-        let complete: RevocationList? = file.completeList(following: inUse?.contents)
+        let complete: RevocationList? = file.completeList(for: authority, in: view, at: now)
         let bases: [CombinedRevocationList] = Self.bases(for: complete, of: issuer, in: view)
         let results = file.deltas.map { Self.apply($0, to: bases, in: view.state) }
         if case .failure(let refusal)? = results.first { deltaRefusal = refusal }
@@ -61,7 +61,7 @@ package struct RevocationListImport: Sendable {
         contents = combined.contents
         if view.state.supports(.sharedRevocationLists) { chooseHolder(among: issuer, in: view) }
         active = view.state.revocationList(ofAuthority: holder)
-        if let complete { try checkPartitions(of: file, beside: complete, in: view.state) }
+        if let complete { try checkPartitions(of: file, beside: complete, in: view.state, at: now) }
         isNeeded = !superseded.isEmpty || !isActive
         guard isNeeded else { return }
         serials = combined.serials
@@ -80,12 +80,17 @@ package struct RevocationListImport: Sendable {
     /// A file with several partitions can only refresh the one in use. Refusing that would delay its revocations, and then
     /// lock its clients out.
     private mutating func checkPartitions(
-        of file: RevocationListFile, beside complete: RevocationList, in state: TrustState
+        of file: RevocationListFile, beside complete: RevocationList, in state: TrustState, at now: Int64
     ) throws(Refusal) {
-        omitsPartition = file.hasPartition(omittedBy: complete)
-        let isInUse: Bool = active?.contents.hasScope(of: contents) ?? false
-        guard !omitsPartition || isInUse else { throw .severalPartitions }
-        contents.omitsPartition = omitsPartition && state.supports(.partialRevocationLists)
+        let hasOtherPartition: Bool = file.hasPartition(beside: complete, at: now)
+        omitsPartition = hasOtherPartition || file.hasRevocations(omittedBy: complete, at: now)
+        guard omitsPartition else {
+            contents.omitsPartition = false
+            return
+        }
+        guard let stored: RevocationListContents = active?.contents else { throw .severalPartitions }
+        guard !hasOtherPartition || stored.hasScope(of: contents) else { throw .severalPartitions }
+        contents.omitsPartition = state.supports(.partialRevocationLists)
     }
 
     /// Whether the holder's CRL was made from the same files.

@@ -71,7 +71,8 @@ struct AuthorityCluster {
         -> RevocationListImport?
     {
         let file = try RevocationListFile(lists.flatMap { PEM.encode(label: "X509 CRL", $0).utf8 }, issuer: certificate)
-        guard let plan = try? RevocationListImport(file, of: certificate.fingerprint, from: source, in: view) else {
+        guard let plan = try? RevocationListImport(file, of: certificate.fingerprint, from: source, in: view, at: now)
+        else {
             return nil
         }
         guard plan.isNeeded else { return plan }

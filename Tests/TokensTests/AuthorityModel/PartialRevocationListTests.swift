@@ -68,13 +68,37 @@ struct PartialRevocationListTests {
         #expect(try status().listState == .current && rejected() == [1, 2])
     }
 
-    @Test("the partition in use is refreshed although another one is newer", arguments: [1, nil])
-    mutating func olderPartition(inUse: Int?) throws {
+    @Test("the partition in use is refreshed although another one is newer")
+    mutating func olderPartition() throws {
         upgrade()
-        try add(list(1, partition: inUse))
-        try add(list(2, partition: inUse, [1]), list(3, partition: 2, [2]))
+        try add(list(1, partition: 1))
+        try add(list(2, partition: 1, [1]), list(3, partition: 2, [2]))
         #expect(try rejected() == [1])
         #expect(try status().listState == .partial)
+    }
+
+    @Test("a complete CRL is preferred to its partitions, unless it lacks one of their revocations")
+    mutating func completeBesidePartitions() throws {
+        upgrade()
+        let complete = try list(1, partition: nil, [2])
+        try add(complete, list(2, partition: 1), list(3, partition: 2, [2]))
+        #expect(try status().list?.contents.number == "1" && status().problems.isEmpty)
+        try add(complete, list(4, partition: 1, [1]))
+        #expect(try rejected() == [1, 2])
+        try add(list(5, partition: nil, [1, 3]), list(6, partition: 1, [1]))
+        #expect(try rejected() == [1, 3] && status().problems.isEmpty)
+    }
+
+    @Test("an overdue or outdated complete CRL does not displace a newer partition")
+    mutating func staleCompleteList() throws {
+        upgrade()
+        cluster.history.now = start + 10
+        try add(signer.list(number: 1, validity: start...start + 5), list(2, partition: 1))
+        #expect(try status().list?.contents.number == "2")
+        try add(list(1, partition: nil), list(3, partition: 1))
+        #expect(try status().list?.contents.number == "3")
+        try add(list(4, partition: nil), signer.list(number: 5, validity: start + 301...start + Self.day, partition: 1))
+        #expect(try status().list?.contents.number == "5")
     }
 
     @Test("a narrower CRL takes effect, and releases only the certificates that it covers")
