@@ -9,7 +9,7 @@ package struct CommitRevocationList: AppliedChange {
     package var id = ""
     /// The IDs of further CRLs that this one replaces: those of the CA's other certificates, and retained ones.
     package var superseded: [String] = []
-    /// The CA's name and key, if the active CRL is retained instead of deleted.
+    /// The CA's name and key, if the revocations that this CRL omits are retained.
     var retainedFor: String?
     /// The ID of the active CRL, if the new one consists of its serial numbers and `toggled`.
     var base: String?
@@ -84,7 +84,7 @@ package struct CommitRevocationList: AppliedChange {
             list.amends = amended.serialsID
         }
         if let retainedFor, let active = step.state.revocationList(ofAuthority: list.authority) {
-            step.retain(active, for: retainedFor)
+            step.retain(active, omittedBy: list, for: retainedFor)
         }
         step.forgetLists { $0.isInForce && ($0.authority == list.authority || superseded.contains($0.id)) }
         list.isInForce = true

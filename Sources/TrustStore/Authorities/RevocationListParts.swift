@@ -59,7 +59,7 @@ package enum RevocationListParts {
     }
 
     /// The chunks that upload every serial number.
-    private static func whole(_ groups: [PackedSerials], asList id: String) -> [RevokedSerialsRecord] {
+    static func whole(_ groups: [PackedSerials], asList id: String) -> [RevokedSerialsRecord] {
         var chunks: [RevokedSerialsRecord] = []
         for group in groups {
             chunks += group.chunks(ofList: id, from: chunks.count)

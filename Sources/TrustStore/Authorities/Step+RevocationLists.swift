@@ -21,6 +21,18 @@ extension Step {
         put(retained)
     }
 
+    /// Retains only the serial numbers that `successor` omits. It lists the others itself, and so may release them later.
+    mutating func retain(_ list: RevocationListRecord, omittedBy successor: RevocationListRecord, for identity: String)
+    {
+        let omitted: [PackedSerials] = state.serials(of: list).groups.subtracting(state.serials(of: successor).groups)
+        forgetLists { $0.id == list.id }
+        for chunk in RevocationListParts.whole(omitted, asList: list.id) { put(chunk) }
+        var remainder: RevocationListRecord = list
+        remainder.amends = nil
+        remainder.contents.count = Int64(omitted.serialCount)
+        retain(remainder, for: identity)
+    }
+
     /// Deletes retained CRLs until this many serial numbers fit. Returns false if that is not enough.
     mutating func makeRoom(forSerials count: Int64) -> Bool {
         let storedCount: Int64 = state.revocationLists.values.reduce(0) { $0 + $1.contents.count }

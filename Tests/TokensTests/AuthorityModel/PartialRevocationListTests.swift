@@ -121,6 +121,17 @@ struct PartialRevocationListTests {
         #expect(cluster.view.state.revocationLists.count == 1)
     }
 
+    @Test("a narrower CRL can end a hold that it has listed, even without a distribution point")
+    mutating func listedAgain() throws {
+        upgrade()
+        try add(list(1, partition: nil, [3]))
+        try add(list(2, partition: nil, [1, 2, 3]))
+        try add(list(3, partition: 1, [3]))
+        #expect(try rejected() == [2, 3])
+        try add(list(4, partition: 1))
+        #expect(try rejected() == [2])
+    }
+
     @Test("only the stored URL can switch to another partition, and the retained CRLs do not accumulate")
     mutating func movedList() throws {
         upgrade()
