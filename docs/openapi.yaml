@@ -16105,6 +16105,7 @@ components:
             - crl_fetch_failed
             - crl_delta_missing
             - crl_partial
+            - crl_narrowed
             - overridden
         outcome:
           type: string

@@ -160,7 +160,7 @@ tests:
         alertname: CredenceListDue
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, name: b }
-            exp_annotations: { summary: "The CRL of b is missing, overdue or due soon", alarm: an-authoritys-crl }
+            exp_annotations: { summary: "The CRL of b is missing, incomplete, overdue or due soon", alarm: an-authoritys-crl }
   - name: CredenceListDue covers a delta CRL
     interval: 1m
     input_series:
@@ -170,7 +170,7 @@ tests:
         alertname: CredenceListDue
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, name: b }
-            exp_annotations: { summary: "The CRL of b is missing, overdue or due soon", alarm: an-authoritys-crl }
+            exp_annotations: { summary: "The CRL of b is missing, incomplete, overdue or due soon", alarm: an-authoritys-crl }
   - name: CredenceListNotFetched follows the status
     interval: 1m
     input_series:
@@ -190,7 +190,7 @@ tests:
         alertname: CredenceListDue
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, name: b }
-            exp_annotations: { summary: "The CRL of b is missing, overdue or due soon", alarm: an-authoritys-crl }
+            exp_annotations: { summary: "The CRL of b is missing, incomplete, overdue or due soon", alarm: an-authoritys-crl }
   - name: CredenceIssuerNotFetched
     interval: 1m
     input_series:

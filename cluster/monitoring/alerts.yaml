@@ -81,12 +81,12 @@ groups:
       # The second line is for members before 0.7.0, which report no status.
       - alert: CredenceListDue
         expr: |
-          max without (kind) (credence_authority_problem{kind=~"crl_(due|overdue|missing|delta_missing|partial)"})
+          max without (kind) (credence_authority_problem{kind=~"crl_(due|overdue|missing|delta_missing|partial|narrowed)"})
           or (credence_crl_next_update_timestamp_seconds - time() < 86400 unless credence_authority_accepts_clients)
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "The CRL of {{ $labels.name }} is missing, overdue or due soon"
+          summary: "The CRL of {{ $labels.name }} is missing, incomplete, overdue or due soon"
           alarm: an-authoritys-crl
       - alert: CredenceListNotFetched
         expr: max without (kind) (credence_authority_problem{kind="crl_fetch_failed"}) or credence_crl_fetch_failures > 3

@@ -40,6 +40,9 @@ export function crlBadge({ crl_status: status, problems = [] }) {
   if (kinds.includes('crl_fetch_failed')) {
     return badge('warn', 'Fetch failed');
   }
+  if (kinds.includes('crl_narrowed')) {
+    return badge('warn', 'Scope changed');
+  }
   return kinds.includes('crl_due') ? badge('warn', 'Due soon') : badge('ok', 'Current');
 }
 

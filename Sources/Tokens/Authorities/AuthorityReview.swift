@@ -13,6 +13,8 @@ struct AuthorityReview {
     /// CAs publish the next CRL only shortly before the last one is due, and a failed fetch has its own warning.
     private static let fetchedListDivisor: Int64 = 16
     private static let listWarningSecondsMax: Int64 = 30 * day
+    /// The cluster cannot tell whether any client is outside a CRL's new scope, so that warning must end by itself.
+    private static let narrowingWarningSeconds: Int64 = 7 * day
 
     let status: AuthorityStatus
     let view: TokenView
@@ -25,6 +27,7 @@ struct AuthorityReview {
         if let fetch { problems.append(fetch) }
         if let problem: AuthorityProblem = delta ?? deltaWithoutBase { problems.append(problem) }
         if omitsPartition { problems.append(.omittedPartition) }
+        if let narrowing { problems.append(narrowing) }
         if let overriddenSettings { problems.append(overriddenSettings) }
         return problems
     }
@@ -167,6 +170,19 @@ struct AuthorityReview {
 
     private var omitsPartition: Bool {
         view.activeLists(ofIssuer: status.issuer).contains(where: \.contents.omitsPartition)
+    }
+
+    private var narrowing: AuthorityProblem? {
+        guard let list: RevocationListRecord = status.list, let since: Int64 = list.narrowedAt,
+            now - since < Self.narrowingWarningSeconds
+        else { return nil }
+        return AuthorityProblem(
+            kind: .listNarrowed,
+            detail:
+                "the scope of its CRL changed at \(RFC3339.text(since)), and only \(AuthorityWords.scope(of: list.contents)) have a CRL now",
+            advice:
+                "Check an older client with `credence trust explain FILE`. If it has no CRL, have the CA publish a new complete CRL."
+        )
     }
 
     private var delta: AuthorityProblem? {

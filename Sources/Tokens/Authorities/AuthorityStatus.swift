@@ -109,6 +109,7 @@ package struct AuthorityProblem: Sendable, Equatable {
         case fetchFailed = "crl_fetch_failed"
         case deltaMissing = "crl_delta_missing"
         case listPartial = "crl_partial"
+        case listNarrowed = "crl_narrowed"
         /// A setting of another certificate of the same CA applies instead of this one's.
         case overridden
 
@@ -116,7 +117,8 @@ package struct AuthorityProblem: Sendable, Equatable {
         package var isFailure: Bool { [.clientsRejected, .listMissing, .listOverdue].contains(self) }
 
         package var isAboutList: Bool {
-            [.listMissing, .listOverdue, .listDue, .fetchFailed, .deltaMissing, .listPartial].contains(self)
+            [.listMissing, .listOverdue, .listDue, .fetchFailed, .deltaMissing, .listPartial, .listNarrowed].contains(
+                self)
         }
     }
 

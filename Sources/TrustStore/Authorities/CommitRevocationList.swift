@@ -72,6 +72,7 @@ package struct CommitRevocationList: AppliedChange {
         }
         guard count == list.contents.count else { throw .invalid("list", "has not come whole") }
         try step.checkIsNotOlder(list.contents, thanListOf: list.authority)
+        list.narrowedAt = narrowingTime(of: list, in: step.state, at: step.now)
         // A new delta CRL leaves the complete CRL, and so its origin, as it is.
         if let active = step.state.revocationList(ofAuthority: list.authority),
             active.contents.hash == list.contents.hash
@@ -91,6 +92,13 @@ package struct CommitRevocationList: AppliedChange {
         list.changedAt = step.now
         step.put(list)
         return step.done(id)
+    }
+
+    private func narrowingTime(of list: RevocationListRecord, in state: TrustState, at now: Int64) -> Int64? {
+        guard state.supports(.partialRevocationLists), let active = state.revocationList(ofAuthority: list.authority)
+        else { return nil }
+        guard list.contents.covers(active.contents) else { return now }
+        return list.contents.hasScope(of: active.contents) ? active.narrowedAt : nil
     }
 
     /// Stores the changes, and returns how many serial numbers are revoked afterwards.

@@ -22,6 +22,8 @@ package struct RevocationListRecord: Sendable, Equatable {
     var isInherited: Bool = false
     /// The ID of the earlier CRL whose stored serial numbers this one has taken over and amended.
     var amends: String?
+    /// When a CRL with this scope replaced one that it does not cover.
+    package var narrowedAt: Int64?
 
     package var id: String { Self.id(index) }
     var serialsID: String { amends ?? id }
@@ -44,6 +46,7 @@ extension RevocationListRecord: TableRow {
         visit("retained_for", &retainedFor)
         visit("is_inherited", &isInherited, absent: false)
         visit("amends", &amends)
+        visit("narrowed_at", &narrowedAt)
     }
 }
 

@@ -290,7 +290,7 @@ struct AuthorityHistory {
         cluster.history.now = max(oracle.now, next - Self.noticeSeconds)
         let reported = oracle.certificates.filter { facts in
             cluster.status(of: certificate(facts.serial))?.problems.contains {
-                ![.fetchFailed, .deltaMissing, .overridden].contains($0.kind)
+                ![.fetchFailed, .deltaMissing, .overridden, .listNarrowed].contains($0.kind)
             } ?? false
         }
         oracle.now = next + 1

@@ -132,6 +132,19 @@ struct PartialRevocationListTests {
         #expect(try rejected() == [2])
     }
 
+    @Test("a change of scope is reported for a week, through later refreshes")
+    mutating func narrowingIsReported() throws {
+        upgrade()
+        try add(list(1, partition: 1))
+        #expect(try status().problems.isEmpty)
+        for number in 2...3 {
+            try add(list(number, partition: 2), from: .storedURL)
+            #expect(try status().problems.map(\.kind) == [.listNarrowed])
+        }
+        cluster.history.now += 7 * Self.day
+        #expect(try status().problems.map(\.kind) == [.listOverdue])
+    }
+
     @Test("only the stored URL can switch to another partition, and the retained CRLs do not accumulate")
     mutating func movedList() throws {
         upgrade()
