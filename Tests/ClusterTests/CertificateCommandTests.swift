@@ -70,7 +70,7 @@ extension ClusterTests {
                             --upload-file office.crl "https://\#(member.address)/1.0/authorities/$fingerprint/crl"
                     done
                     credence authority show office --format json | jq .crl.entries
-                    """#, in: shell, says: "read 413, admin 200, 30000")
+                    """#, in: shell, says: "read 413, admin 200, 30000", #"Trusted the CA "office", fingerprint "#)
             }
         }
 

@@ -74,9 +74,10 @@ extension AuthorityCommand {
                 try await ExistingResources(remote: remote).entry(in: "authorities", pem: body.certificate)
             }
             if exists { return }
-            let added: JSON = change.report(try await remote.postLong(try await change.target("/1.0/authorities", waits: false, at: remote), body.object))
-            guard !change.dryRun, let fingerprint: String = added["fingerprint"]?.stringValue else { return }
-            CertificateText.confirm("Trusted the CA", name: added["name"]?.stringValue, fingerprint: fingerprint)
+            _ = change.report(try await remote.postLong(try await change.target("/1.0/authorities", waits: false, at: remote), body.object))
+            guard !change.dryRun, let fingerprint: String = TrustCommand.fingerprint(ofPEM: body.certificate) else { return }
+            let added = try? await remote.get("/1.0/authorities/\(fingerprint)", as: AuthorityFields.self)
+            CertificateText.confirm("Trusted the CA", name: added?.name, fingerprint: fingerprint)
         }
     }
 

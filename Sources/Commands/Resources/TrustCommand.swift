@@ -28,7 +28,7 @@ struct TrustCommand: Noun {
         CertificateText.confirm(opening, name: entry?.name, fingerprint: entry?.fingerprint ?? fingerprint)
     }
 
-    private static func fingerprint(ofPEM pem: String?) -> String? {
+    static func fingerprint(ofPEM pem: String?) -> String? {
         pem.flatMap { try? Certificate(pem: $0) }?.fingerprint
     }
 }
