@@ -87,6 +87,23 @@ struct LeakedTextTests {
         }
     }
 
+    @Test("a skipped certificate is named, unless it is the issuer of another one")
+    func skippedCertificates() throws {
+        let key = try PrivateKey.generate(.p256)
+        func issue(_ name: String, by issuer: Certificate? = nil) throws -> Certificate {
+            var template = CertificateTemplate(commonName: name, notBeforeAt: 1, notAfterAt: 9)
+            template.isAuthority = issuer == nil
+            return try Certificate.issue(template, publicKey: key.publicKey, issuer: issuer, key: key)
+        }
+        func warning(_ text: String) -> String { LeakedText(text).skippedCertificatesWarning ?? "" }
+        let office = try issue("office")
+        let chain = try issue("ann", by: office).pem + office.pem
+        #expect(warning(chain).isEmpty)
+        #expect(warning("Please revoke:\n" + chain).contains(#"skipped: "ann"."#))
+        #expect(try warning(chain + issue("laptop").pem).contains(#"skipped: "laptop"."#))
+        #expect(try warning((1...7).map { try issue("c\($0)").pem }.joined()).contains(#""c5" and 2 more."#))
+    }
+
     @Test("a certificate counts only with its key, and no part of the key is a candidate")
     func certificates() throws {
         let keys = [try PrivateKey.generate(.p256), try PrivateKey.generate(.p256)]

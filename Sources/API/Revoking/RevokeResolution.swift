@@ -1,4 +1,5 @@
 import Bodies
+import Intake
 import Tokens
 import TrustStore
 
@@ -34,6 +35,9 @@ struct RevokeResolution: Sendable {
             }
         }
         warnings = resolver.warnings(aboutKeysAmong: request.candidates)
+        if let warning: String = request.text.flatMap({ LeakedText($0).skippedCertificatesWarning }) {
+            warnings.append(warning)
+        }
         response.outcome = .planned
         let listedMax = matches.isAmbiguous ? Self.choicesMax : PlanEntryFields.listedMax
         response.matches = matches.prefix(listedMax).map(PlanReport.describe)

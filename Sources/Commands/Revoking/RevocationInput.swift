@@ -130,11 +130,7 @@ struct RevocationInput {
         var requests: Requests = try await LeakBatches(remote: remote, base: base).requests(for: leak)
         // If none of the candidates is a secret, the whole text is tried as a name.
         if mayBeName, try await remote.plan(requests.all[0]).outcome == .noMatch { return asText }
-        if leak.hasOnlyPublicCertificates, try await remote.plan(requests.all[0]).outcome == .noMatch {
-            requests.warnings.append(
-                "The input has a certificate among other text, and a certificate is not a secret. To revoke it, save it to a file and run `credence revoke FILE`."
-            )
-        }
+        if let warning: String = leak.skippedCertificatesWarning { requests.warnings.append(warning) }
         return requests
     }
 

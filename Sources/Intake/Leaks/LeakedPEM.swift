@@ -31,8 +31,6 @@ struct LeakedPEM {
         }
     }
 
-    var hasCertificates: Bool { !certificates.isEmpty }
-
     var publicKeys: [String] { Set(keys.map { PEM.encode(label: "PUBLIC KEY", $0.spki) }).sorted() }
 
     /// A key that another layer of the text had in a readable form does not count.
@@ -52,6 +50,15 @@ struct LeakedPEM {
         }
         // A self-signed client certificate is often marked as a CA.
         return certificates.filter { !$0.isAuthority || certificates.count == 1 }.map(\.pem)
+    }
+
+    /// The certificates that are neither compromised, nor only the issuer of another one in the text.
+    func certificates(besides compromised: Set<String>) -> [Certificate] {
+        let issuers = Set<String>(certificates.filter { $0.issuerText != $0.subjectText }.map(\.issuerText))
+        return certificates.filter { certificate in
+            let isInChain: Bool = certificate.isAuthority && issuers.contains(certificate.subjectText)
+            return !isInChain && !compromised.contains(certificate.pem)
+        }
     }
 
     /// Whether the word has a part of a private key, either as it is or in base64.

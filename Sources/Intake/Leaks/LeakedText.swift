@@ -1,3 +1,6 @@
+import Crypto
+import Notation
+
 /// The strings in a log, a configuration file or a command line that could be secrets. Only a member can tell which of
 /// them are.
 ///
@@ -17,8 +20,8 @@ package struct LeakedText: Sendable {
     package let hasUnreadableKey: Bool
     /// False if the text has so many nested encodings that the search stopped early.
     package let isComplete: Bool
-    /// True if the text has certificates, but none counts as compromised.
-    package let hasOnlyPublicCertificates: Bool
+    /// Names the certificates that do not count as compromised, although the user may have meant them.
+    package let skippedCertificatesWarning: String?
 
     /// How a certificate file begins: with its block, or with the text of `openssl x509 -text`, `openssl ca` or
     /// `openssl pkcs12`.
@@ -30,6 +33,7 @@ package struct LeakedText: Sendable {
         "subject=", "issuer=", "serial=", "notbefore=", "notafter=", "sha1 fingerprint=", "sha256 fingerprint=",
     ]
     private static let certificateLinesBytesMax: Int = 8 << 10
+    private static let namedCertificatesMax: Int = 5
 
     package init(_ text: String) {
         var search = LeakSearch(Array(PlainText.visible(text).utf8))
@@ -37,10 +41,20 @@ package struct LeakedText: Sendable {
         let words: [ArraySlice<UInt8>] = search.words.filter { !search.pem.isPartOfPrivateKey($0) }
         candidates = search.secrets.union(words).map { String(decoding: $0, as: UTF8.self) }.sorted()
         certificates = search.pem.compromisedCertificates(isPEMFile: Self.isCertificateFile(text))
-        hasOnlyPublicCertificates = certificates.isEmpty && search.pem.hasCertificates
+        skippedCertificatesWarning = Self.warning(about: search.pem.certificates(besides: Set(certificates)))
         publicKeys = search.pem.publicKeys
         hasUnreadableKey = search.pem.hasUnreadableKey
         isComplete = search.isComplete
+    }
+
+    private static func warning(about skipped: [Certificate]) -> String? {
+        guard !skipped.isEmpty else { return nil }
+        let names: [String] = skipped.prefix(namedCertificatesMax).map {
+            "\"\(PrintableText.of($0.subjectCommonName ?? $0.fingerprint))\""
+        }
+        let more: String = skipped.count > names.count ? " and \(skipped.count - names.count) more" : ""
+        return "A certificate is not a secret, so these were skipped: \(names.joined(separator: ", "))\(more). "
+            + "To revoke one, save it alone to a file and run `credence revoke FILE`."
     }
 
     private static func isCertificateFile(_ text: String) -> Bool {
