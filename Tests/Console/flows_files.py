@@ -131,6 +131,44 @@ def formats(desk, cluster):
         assert not has_key(text), text
 
 
+@flow("text that matches nothing is revoked as a subject or as a certificate only if the user chooses that")
+def unmatched_text(desk, cluster):
+    first = cluster.members[0]
+    pem = samples.certificate(cluster, "nora")
+    file = cluster.folder / "nora.crt"
+    first.command("trust", "add-certificate", str(file), "--restricted")
+    key = samples.api_key(cluster, "mailed")["token"]
+    page = desk.admin("revocations")
+
+    def paste(text, expected):
+        page.open_dialog("Revoke access")
+        page.fill("Subject, name, ID or token", text)
+        page.press("Next")
+        page.sees(expected)
+
+    paste(openssl("x509", "-in", file, "-noout", "-serial"), "has this serial number")
+    assert page.run("document.querySelector('dialog button.primary').disabled")
+    page.press("Cancel")
+    paste(key[:-1], "No credential matches")
+    assert "Revoke instead" not in page.text()
+    page.press("Cancel")
+    paste(f"Please revoke {key} and {pem}", 'skipped: "nora"')
+    page.press("Cancel")
+    paste(base64.b64encode(der(pem)).decode(), "Revoke nora?")
+    page.press("Cancel")
+
+    token = samples.mint(cluster, subject="never-stored")
+    for text, choice in (("never-stored", "All tokens"), (f"Please revoke {pem}", "The certificate")):
+        paste(text, "Revoke instead")
+        page.choose("Revoke instead", choice)
+        page.press("Next")
+        page.submit("Revoke access")
+        page.press("Done")
+    assert not first.post("/1.0/tokens/verify", {"token": token})["valid"]
+    assert certificates_named(cluster, "nora")[0]["revoked"]
+    first.command("trust", "remove", "nora")
+
+
 @flow("a private key never leaves the browser, whether it is pasted or picked")
 def private_keys(desk, cluster):
     first = cluster.members[0]
@@ -195,7 +233,7 @@ def private_keys(desk, cluster):
     page.open_dialog("Revoke access")
     page.fill("Subject, name, ID or token", f"certificate: {der(pem).hex()}")
     page.press("Next")
-    page.sees("looks like part of a file")
+    page.sees("No credential matches")
     page.fill("Subject, name, ID or token", f"Certificate:\n    Data:\n{pem}")
     page.press("Next")
     page.submit("Revoke access")

@@ -1,7 +1,9 @@
 // The dialogs that revoke whatever a text identifies. The server resolves the text and plans, exactly as for `credence revoke`.
 
 import { post } from './api.js';
+import { withCommands } from './certificate-status.js';
 import { openDialog, presentResult } from './dialog.js';
+import { h } from './dom.js';
 import { reasonField } from './fields.js';
 import { optional, seconds } from './input.js';
 import { extractPem, hasPrivateKey } from './pem.js';
@@ -16,11 +18,14 @@ import { notice } from './widgets.js';
 const keyAdvice = 'The text contains a private key, so it was not sent. Paste only the certificate or the token that you want to revoke. '
   + 'To revoke everything in a leak, including the certificate of that key, run credence revoke - < FILE.';
 
-const fileAdvice = 'The text matches nothing, and looks like part of a file. Paste only the certificate, the token or the name. '
-  + 'To revoke it as a subject, run credence revoke --kind owner --unseen SUBJECT.';
+const secretWarning = 'The text will be stored in the audit log. If it is part of a secret, cancel and paste the whole secret.';
 
 /** The limit of OpenID Connect. A longer text is more likely a file, which may have a key in an unknown encoding. */
-const guessedSubjectLengthMax = 255;
+const unseenSubjectLengthMax = 255;
+/** Part of a JWT, an API key or a PEM block. */
+const damagedCredential = /eyJ|\w_[0-9A-Za-z]{40}|-----BEGIN/;
+/** The output of `openssl x509 -text`. The member does not recognize it without its line breaks. */
+const certificateDump = /^Certificate:\s+Data:.*-----END CERTIFICATE-----$/s;
 const stopsListedMax = 10;
 /** The server revokes a limited number of items per request. */
 const roundsMax = 50;
@@ -60,32 +65,66 @@ export const revokeAccess = (text, kind, fingerprint) => openDialog({
     const { since } = flags(values);
     // Only the member can tell which certificate belongs to a key, so the rest of the text is not sent either.
     if (hasPrivateKey(values.text)) throw new Error(keyAdvice);
-    const body = { text: values.text, with_descendants: values.descendants, since: since ? Math.floor(now() / 1000) - seconds(since) : undefined };
-    const knownKinds = new Map([[text, kind], [fingerprint, 'certificate']]);
-    const found = await plan({ ...body, kind: knownKinds.get(values.text) });
+    const isOnlyCertificate = certificateDump.test(values.text) || !values.text.includes('-----BEGIN');
+    const body = {
+      text: (isOnlyCertificate && certificateIn(values.text)) || values.text,
+      with_descendants: values.descendants, since: since ? Math.floor(now() / 1000) - seconds(since) : undefined,
+    };
+    const knownKind = new Map([[text, kind], [fingerprint, 'certificate']]).get(values.text);
+    const found = await plan({ ...body, kind: knownKind, unseen: Boolean(knownKind) });
     if (found.outcome !== 'no_match') return { body, found };
-    // Text around a certificate hides it from the member, and must not become a subject.
-    if (values.text.includes('-----BEGIN')) {
-      const ofCertificate = { ...body, text: extractPem(values.text, 'certificate') };
-      const match = await plan(ofCertificate);
-      if (match.outcome === 'no_match') throw new Error(match.message);
-      return { body: ofCertificate, found: match };
-    }
-    if (values.text.includes('eyJ')) throw new Error(found.message);
-    if (values.text !== text && values.text.length > guessedSubjectLengthMax) throw new Error(fileAdvice);
-    // The user can still revoke an ID or a subject that is not stored, after a warning.
-    let unseen = await plan({ ...body, unseen: true });
-    if (unseen.outcome === 'no_match') unseen = await plan({ ...body, unseen: true, kind: 'owner' });
-    if (unseen.outcome === 'no_match') throw new Error(found.message);
-    return { body, found: { ...unseen, near_matches: found.near_matches } };
+    const readings = await otherReadings(body);
+    if (!readings.length) throw new Error(found.message);
+    return { body, found, readings };
   },
-  then: ({ body, found }, values) => (found.outcome === 'ambiguous' ? choose : confirm)(body, found, flags(values)),
+  then: ({ body, found, readings }, values) => (readings ? chooseReading(found, readings, flags(values)) : proceed(body, found, flags(values))),
 });
+
+const proceed = (body, found, options) => (found.outcome === 'ambiguous' ? choose : confirm)(body, found, options);
+
+function certificateIn(text) {
+  try {
+    return extractPem(text, 'certificate');
+  } catch {
+    return null;
+  }
+}
+
+/** What a text that matches nothing could still revoke, each with its plan. */
+async function otherReadings(body) {
+  const certificate = certificateIn(body.text);
+  const readings = [];
+  if (certificate) {
+    readings.push({ label: 'The certificate in this text', body: { ...body, text: certificate } });
+  } else if (body.text.length <= unseenSubjectLengthMax && !damagedCredential.test(body.text)) {
+    readings.push({ label: 'The token or certificate with this ID or fingerprint', body: { ...body, unseen: true } });
+    readings.push({ label: 'All tokens with exactly this subject (sub claim)', body: { ...body, unseen: true, kind: 'owner' } });
+  }
+  const planned = await Promise.all(readings.map(async reading => ({ ...reading, found: await plan(reading.body) })));
+  return planned.filter(({ found }) => found.outcome !== 'no_match');
+}
+
+/** Nothing is preselected. Revoking a serial number or half a key as a subject would succeed, and stop nothing. */
+function chooseReading({ message, near_matches: nearMatches }, readings, options) {
+  openDialog({
+    title: 'No credential matches',
+    description: [nearMatches?.length > 0 && notice('warn', `Did you mean ${list(nearMatches, 'or')}?`), h('p', withCommands(message))],
+    fields: [{ name: 'choice', label: 'Revoke instead', options: [['', 'Nothing'], ...readings.map(({ label }, index) => [String(index), label])] }],
+    warning: ({ choice }) => readings[choice]?.body.kind === 'owner' && couldBeSecret(readings[choice].body.text) && secretWarning,
+    command: ({ choice }) => cli('revoke', { kind: readings[choice]?.body.kind, unseen: readings[choice]?.body.unseen, ...options, 'dry-run': true }, 'TEXT'),
+    button: 'Next', isPreview: true, isEdit: true,
+    submit: async ({ choice }) => readings[choice],
+    then: ({ body, found }) => proceed(body, found, options),
+  });
+}
 
 const flags = values => ({ 'with-descendants': values.descendants, since: values.descendants ? values.since : '' });
 
-/** A request for exactly this match. A whole token is sent again, because it may not be stored. */
-const exactly = (body, { kind, id, matched_by: way }) => ({ ...body, kind, unseen: true, text: kind === 'token' && way === 'secret' ? body.text : id });
+/** A request for exactly this match. A whole token or certificate is sent again, because it may not be stored. */
+function exactly(body, { kind, id, matched_by: way }) {
+  const isWhole = kind === 'token' ? way === 'secret' : kind === 'certificate' && body.text.includes('-----BEGIN');
+  return { ...body, kind, unseen: true, text: isWhole ? body.text : id };
+}
 
 const command = ({ kind, id, matched_by: way }, options) =>
   cli('revoke credential', { kind, unseen: way === 'format', ...options }, kind === 'token' && way === 'secret' ? 'TOKEN' : id);
@@ -110,7 +149,6 @@ function confirm(body, found, options) {
     title: `Revoke ${name}?`,
     target: !isLeak && matchTarget(match),
     description: [
-      found.near_matches?.length > 0 && notice('warn', `Did you mean ${list(found.near_matches, 'or')}?`),
       entryList('Stops working', found.stops.slice(0, stopsListedMax), found.stops_count),
       ...remainder(found),
       found.ends.api_keys > 1 ? lossText(found.ends) : permanence(found.ends),
