@@ -3,6 +3,7 @@
 import base64
 import json
 import ssl
+from urllib.parse import quote, quote_plus
 
 import samples
 from flow import flow
@@ -125,6 +126,9 @@ def formats(desk, cluster):
         for digits in (base64.b64encode(data).decode(), base64.encodebytes(data).decode()):
             for text in (f"data:\n  keystore: {digits}\nkind: Secret", json.dumps({"file": digits}), f"See {digits}"):
                 assert has_key(text), text
+    openssh = encoded("openssh-key-v1\0\0\0\0\4none")
+    for text in (quote(key), quote_plus(key), der(key).hex(), openssh, "{ kty: 'EC', d: 'A' }"):
+        assert has_key(text), text
     public = [pem, samples.empty_crl(cluster, "saved-ca"), samples.signing_request(cluster, "saved")]
     public += [base64.b64encode(der(one)).decode() for one in public]
     for text in (*public, encoded(pem), samples.mint(cluster), samples.api_key(cluster, "saved")["token"]):

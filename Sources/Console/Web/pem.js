@@ -10,12 +10,13 @@ import { derItems } from './der.js';
 const labels = { certificate: 'CERTIFICATE', request: 'CERTIFICATE REQUEST', crl: 'X509 CRL' };
 const nouns = { certificate: 'certificate', request: 'certificate signing request (CSR)', crl: 'CRL' };
 
-const privateKeyLabel = /(BEGIN|END)\s[A-Z0-9\s]{0,24}PRIVATE\sKEY/;
+/** The spaces may be escaped, as in a URL. */
+const privateKeyLabel = /(BEGIN|END)[\s%+][A-Z0-9\s%+]{0,24}PRIVATE(?:\s|\+|%20)KEY/;
 const privateBlock = /-{0,5}BEGIN\s[A-Z0-9\s]{0,24}PRIVATE\sKEY(?:(?!BEGIN\s).)*?END\s[A-Z0-9\s]{0,24}PRIVATE\sKEY-{0,5}/gs;
 /** `openssl pkey -text` prints the key in hexadecimal. */
 const keyDump = /\b(?:priv|privateExponent):\s+(?:[0-9a-f]{2}:){2}/;
 /** A JWK is private if it has the member `d` (RFC 7518 §6). */
-const privateJwk = /^(?=.*["']kty\\*["']\s*:).*["']d\\*["']\s*:\s*\\*["']/s;
+const privateJwk = /^(?=.*\bkty\\*["']?\s*:).*\bd\\*["']?\s*:\s*\\*["']/s;
 /** A block ends at the next hyphen, so a truncated one cannot swallow the block that follows it. */
 const publicBlock = /-----BEGIN\s[A-Z0-9\s]{0,24}(?:CERTIFICATE|REQUEST|CRL|PKCS7|CMS)-----([^-]*)/g;
 /** White space, invisible characters, the quote marks of an email, and the escaped line breaks of a JSON string. */
@@ -33,8 +34,12 @@ const keyOpenings = [
   `${sequence}${sequence}06..2a864886f70d010[5c]`,
   // Java's JKS and JCEKS.
   '(?:feedfeed|cececece)0000000[12]',
+  // OpenSSH: "openssh-key-v1".
+  '6f70656e7373682d6b65792d7631',
 ];
 const keyOpening = new RegExp(`^(?:${keyOpenings.join('|')})`);
+/** Shorter hexadecimal text can be a fingerprint or an ID. */
+const hexadecimalKey = new RegExp(`\\b(?=[0-9a-f]{96})(?:${keyOpenings.join('|')})`, 'i');
 /** This many digits of base64 contain the longest opening. */
 const openingDigits = 24;
 
@@ -140,12 +145,12 @@ function cutAtKey(run) {
 }
 
 /**
- * Whether the text has a private key in PEM, in base64 of a key file, as a JWK or as a dump. Other encodings are not recognized.
+ * Whether the text has a private key in PEM, as a key file in base64 or hexadecimal, as a JWK or as a dump. Other encodings are not recognized.
  *
  * @param {string} text
  */
 export const hasPrivateKey = text =>
-  [privateKeyLabel, keyDump, privateJwk].some(pattern => pattern.test(text))
+  [privateKeyLabel, keyDump, privateJwk, hexadecimalKey].some(pattern => pattern.test(text))
   || text.replace(base64Run, cutAtKey) !== text || base64Items(text).some(({ kind }) => kind === 'key');
 
 /**
