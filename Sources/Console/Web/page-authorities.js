@@ -17,10 +17,12 @@ export default view => (view.id ? details(view) : all(view));
 const acceptedUntil = authority => (authority.accepts_clients === false
   ? badge('bad', 'Rejected now') : authority.accepted_until && expiry(authority.accepted_until));
 
+const byName = (first, second) => first.name.localeCompare(second.name);
+
 const all = async view => [
   pageHeader(view.title, 'Members accept every client certificate that one of these certificate authorities issues.',
     changeButton('Add CA', addAuthority, 'primary')),
-  panel(null, null, table(await get('/authorities', { recursion: 1 }), authority => authority.fingerprint, {
+  panel(null, null, table((await get('/authorities', { recursion: 1 })).sort(byName), authority => authority.fingerprint, {
     Name: authority => link(address('authorities', authority.fingerprint), authority.name || shortId(authority.fingerprint)),
     Fingerprint: authority => h('code.unbroken', shortId(authority.fingerprint)),
     'Client access': accessBadge,
