@@ -34,7 +34,9 @@ extension RevocationListFile {
     /// Whether the file has a revocation that `chosen` neither lists nor overrules.
     func hasRevocations(omittedBy chosen: RevocationList, at now: Int64) -> Bool {
         currentLists(at: now).contains { other in
-            if chosen.contents.supersedes(other.contents) { return false }
+            if chosen.contents.supersedes(other.contents), !chosen.contents.isTied(with: other.contents) {
+                return false
+            }
             return other.serials.packed.subtracting(chosen.serials.packed).serialCount > 0
         }
     }

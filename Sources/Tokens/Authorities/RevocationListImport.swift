@@ -65,6 +65,10 @@ package struct RevocationListImport: Sendable {
         isNeeded = !superseded.isEmpty || !isActive
         guard isNeeded else { return }
         serials = combined.serials
+        // The URL may still serve the earlier of the two.
+        if source == .storedURL, let active, isRival(of: active.contents) {
+            serials = serials.union(view.state.serials(of: active).groups)
+        }
         contents.count = Int64(serials.serialCount)
         if try mustRetainActiveList(from: source, in: view.state) { retainedFor = issuer }
     }
@@ -91,6 +95,11 @@ package struct RevocationListImport: Sendable {
         guard let stored: RevocationListContents = active?.contents else { throw .severalPartitions }
         guard !hasOtherPartition || stored.hasScope(of: contents) else { throw .severalPartitions }
         contents.omitsPartition = state.supports(.partialRevocationLists)
+    }
+
+    /// A complete CRL shares its time and number with the delta CRL of the same publication, and replaces it.
+    private func isRival(of stored: RevocationListContents) -> Bool {
+        stored.delta == nil && contents.hasScope(of: stored) && contents.isTied(with: stored)
     }
 
     /// Whether the holder's CRL was made from the same files.

@@ -98,6 +98,11 @@ package struct RevocationListContents: Sendable, Equatable, Record {
         mayFollow(other) || latestUpdateAt > other.latestUpdateAt
     }
 
+    /// Whether nothing tells which of two CRLs is newer, as when a CA without CRL numbers signs both in one second.
+    package func isTied(with other: RevocationListContents) -> Bool {
+        hash != other.hash && latestUpdateAt == other.latestUpdateAt && latestNumber == other.latestNumber
+    }
+
     /// Whether this CRL may replace `previous`. An older CRL would make revoked certificates valid again.
     package func mayFollow(_ previous: RevocationListContents) -> Bool {
         hasBase(notOlderThanThatOf: previous) && !isBehindDelta(of: previous)

@@ -145,6 +145,19 @@ struct PartialRevocationListTests {
         #expect(try status().problems.map(\.kind) == [.listOverdue])
     }
 
+    @Test("of two CRLs with the same time and number, neither a fetch nor a file prefers the one without a revocation")
+    mutating func tie() throws {
+        let earlier = try list(1, partition: nil)
+        try add(earlier, list(1, partition: nil, [1]))
+        #expect(try rejected() == [1])
+        try add(list(1, partition: nil, [1, 2]))
+        try add(earlier, from: .storedURL)
+        #expect(try rejected() == [1, 2])
+        #expect(try add(earlier, from: .storedURL)?.isNeeded == false)
+        try add(list(2, partition: nil), from: .storedURL)
+        #expect(try rejected() == [])
+    }
+
     @Test("only the stored URL can switch to another partition, and the retained CRLs do not accumulate")
     mutating func movedList() throws {
         upgrade()
