@@ -1,9 +1,7 @@
 // The dialogs that revoke whatever a text identifies. The server resolves the text and plans, exactly as for `credence revoke`.
 
 import { post } from './api.js';
-import { withCommands } from './certificate-status.js';
 import { openDialog, presentResult } from './dialog.js';
-import { h } from './dom.js';
 import { reasonField } from './fields.js';
 import { optional, seconds } from './input.js';
 import { extractPem, hasPrivateKey } from './pem.js';
@@ -12,18 +10,21 @@ import { propagation } from './propagation.js';
 import { couldBeSecret } from './secret-text.js';
 import { hasScope } from './session.js';
 import { cli } from './shell.js';
-import { kindLabel, list, now, shortId } from './text.js';
-import { notice } from './widgets.js';
+import { kindLabel, now, shortId } from './text.js';
 
 const keyAdvice = 'The text contains a private key, so it was not sent. Paste only the certificate or the token that you want to revoke. '
   + 'To revoke everything in a leak, including the certificate of that key, run credence revoke - < FILE.';
 
+const noMatchAdvice = 'No credential matches. If this is a token or a certificate, it may be incomplete. Copy it again, and paste it alone.';
 const secretWarning = 'The text will be stored in the audit log. If it is part of a secret, cancel and paste the whole secret.';
 
 /** The limit of OpenID Connect. A longer text is more likely a file, which may have a key in an unknown encoding. */
 const unseenSubjectLengthMax = 255;
 /** Part of a JWT, an API key or a PEM block. */
-const damagedCredential = /eyJ|\w_[0-9A-Za-z]{40}|-----BEGIN/;
+const damagedCredential = /\beyJ[\w-]{8}|\bcrd_|-----BEGIN/;
+/** The parts of the member's advice that concern a serial number. The rest names options of the CLI. */
+const serialAdvice = /(?:The CRL of CA .*? already lists this serial number|If this is a serial number .*? its CRL)\./g;
+const serialOwner = /(The certificate .*?) has this serial number\. To revoke it, run `[^`]*\b([0-9a-f]{12,64})\b/g;
 /** The output of `openssl x509 -text`. The member does not recognize it without its line breaks. */
 const certificateDump = /^Certificate:\s+Data:.*-----END CERTIFICATE-----$/s;
 const stopsListedMax = 10;
@@ -65,16 +66,13 @@ export const revokeAccess = (text, kind, fingerprint) => openDialog({
     const { since } = flags(values);
     // Only the member can tell which certificate belongs to a key, so the rest of the text is not sent either.
     if (hasPrivateKey(values.text)) throw new Error(keyAdvice);
-    const isOnlyCertificate = certificateDump.test(values.text) || !values.text.includes('-----BEGIN');
-    const body = {
-      text: (isOnlyCertificate && certificateIn(values.text)) || values.text,
-      with_descendants: values.descendants, since: since ? Math.floor(now() / 1000) - seconds(since) : undefined,
-    };
+    const body = { text: values.text, with_descendants: values.descendants, since: since ? Math.floor(now() / 1000) - seconds(since) : undefined };
     const knownKind = new Map([[text, kind], [fingerprint, 'certificate']]).get(values.text);
     const found = await plan({ ...body, kind: knownKind, unseen: Boolean(knownKind) });
     if (found.outcome !== 'no_match') return { body, found };
-    const readings = await otherReadings(body);
-    if (!readings.length) throw new Error(found.message);
+    const readings = await otherReadings(body, found);
+    if (!readings.length) throw new Error(noMatchAdvice);
+    if (readings[0].isCertain) return readings[0];
     return { body, found, readings };
   },
   then: ({ body, found, readings }, values) => (readings ? chooseReading(found, readings, flags(values)) : proceed(body, found, flags(values))),
@@ -91,27 +89,33 @@ function certificateIn(text) {
 }
 
 /** What a text that matches nothing could still revoke, each with its plan. */
-async function otherReadings(body) {
-  const certificate = certificateIn(body.text);
+async function otherReadings(body, { message, near_matches: nearMatches = [] }) {
+  const { text } = body;
+  const certificate = certificateIn(text);
   const readings = [];
+  const offer = (label, request, isCertain) => readings.push({ label, body: { ...body, ...request }, isCertain });
+  for (const [, owner, id] of message.matchAll(serialOwner)) offer(`${owner}, which has this serial number`, { text: id, kind: 'certificate' });
+  for (const name of nearMatches) offer(`The similar name “${name}”`, { text: name });
   if (certificate) {
-    readings.push({ label: 'The certificate in this text', body: { ...body, text: certificate } });
-  } else if (body.text.length <= unseenSubjectLengthMax && !damagedCredential.test(body.text)) {
-    readings.push({ label: 'The token or certificate with this ID or fingerprint', body: { ...body, unseen: true } });
-    readings.push({ label: 'All tokens with exactly this subject (sub claim)', body: { ...body, unseen: true, kind: 'owner' } });
+    offer('The certificate in this text', { text: certificate }, certificateDump.test(text) || !text.includes('-----BEGIN'));
+  } else if (text.length <= unseenSubjectLengthMax && !damagedCredential.test(text)) {
+    offer('An unnamed token with this ID', { unseen: true, kind: 'token' });
+    offer('A CA’s client certificate with this fingerprint', { unseen: true, kind: 'certificate' });
+    offer('All tokens whose sub claim is exactly the text that you entered', { unseen: true, kind: 'owner' });
   }
   const planned = await Promise.all(readings.map(async reading => ({ ...reading, found: await plan(reading.body) })));
   return planned.filter(({ found }) => found.outcome !== 'no_match');
 }
 
 /** Nothing is preselected. Revoking a serial number or half a key as a subject would succeed, and stop nothing. */
-function chooseReading({ message, near_matches: nearMatches }, readings, options) {
+function chooseReading({ message }, readings, options) {
+  const preview = ({ text, kind, unseen } = {}) => cli('revoke', { kind, unseen, ...options, 'dry-run': true }, !text || couldBeSecret(text) ? 'TEXT' : text);
   openDialog({
     title: 'No credential matches',
-    description: [nearMatches?.length > 0 && notice('warn', `Did you mean ${list(nearMatches, 'or')}?`), h('p', withCommands(message))],
+    description: ['Select what you meant. The next step shows what will be revoked.', ...(message.match(serialAdvice) ?? [])],
     fields: [{ name: 'choice', label: 'Revoke instead', options: [['', 'Nothing'], ...readings.map(({ label }, index) => [String(index), label])] }],
     warning: ({ choice }) => readings[choice]?.body.kind === 'owner' && couldBeSecret(readings[choice].body.text) && secretWarning,
-    command: ({ choice }) => cli('revoke', { kind: readings[choice]?.body.kind, unseen: readings[choice]?.body.unseen, ...options, 'dry-run': true }, 'TEXT'),
+    command: ({ choice }) => preview(readings[choice]?.body),
     button: 'Next', isPreview: true, isEdit: true,
     submit: async ({ choice }) => readings[choice],
     then: ({ body, found }) => proceed(body, found, options),
