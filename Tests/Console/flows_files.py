@@ -127,7 +127,8 @@ def formats(desk, cluster):
             for text in (f"data:\n  keystore: {digits}\nkind: Secret", json.dumps({"file": digits}), f"See {digits}"):
                 assert has_key(text), text
     openssh = encoded("openssh-key-v1\0\0\0\0\4none")
-    for text in (quote(key), quote_plus(key), der(key).hex(), openssh, "{ kty: 'EC', d: 'A' }"):
+    hexadecimal = [f"0x{der(key).hex()}", der(key).hex(":").upper(), der(key).hex("\n", -30)]
+    for text in (quote(key), quote_plus(key), *hexadecimal, openssh, "{ kty: 'EC', d: 'A' }"):
         assert has_key(text), text
     public = [pem, samples.empty_crl(cluster, "saved-ca"), samples.signing_request(cluster, "saved")]
     public += [base64.b64encode(der(one)).decode() for one in public]

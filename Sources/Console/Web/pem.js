@@ -38,8 +38,8 @@ const keyOpenings = [
   '6f70656e7373682d6b65792d7631',
 ];
 const keyOpening = new RegExp(`^(?:${keyOpenings.join('|')})`);
-/** Shorter hexadecimal text can be a fingerprint or an ID. */
-const hexadecimalKey = new RegExp(`\\b(?=[0-9a-f]{96})(?:${keyOpenings.join('|')})`, 'i');
+/** Bytes in hexadecimal, with any separators. A shorter run can be a fingerprint or an ID. */
+const hexadecimalRun = /(?:\b|(?<=x))(?:[0-9a-f]{2}[\s:]*){48,}/gi;
 /** This many digits of base64 contain the longest opening. */
 const openingDigits = 24;
 
@@ -129,6 +129,9 @@ function opensKey(digits) {
   return keyOpening.test(bytes.map(byte => byte.toString(16).padStart(2, '0')).join(''));
 }
 
+/** @param {string} text */
+const hasHexadecimalKey = text => (text.match(hexadecimalRun) ?? []).some(run => keyOpening.test(run.replace(/[\s:]/g, '').toLowerCase()));
+
 /**
  * Cuts off a run of base64 at the line where a private key begins, in DER or in a PEM file.
  *
@@ -150,7 +153,7 @@ function cutAtKey(run) {
  * @param {string} text
  */
 export const hasPrivateKey = text =>
-  [privateKeyLabel, keyDump, privateJwk, hexadecimalKey].some(pattern => pattern.test(text))
+  [privateKeyLabel, keyDump, privateJwk].some(pattern => pattern.test(text)) || hasHexadecimalKey(text)
   || text.replace(base64Run, cutAtKey) !== text || base64Items(text).some(({ kind }) => kind === 'key');
 
 /**
