@@ -100,8 +100,10 @@ struct LeakedTextTests {
         let chain = try issue("ann", by: office).pem + office.pem
         #expect(warning(chain).isEmpty)
         #expect(warning("Please revoke:\n" + chain).contains(#"skipped: "ann"."#))
-        #expect(try warning(chain + issue("laptop").pem).contains(#"skipped: "laptop"."#))
-        #expect(try warning((1...7).map { try issue("c\($0)").pem }.joined()).contains(#""c5" and 2 more."#))
+        #expect(try warning(chain + issue("laptop").pem).contains(#"skipped: "laptop" (marked as a CA)."#))
+        #expect(
+            try warning((1...7).map { try issue("c\($0)").pem }.joined()).contains(
+                #""c5" (marked as a CA) and 2 more."#))
     }
 
     @Test("a certificate counts only with its key, and no part of the key is a candidate")

@@ -51,6 +51,7 @@ package struct LeakedText: Sendable {
         guard !skipped.isEmpty else { return nil }
         let names: [String] = skipped.prefix(namedCertificatesMax).map {
             "\"\(PrintableText.of($0.subjectCommonName ?? $0.fingerprint))\""
+                + ($0.isAuthority ? " (marked as a CA)" : "")
         }
         let more: String = skipped.count > names.count ? " and \(skipped.count - names.count) more" : ""
         return "A certificate is not a secret, so these were skipped: \(names.joined(separator: ", "))\(more). "
