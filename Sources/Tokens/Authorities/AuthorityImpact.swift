@@ -134,8 +134,9 @@ package struct AuthorityImpact {
     }
 
     private func retainedRevocations(of new: AuthorityStatus) -> String? {
-        let retained: RevocationListRecord? = before.activeLists(ofIssuer: new.issuer).first {
-            after.state.revocationLists[$0.id]?.retainedFor != nil
+        let earlier: [RevocationListRecord] = before.activeLists(ofIssuer: new.issuer)
+        let retained: RevocationListRecord? = earlier.compactMap { after.state.revocationLists[$0.id] }.first {
+            $0.retainedFor != nil
         }
         guard let retained, let list: RevocationListRecord = new.list else { return nil }
         let omitted: [PackedSerials] = after.state.serials(of: retained).groups.subtracting(

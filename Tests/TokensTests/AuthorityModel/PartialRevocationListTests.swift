@@ -126,7 +126,9 @@ struct PartialRevocationListTests {
         upgrade()
         try add(list(1, partition: nil, [3]))
         try add(list(2, partition: nil, [1, 2, 3]))
+        let before = cluster.view
         try add(list(3, partition: 1, [3]))
+        #expect(cluster.warnings(since: before).contains { $0.contains("omits 2 revocations") })
         #expect(try rejected() == [2, 3])
         try add(list(4, partition: 1))
         #expect(try rejected() == [2])
