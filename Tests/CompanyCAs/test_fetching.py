@@ -160,13 +160,18 @@ class Unsupported(GeneratedScenario):
         self.fetch_crl()
         self.expect_revoked(self.laptop)
 
-    def test_first_file_needs_one_crl_with_all_of_its_revocations(self) -> None:
+    def test_file_is_partial_until_one_crl_has_all_of_its_revocations(self) -> None:
         self.trust(self.ca.file)
-        complete = as_pem(self.ca.crl(1, {self.laptop: REVOKED}))
         point = issuing_point(self.web.url("/1.crl"))
-        self.expect_import_fails(complete + as_pem(self.ca.crl(2, {self.phone: REVOKED}, point)), "several partitions")
-        self.import_crl(complete + as_pem(self.ca.crl(2, {}, point)))
-        self.expect_revoked(self.laptop)
+        complete = as_pem(self.ca.crl(1, {self.laptop: REVOKED}))
+        self.assertIn("not enforced", self.import_crl(complete + as_pem(self.ca.crl(2, {self.phone: REVOKED}, point))))
+        self.expect_status("partial")
+        self.expect_revoked(self.phone)
+
+        complete = as_pem(self.ca.crl(3, {self.laptop: REVOKED, self.phone: REVOKED}))
+        self.import_crl(complete + as_pem(self.ca.crl(4, {self.phone: REVOKED}, point)))
+        self.expect_status("current")
+        self.expect_revoked(self.laptop, self.phone)
 
     def test_url_in_use_may_change_its_distribution_point(self) -> None:
         old, new = (issuing_point(self.web.url(path)) for path in ("/old.crl", "/new.crl"))

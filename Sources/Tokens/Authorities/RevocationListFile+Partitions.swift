@@ -19,9 +19,8 @@ extension RevocationListFile {
             return list.contents.hasBase(notOlderThanThatOf: stored)
         }
         let whole: RevocationList? = candidates.first { list in
-            let isRecent: Bool = newest.thisUpdateAt - list.thisUpdateAt <= Self.publicationSeconds
             let coversAll: Bool = current.allSatisfy { list.contents.covers($0.contents) }
-            return isRecent && coversAll && !hasRevocations(omittedBy: list, at: now)
+            return coversAll && Self.isAsCurrent(list, as: newest) && !hasRevocations(omittedBy: list, at: now)
         }
         return whole ?? candidates.first { $0.contents.overlaps(points: inUse?.contents.points ?? []) } ?? newest
     }
@@ -39,6 +38,12 @@ extension RevocationListFile {
             }
             return other.serials.packed.subtracting(chosen.serials.packed).serialCount > 0
         }
+    }
+
+    private static func isAsCurrent(_ list: RevocationList, as newest: RevocationList) -> Bool {
+        let lagSeconds: Int64 = max(newest.thisUpdateAt - list.thisUpdateAt, newest.nextUpdateAt - list.nextUpdateAt)
+        let lacksDeltas: Bool = list.deltaPoints == nil && newest.deltaPoints != nil
+        return lagSeconds <= publicationSeconds && !lacksDeltas
     }
 
     private func currentLists(at now: Int64) -> [RevocationList] { completeLists.filter { now < $0.nextUpdateAt } }

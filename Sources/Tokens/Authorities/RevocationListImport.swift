@@ -37,7 +37,7 @@ package struct RevocationListImport: Sendable {
     package private(set) var serials: [PackedSerials] = []
     /// Why the newest delta CRL of the file is left out.
     package private(set) var deltaRefusal: DeltaRefusal?
-    /// True if the CRL refreshes the partition in use, and the file's other partitions are left out.
+    /// True if the file has other partitions or further revocations, which are left out.
     package private(set) var omitsPartition: Bool = false
 
     /// - Parameter authority: The fingerprint of any trusted certificate of the CA.
@@ -87,14 +87,10 @@ package struct RevocationListImport: Sendable {
         of file: RevocationListFile, beside complete: RevocationList, in state: TrustState, at now: Int64
     ) throws(Refusal) {
         let hasOtherPartition: Bool = file.hasPartition(beside: complete, at: now)
+        let isInUse: Bool = active?.contents.hasScope(of: contents) ?? false
+        guard !hasOtherPartition || isInUse else { throw .severalPartitions }
         omitsPartition = hasOtherPartition || file.hasRevocations(omittedBy: complete, at: now)
-        guard omitsPartition else {
-            contents.omitsPartition = false
-            return
-        }
-        guard let stored: RevocationListContents = active?.contents else { throw .severalPartitions }
-        guard !hasOtherPartition || stored.hasScope(of: contents) else { throw .severalPartitions }
-        contents.omitsPartition = state.supports(.partialRevocationLists)
+        contents.omitsPartition = omitsPartition && state.supports(.partialRevocationLists)
     }
 
     /// A complete CRL shares its time and number with the delta CRL of the same publication, and replaces it.

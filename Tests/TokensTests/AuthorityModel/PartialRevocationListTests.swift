@@ -93,12 +93,23 @@ struct PartialRevocationListTests {
     mutating func staleCompleteList() throws {
         upgrade()
         cluster.history.now = start + 10
-        try add(signer.list(number: 1, validity: start...start + 5), list(2, partition: 1))
+        try add(
+            signer.list(number: 1, validity: start...start + 5),
+            signer.list(number: 2, validity: start...start + 99, partition: 1))
         #expect(try status().list?.contents.number == "2")
         try add(list(1, partition: nil), list(3, partition: 1))
         #expect(try status().list?.contents.number == "3")
         try add(list(4, partition: nil), signer.list(number: 5, validity: start + 301...start + Self.day, partition: 1))
         #expect(try status().list?.contents.number == "5")
+        let day = start + 302...start + Self.day
+        try add(
+            signer.list(number: 6, validity: start + 302...start + 999),
+            signer.list(number: 7, validity: day, partition: 1))
+        #expect(try status().list?.contents.number == "7")
+        try add(
+            signer.list(number: 8, validity: day),
+            signer.list(number: 9, validity: day, partition: 1, deltaURLs: ["http://h/+.crl"]))
+        #expect(try status().list?.contents.number == "9")
     }
 
     @Test("a narrower CRL takes effect, and releases only the certificates that it covers")
