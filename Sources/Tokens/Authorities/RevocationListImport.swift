@@ -62,7 +62,9 @@ package struct RevocationListImport: Sendable {
         if view.state.supports(.sharedRevocationLists) { chooseHolder(among: issuer, in: view) }
         active = view.state.revocationList(ofAuthority: holder)
         if let complete { try checkPartitions(of: file, beside: complete, in: view.state, at: now) }
-        isNeeded = !superseded.isEmpty || !isActive
+        // An import decides between two CRLs whose serial numbers a fetch has merged.
+        let endsTie: Bool = source == .request && contents.delta == nil && active?.contents.count != contents.count
+        isNeeded = !superseded.isEmpty || !isActive || endsTie
         guard isNeeded else { return }
         serials = combined.serials
         // The URL may still serve the earlier of the two.
@@ -95,7 +97,8 @@ package struct RevocationListImport: Sendable {
 
     /// A complete CRL shares its time and number with the delta CRL of the same publication, and replaces it.
     private func isRival(of stored: RevocationListContents) -> Bool {
-        stored.delta == nil && contents.hasScope(of: stored) && contents.isTied(with: stored)
+        let areOfOneKind: Bool = (stored.delta == nil) == (contents.delta == nil)
+        return areOfOneKind && contents.hasScope(of: stored) && contents.isTied(with: stored)
     }
 
     /// Whether the holder's CRL was made from the same files.

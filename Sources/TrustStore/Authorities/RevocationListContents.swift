@@ -100,7 +100,8 @@ package struct RevocationListContents: Sendable, Equatable, Record {
 
     /// Whether nothing tells which of two CRLs is newer, as when a CA without CRL numbers signs both in one second.
     package func isTied(with other: RevocationListContents) -> Bool {
-        hash != other.hash && latestUpdateAt == other.latestUpdateAt && latestNumber == other.latestNumber
+        let areDistinct: Bool = (delta?.hash ?? hash) != (other.delta?.hash ?? other.hash)
+        return areDistinct && latestUpdateAt == other.latestUpdateAt && latestNumber == other.latestNumber
     }
 
     /// Whether this CRL may replace `previous`. An older CRL would make revoked certificates valid again.

@@ -167,7 +167,14 @@ struct PartialRevocationListTests {
         try add(earlier, from: .storedURL)
         #expect(try rejected() == [1, 2])
         #expect(try add(earlier, from: .storedURL)?.isNeeded == false)
-        try add(list(2, partition: nil), from: .storedURL)
+        try add(earlier)
+        #expect(try rejected() == [], "an import is the operator's choice")
+
+        upgrade()
+        try add(earlier, list(2, partition: nil, [3], base: 1))
+        try add(earlier, list(2, partition: nil, base: 1), from: .storedURL)
+        #expect(try rejected() == [3])
+        try add(list(3, partition: nil), from: .storedURL)
         #expect(try rejected() == [])
     }
 
