@@ -127,7 +127,8 @@ def formats(desk, cluster):
             for text in (f"data:\n  keystore: {digits}\nkind: Secret", json.dumps({"file": digits}), f"See {digits}"):
                 assert has_key(text), text
     openssh = encoded("openssh-key-v1\0\0\0\0\4none")
-    hexadecimal = [f"0x{der(key).hex()}", der(key).hex(":").upper(), der(key).hex("\n", -30)]
+    hexadecimal = [f"0x{der(key).hex()}", f"15:40 EC {der(key).hex()}"]
+    hexadecimal += [der(key).hex(":").upper(), der(key).hex("\n", -30)]
     for text in (quote(key), quote_plus(key), *hexadecimal, openssh, "{ kty: 'EC', d: 'A' }"):
         assert has_key(text), text
     public = [pem, samples.empty_crl(cluster, "saved-ca"), samples.signing_request(cluster, "saved")]
@@ -161,7 +162,7 @@ def unmatched_text(desk, cluster):
     page.press("Cancel")
     paste(openssl("x509", "-in", file, "-text") + f"{key}\n{pem}", "of mailed")
     page.press("Cancel")
-    paste(key[:-1], "it may be incomplete")
+    paste(f"acme{key[3:-1]}", "it may be incomplete")
     assert "Revoke instead" not in page.text()
     page.press("Cancel")
     paste(f"Please revoke {key} and {pem}", 'skipped: "nora"')

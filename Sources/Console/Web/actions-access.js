@@ -21,9 +21,9 @@ const secretWarning = 'The text will be stored in the audit log. If it is part o
 /** The limit of OpenID Connect. A longer text is more likely a file, which may have a key in an unknown encoding. */
 const unseenSubjectLengthMax = 255;
 /** Part of a JWT, an API key or a PEM block. */
-const damagedCredential = /\beyJ[\w-]{8}|\bcrd_|-----BEGIN/;
+const damagedCredential = /\beyJ[\w-]{8}|\bcrd_|\w_[0-9A-Za-z]{40}|-----BEGIN/;
 /** The parts of the member's advice that concern a serial number. The rest names options of the CLI. */
-const serialAdvice = /(?:The CRL of CA .*? already lists this serial number|If this is a serial number .*? its CRL)\./g;
+const serialAdvice = /(?:The certificate .*? has this serial number|The CRL of CA .*? already lists this serial number|If this is a serial number .*? its CRL)\./g;
 const serialOwner = /(The certificate .*?) has this serial number\. To revoke it, run `[^`]*\b([0-9a-f]{12,64})\b/g;
 /** The output of `openssl x509 -text`. The member does not recognize it without its line breaks. */
 const certificateDump = /^Certificate:\s+Data:.*-----END CERTIFICATE-----$/s;
@@ -94,7 +94,7 @@ async function otherReadings(body, { message, near_matches: nearMatches = [] }) 
   const certificate = certificateIn(text);
   const readings = [];
   const offer = (label, request, isCertain) => readings.push({ label, body: { ...body, ...request }, isCertain });
-  for (const [, owner, id] of message.matchAll(serialOwner)) offer(`${owner}, which has this serial number`, { text: id, kind: 'certificate' });
+  for (const [, owner, id] of message.matchAll(serialOwner)) offer(owner, { text: id, kind: 'certificate' });
   for (const name of nearMatches) offer(`The similar name “${name}”`, { text: name });
   if (certificate) {
     offer('The certificate in this text', { text: certificate }, certificateDump.test(text) || !text.includes('-----BEGIN'));
@@ -109,7 +109,7 @@ async function otherReadings(body, { message, near_matches: nearMatches = [] }) 
 
 /** Nothing is preselected. Revoking a serial number or half a key as a subject would succeed, and stop nothing. */
 function chooseReading({ message }, readings, options) {
-  const preview = ({ text, kind, unseen } = {}) => cli('revoke', { kind, unseen, ...options, 'dry-run': true }, !text || couldBeSecret(text) ? 'TEXT' : text);
+  const preview = ({ text, kind, unseen } = {}) => cli('revoke', { kind, unseen, ...options, 'dry-run': true }, kind === 'certificate' || (text && !couldBeSecret(text)) ? text : 'TEXT');
   openDialog({
     title: 'No credential matches',
     description: ['Select what you meant. The next step shows what will be revoked.', ...(message.match(serialAdvice) ?? [])],

@@ -129,8 +129,15 @@ function opensKey(digits) {
   return keyOpening.test(bytes.map(byte => byte.toString(16).padStart(2, '0')).join(''));
 }
 
-/** @param {string} text */
-const hasHexadecimalKey = text => (text.match(hexadecimalRun) ?? []).some(run => keyOpening.test(run.replace(/[\s:]/g, '').toLowerCase()));
+/**
+ * A run may begin with unrelated words, such as a time or a fingerprint, so a key can begin at any of them.
+ *
+ * @param {string} text
+ */
+const hasHexadecimalKey = text => (text.match(hexadecimalRun) ?? []).some(run => {
+  const words = run.toLowerCase().split(/[\s:]+/);
+  return words.some((_, index) => keyOpening.test(words.slice(index, index + openingDigits).join('')));
+});
 
 /**
  * Cuts off a run of base64 at the line where a private key begins, in DER or in a PEM file.
