@@ -20,7 +20,9 @@ extension RevocationListFile {
         }
         let whole: RevocationList? = candidates.first { list in
             let coversAll: Bool = current.allSatisfy { list.contents.covers($0.contents) }
-            return coversAll && Self.isAsCurrent(list, as: newest) && !hasRevocations(omittedBy: list, at: now)
+            let isRecent: Bool = newest.thisUpdateAt - list.thisUpdateAt <= Self.publicationSeconds
+            guard coversAll, isRecent, !hasRevocations(omittedBy: list, at: now) else { return false }
+            return Self.staysAsCurrent(list, as: newest) || hasRevocations(omittedBy: newest, at: now)
         }
         return whole ?? candidates.first { $0.contents.overlaps(points: inUse?.contents.points ?? []) } ?? newest
     }
@@ -40,8 +42,8 @@ extension RevocationListFile {
         }
     }
 
-    private static func isAsCurrent(_ list: RevocationList, as newest: RevocationList) -> Bool {
-        let lagSeconds: Int64 = max(newest.thisUpdateAt - list.thisUpdateAt, newest.nextUpdateAt - list.nextUpdateAt)
+    private static func staysAsCurrent(_ list: RevocationList, as newest: RevocationList) -> Bool {
+        let lagSeconds: Int64 = newest.nextUpdateAt - list.nextUpdateAt
         let lacksDeltas: Bool = list.deltaPoints == nil && newest.deltaPoints != nil
         return lagSeconds <= publicationSeconds && !lacksDeltas
     }

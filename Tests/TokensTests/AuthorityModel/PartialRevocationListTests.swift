@@ -85,7 +85,9 @@ struct PartialRevocationListTests {
         #expect(try status().list?.contents.number == "1" && status().problems.isEmpty)
         try add(complete, list(4, partition: 1, [1]))
         #expect(try rejected() == [1, 2])
-        try add(list(5, partition: nil, [1, 3]), list(6, partition: 1, [1]))
+        try add(
+            list(5, partition: nil, [1, 3]),
+            signer.list(number: 6, validity: start...start + 2 * Self.day, onHold: [1], partition: 1))
         #expect(try rejected() == [1, 3] && status().problems.isEmpty)
     }
 
