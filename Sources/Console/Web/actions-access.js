@@ -20,8 +20,8 @@ const secretWarning = 'The text will be stored in the audit log. If it is part o
 
 /** The limit of OpenID Connect. A longer text is more likely a file, which may have a key in an unknown encoding. */
 const unseenSubjectLengthMax = 255;
-/** Part of a JWT, an API key or a PEM block. */
-const damagedCredential = /\beyJ[\w-]{8}|\bcrd_|\w_[0-9A-Za-z]{40}|-----BEGIN/;
+/** Part of a JWT, an API key or a PEM block. A prefix with hexadecimal digits is more likely a subject. */
+const damagedCredential = /\beyJ[\w-]{8}|\bcrd_|\w_(?![0-9a-f]+$)(?:[0-9A-Za-z]\s*){32}|-----BEGIN/;
 /** The parts of the member's advice that concern a serial number. The rest names options of the CLI. */
 const serialAdvice = /(?:The certificate .*? has this serial number|The CRL of CA .*? already lists this serial number|If this is a serial number .*? its CRL)\./g;
 const serialOwner = /(The certificate .*?) has this serial number\. To revoke it, run `[^`]*\b([0-9a-f]{12,64})\b/g;
