@@ -42,6 +42,12 @@ extension RevocationListFile {
         }
     }
 
+    /// Whether only a CRL that `chosen` does not overrule announces delta CRLs.
+    func hasDeltas(omittedBy chosen: RevocationList, at now: Int64) -> Bool {
+        guard chosen.deltaPoints == nil else { return false }
+        return currentLists(at: now).contains { $0.deltaPoints != nil && !chosen.contents.supersedes($0.contents) }
+    }
+
     private static func staysAsCurrent(_ list: RevocationList, as newest: RevocationList) -> Bool {
         let lagSeconds: Int64 = newest.nextUpdateAt - list.nextUpdateAt
         let lacksDeltas: Bool = list.deltaPoints == nil && newest.deltaPoints != nil

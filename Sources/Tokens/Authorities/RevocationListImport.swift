@@ -91,7 +91,9 @@ package struct RevocationListImport: Sendable {
         let hasOtherPartition: Bool = file.hasPartition(beside: complete, at: now)
         let isInUse: Bool = active?.contents.hasScope(of: contents) ?? false
         guard !hasOtherPartition || isInUse else { throw .severalPartitions }
-        omitsPartition = hasOtherPartition || file.hasRevocations(omittedBy: complete, at: now)
+        omitsPartition =
+            hasOtherPartition || file.hasRevocations(omittedBy: complete, at: now)
+            || file.hasDeltas(omittedBy: complete, at: now)
         contents.omitsPartition = omitsPartition && state.supports(.partialRevocationLists)
     }
 

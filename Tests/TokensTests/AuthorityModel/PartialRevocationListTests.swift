@@ -89,6 +89,10 @@ struct PartialRevocationListTests {
             list(5, partition: nil, [1, 3]),
             signer.list(number: 6, validity: start...start + 2 * Self.day, onHold: [1], partition: 1))
         #expect(try rejected() == [1, 3] && status().problems.isEmpty)
+        let withDeltas = try signer.list(
+            number: 8, validity: start...start + Self.day, partition: 1, deltaURLs: ["http://h/+.crl"])
+        try add(list(7, partition: nil, [3]), withDeltas)
+        #expect(try rejected() == [3] && status().listState == .partial)
     }
 
     @Test("an overdue or outdated complete CRL does not displace a newer partition")
