@@ -158,7 +158,7 @@ def unmatched_text(desk, cluster):
     page.press("Next")
     page.sees("Revoke nora?")
     page.press("Cancel")
-    paste("device_" + "0f" * 32, "Revoke instead")
+    paste(f"device_{'0F' * 16}@example.com", "Revoke instead")
     page.press("Cancel")
     paste("Nora", "The similar name “nora”")
     page.press("Cancel")

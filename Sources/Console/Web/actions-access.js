@@ -15,13 +15,14 @@ import { kindLabel, now, shortId } from './text.js';
 const keyAdvice = 'The text contains a private key, so it was not sent. Paste only the certificate or the token that you want to revoke. '
   + 'To revoke everything in a leak, including the certificate of that key, run credence revoke - < FILE.';
 
-const noMatchAdvice = 'No credential matches. If this is a token or a certificate, it may be incomplete. Copy it again, and paste it alone.';
+const noMatchAdvice = 'No credential matches. If this is a token or a certificate, it may be incomplete. Copy it again, and paste it alone. '
+  + 'If it is a subject that only looks like a secret, run credence revoke --kind owner --unseen SUBJECT.';
 const secretWarning = 'The text will be stored in the audit log. If it is part of a secret, cancel and paste the whole secret.';
 
 /** The limit of OpenID Connect. A longer text is more likely a file, which may have a key in an unknown encoding. */
 const unseenSubjectLengthMax = 255;
 /** Part of a JWT, an API key or a PEM block. A prefix with hexadecimal digits is more likely a subject. */
-const damagedCredential = /\beyJ[\w-]{8}|\bcrd_|\w_(?![0-9a-f]+$)(?:[0-9A-Za-z]\s*){32}|-----BEGIN/;
+const damagedCredential = /\beyJ[\w-]{8}|\bcrd_|\w_(?![0-9a-fA-F]{32})(?:[0-9A-Za-z]\s*){32}|-----BEGIN/;
 /** The parts of the member's advice that concern a serial number. The rest names options of the CLI. */
 const serialAdvice = /(?:The certificate .*? has this serial number|The CRL of CA .*? already lists this serial number|If this is a serial number .*? its CRL)\./g;
 const serialOwner = /(The certificate .*?) has this serial number\. To revoke it, run `[^`]*\b([0-9a-f]{12,64})\b/g;
