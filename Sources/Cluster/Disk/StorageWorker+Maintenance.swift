@@ -35,6 +35,8 @@ extension StorageWorker {
             let backlog: Int = self.changes.count
             if backlog >= Self.stateChangesMax { return beginSavingAtOnce() }
             if backlog >= Self.stateChangesMax / 2 { return queue([.saveState]) }
+            // A member that restarts with an empty state cannot recognize its restored cluster.
+            if storedThrough == .zero { return queue([.saveState]) }
         }
         guard !stateTimer.isScheduled else { return }
         let delay = lastSavedCount >= Self.busyChangesMin ? Self.busyStateDelay : Self.stateDelay
