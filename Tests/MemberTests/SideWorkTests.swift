@@ -84,6 +84,19 @@ struct SideWorkTests {
         }
     }
 
+    @Test("the member's own join is saved without waiting for the timer")
+    func ownJoin() async throws {
+        try await withWorker { worker, applier, _ in
+            worker.joinedAt = applier.point.position.index.next.next
+            let areStored = ["earlier", "join"].map { id in
+                applier.apply([RevokeToken(tokenID: id, expiresAt: nil, reason: nil)], telling: worker)
+                worker.side.finish()
+                return worker.storedThrough == applier.point.position.index
+            }
+            return areStored == [false, true]
+        }
+    }
+
     @Test("rows are stored only after their entries are in the log")
     func logComesFirst() async throws {
         try await withWorker { worker, applier, _ in

@@ -90,8 +90,15 @@ final class StorageThread: Sendable {
     }
 
     /// The state's file may lag, so this goes with whatever is asked next, or with `handOverRecords`.
-    func record(_ changes: PackedChanges, through point: AppliedPoint) {
-        loop.executeWhenAwake { [self] in worker.withLock { $0 }?.value.record(changes, through: point) }
+    ///
+    /// - Parameter hasOwnJoin: Such changes do not wait. A member that restarts without them cannot recognize its restored cluster.
+    func record(_ changes: PackedChanges, through point: AppliedPoint, hasOwnJoin: Bool) {
+        loop.executeWhenAwake { [self] in
+            guard let worker: StorageWorker = worker.withLock({ $0 })?.value else { return }
+            if hasOwnJoin { worker.joinedAt = point.position.index }
+            worker.record(changes, through: point)
+        }
+        if hasOwnJoin { handOverRecords() }
     }
 
     func handOverRecords() { loop.wakeForWaitingWork() }

@@ -35,8 +35,7 @@ extension StorageWorker {
             let backlog: Int = self.changes.count
             if backlog >= Self.stateChangesMax { return beginSavingAtOnce() }
             if backlog >= Self.stateChangesMax / 2 { return queue([.saveState]) }
-            // A member that restarts with an empty state cannot recognize its restored cluster.
-            if storedThrough == .zero { return queue([.saveState]) }
+            if point.position.index == joinedAt { return queue([.saveState]) }
         }
         guard !stateTimer.isScheduled else { return }
         let delay = lastSavedCount >= Self.busyChangesMin ? Self.busyStateDelay : Self.stateDelay

@@ -84,6 +84,8 @@ final class StorageWorker {
     var changes = PackedChanges()
     var lastSavedCount = 0
     var changesThrough: AppliedPoint?
+    /// The end of the changes that contain this member's own join. They are saved without delay.
+    var joinedAt: LogIndex?
     /// What the state's file holds, known also while that is lent.
     var storedThrough: LogIndex
     var syncedThrough: LogIndex

@@ -265,7 +265,10 @@ actor MemberDriver {
 
     private func publish(_ update: StateUpdate) {
         if case .entries(let changes, let collections) = update.source {
-            storage.record(PackedChanges(changes), through: AppliedPoint(update.applied))
+            let id: MemberID = shared.identity.id
+            let isJoining: Bool = collections.contains(.members) && !shared.view.state.hasOrHad(member: id)
+            let hasOwnJoin: Bool = isJoining && update.state.hasOrHad(member: id)
+            storage.record(PackedChanges(changes), through: AppliedPoint(update.applied), hasOwnJoin: hasOwnJoin)
             duties.noteChanges(to: collections)
         }
         applier.publish(update)
