@@ -16,7 +16,7 @@ const keyAdvice = 'The text contains a private key, so it was not sent. Paste on
   + 'To revoke everything in a leak, including the certificate of that key, run credence revoke - < FILE.';
 
 const noMatchAdvice = 'No credential matches. If this is a token or a certificate, it may be incomplete. Copy it again, and paste it alone. '
-  + 'If it is a subject that only looks like a secret, run credence revoke --kind owner --unseen SUBJECT.';
+  + 'If it is a subject that only looks like a secret, run credence revoke --kind owner --unseen SUBJECT, which stores it in the audit log.';
 const secretWarning = 'The text will be stored in the audit log. If it is part of a secret, cancel and paste the whole secret.';
 
 /** The limit of OpenID Connect. A longer text is more likely a file, which may have a key in an unknown encoding. */
