@@ -1,4 +1,4 @@
-import Raft
+package import Raft
 package import TrustStore
 
 /// Both databases of a member, opened together: each says what the other may have lost or not finished.
@@ -31,6 +31,12 @@ extension MemberStores {
         let archive = AuditArchive(path: archivePath, identity: identity)
         let trouble = isSpaceShort ? .diskFull(file: archivePath) : try trouble(opening: archive)
         return (MemberStores(log: log, state: state, archive: archive, archiveTrouble: trouble), loaded)
+    }
+
+    /// The hash of the audit log at an entry. Nil if neither the log nor the archive has that entry.
+    package func chain(at index: LogIndex) throws(StorageError) -> [UInt8]? {
+        if let point = try log.point(at: index) { return point.chain }
+        return try archive.point(at: index)?.chain
     }
 
     /// A file of another member or a newer version is a mistake that a start must not go over.

@@ -29,12 +29,14 @@ package enum AuditFiles {
         _ = try settle(directory)
     }
 
-    static func settle(_ directory: DataDirectory) throws(StartError) -> MemberFile {
+    /// - Parameter inspect: called while the databases are open.
+    static func settle(_ directory: DataDirectory, inspect: (MemberStores) -> Void = { _ in }) throws(StartError) -> MemberFile {
         guard let file = try directory.readMemberFile(), let clusterID = file.clusterID else { throw .noMember(path: directory.path) }
         do throws(StorageError) {
             let (stores, _) = try MemberStores.open(
                 logPath: directory.logPath, statePath: directory.statePath, archivePath: directory.archivePath,
                 identity: StoreIdentity(clusterID: clusterID, memberID: file.memberID))
+            inspect(stores)
             try stores.log.close()
             try stores.state.close()
             try stores.archive.close()
@@ -56,10 +58,11 @@ package enum AuditFiles {
     }
 
     /// - Parameter path: a data directory, or one file of it, or a snapshot.
-    package static func check(_ path: String, each: EntryHandler? = nil) throws(AuditFault) -> Report {
+    /// - Parameter firstNeeded: the archive's entries before this index may be left out.
+    package static func check(_ path: String, from firstNeeded: UInt64 = 0, each: EntryHandler? = nil) throws(AuditFault) -> Report {
         let found = names.map { "\(path)/\($0)" }.filter { PrivateFile.exists($0) }
         do throws(AuditFileError) {
-            return Report(try AuditFileCheck.check(found.isEmpty ? [path] : found) { each?($0.index.rawValue, $0.term.rawValue, $0.kind.rawValue, $0.payload, $1, $2) })
+            return Report(try AuditFileCheck.check(found.isEmpty ? [path] : found, from: LogIndex(firstNeeded)) { each?($0.index.rawValue, $0.term.rawValue, $0.kind.rawValue, $0.payload, $1, $2) })
         } catch {
             switch error {
             case .fault(let file, let fault): throw .entry(index: fault.index, what: "\(fault.what) (\(file))")

@@ -1,8 +1,10 @@
 import Crypto
 import EventLoop
 import Notation
+import Raft
+import Storage
 
-/// An audit export of a stopped member's whole log.
+/// An audit export of a stopped member's log.
 ///
 /// Its name has the member, the first and last index, and the start of the chain hash. A file with the same name therefore
 /// has the same content.
@@ -11,27 +13,50 @@ package struct LogExport: Sendable {
     private static let hashBytesInName: Int = 6
 
     package let name: String
+    package let firstIndex: UInt64
     package let lastIndex: UInt64
     /// Zero if the log has only routine entries.
     let lastChangeIndex: UInt64
     private let dataDirectory: String
 
     /// Exports the log into a directory. Returns nil if the log has no entries.
-    package static func write(from dataDirectory: String, into target: String) throws(StartError) -> LogExport? {
+    ///
+    /// - Parameter start: Returns the index of the first entry to export. Its argument tells whether the log contains the
+    ///   last entry of a backup.
+    package static func write(
+        from dataDirectory: String, into target: String, start: (_ isContinued: (Backup) -> Bool) -> UInt64
+    ) throws(StartError) -> LogExport? {
         let directory = try DataDirectory(existing: dataDirectory)
         defer { directory.release() }
-        let export: LogExport? = try LogExport(of: directory)
+        var firstIndex: UInt64 = 0
+        let file: MemberFile = try AuditFiles.settle(directory) { stores in
+            firstIndex = start { (try? stores.chain(at: LogIndex($0.index))) == $0.chain }
+        }
+        let export: LogExport? = try LogExport(of: directory, file, from: firstIndex)
         try export?.write(into: target)
         return export
     }
 
-    /// Verifies the log, and writes nothing yet. Nil if the log has no entries.
-    init?(of directory: DataDirectory) throws(StartError) {
-        let file: MemberFile = try AuditFiles.settle(directory)
+    /// The last entry of an export that has its original name. The hash is shortened.
+    package static func lastEntry(ofFileNamed name: String) -> (index: UInt64, chainPrefix: [UInt8])? {
+        guard let stem = name.firstRange(of: suffix).map({ name[..<$0.lowerBound] }) else { return nil }
+        let parts: [Substring] = stem.split(separator: "-", omittingEmptySubsequences: false).suffix(3)
+        guard parts.count == 3, UInt64(parts[0]) != nil, let index = UInt64(parts[1]),
+            let prefix = Hex.decode(String(parts[2])), prefix.count == hashBytesInName
+        else { return nil }
+        return (index, prefix)
+    }
+
+    /// Verifies the log from an entry on, and writes nothing yet. Nil if the log has no such entries.
+    init?(of directory: DataDirectory, from firstIndex: UInt64 = 0) throws(StartError) {
+        try self.init(of: directory, try AuditFiles.settle(directory), from: firstIndex)
+    }
+
+    private init?(of directory: DataDirectory, _ file: MemberFile, from first: UInt64) throws(StartError) {
         var indexes: ClosedRange<UInt64>?
         var lastChain: [UInt8] = []
         var lastChange: UInt64 = 0
-        try Self.read(directory.path) { index, _, kind, bytes, _, chain in
+        try Self.read(directory.path, from: first) { index, _, kind, bytes, _, chain in
             indexes = min(indexes?.lowerBound ?? index, index)...index
             lastChain = chain
             if EntrySignificance(index: index, kind: UInt64(kind), payload: bytes).isChange { lastChange = index }
@@ -39,6 +64,7 @@ package struct LogExport: Sendable {
         guard let indexes else { return nil }
         let hash: String = Hex.encode(Array(lastChain.prefix(Self.hashBytesInName)))
         name = "\(file.name)-\(indexes.lowerBound)-\(indexes.upperBound)-\(hash)\(Self.suffix)"
+        firstIndex = indexes.lowerBound
         lastIndex = indexes.upperBound
         lastChangeIndex = lastChange
         dataDirectory = directory.path
@@ -50,7 +76,7 @@ package struct LogExport: Sendable {
         let output = Output(path: path + ".part")
         try? PrivateFile.discard(output.path)
         defer { try? PrivateFile.discard(output.path) }
-        try Self.read(dataDirectory, each: output.add)
+        try Self.read(dataDirectory, from: firstIndex, each: output.add)
         do throws(FileError) {
             try output.finish()
             try PrivateFile.publish(output.path, as: path, replacing: true)
@@ -59,9 +85,13 @@ package struct LogExport: Sendable {
         }
     }
 
-    private static func read(_ directory: String, each: @escaping AuditFiles.EntryHandler) throws(StartError) {
+    private static func read(_ directory: String, from first: UInt64, each: @escaping AuditFiles.EntryHandler)
+        throws(StartError)
+    {
         do throws(AuditFault) {
-            _ = try AuditFiles.check(directory, each: each)
+            _ = try AuditFiles.check(directory, from: first) { index, term, kind, bytes, previousChain, chain in
+                if index >= first { each(index, term, kind, bytes, previousChain, chain) }
+            }
         } catch {
             switch error {
             case .entry(let index, let what): throw .fileUnreadable(path: directory, reason: "entry \(index): \(what)")

@@ -99,12 +99,14 @@ extension MemberStart {
     private func exportChanges(after index: LogIndex) throws(StartError) -> LogExport? {
         let export: LogExport?
         do throws(StartError) {
-            export = try LogExport(of: directory)
+            // The whole log is read only if it must be kept.
+            let later: LogExport? = try LogExport(of: directory, from: index.next.rawValue)
+            export = later?.lastChangeIndex ?? 0 > index.rawValue ? try LogExport(of: directory) : nil
         } catch {
             logger.warning("cannot export the previous log, which is damaged", metadata: ["reason": "\(error)"])
             return nil
         }
-        guard let export, export.lastChangeIndex > index.rawValue else { return nil }
+        guard let export else { return nil }
         try export.write(into: directory.path)
         logger.warning(
             "kept an export of changes that the cluster lacks",

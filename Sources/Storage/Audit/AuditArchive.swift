@@ -252,7 +252,7 @@ package final class AuditArchive {
 
     // MARK: -
 
-    private func point(at index: LogIndex) throws(StorageError) -> LogTail? {
+    func point(at index: LogIndex) throws(StorageError) -> LogTail? {
         let path = path
         return try inArchive { () throws(StorageError) in try opened().read { try ArchiveSchema.point($0, at: index, file: path) } }
     }

@@ -7,12 +7,16 @@ package struct AuditFileCheck {
     private var walk: ChainWalk?
     private var each: (_ entry: Entry, _ previousChain: [UInt8], _ chain: [UInt8]) -> Void = { _, _, _ in }
 
+    /// The archive's entries before this index need not be read.
+    private var firstNeeded = LogIndex.zero
+
     /// - Parameter paths: in any order; each says itself what it is.
     package static func check(
-        _ paths: [String], each: @escaping (_ entry: Entry, _ previousChain: [UInt8], _ chain: [UInt8]) -> Void = { _, _, _ in }
+        _ paths: [String], from firstNeeded: LogIndex = .zero, each: @escaping (_ entry: Entry, _ previousChain: [UInt8], _ chain: [UInt8]) -> Void = { _, _, _ in }
     ) throws(AuditFileError) -> AuditFileReport {
         var check = AuditFileCheck()
         check.each = each
+        check.firstNeeded = firstNeeded
         var byKind: [Kind: String] = [:]
         for path in paths { byKind[try kind(of: path)] = path }
         if let path = byKind[.state] { try check.readState(path) }
@@ -73,7 +77,12 @@ package struct AuditFileCheck {
     private mutating func archive(_ db: Database, file: String) throws {
         let usedIDs: UsedIDTable = try .loadAll(db)
         var starts = try ArchiveSchema.starts(db, file: file)[...]
-        let rows = try db.cursor("SELECT \(AuditRows.archiveColumns) FROM entries ORDER BY idx")
+        var condition = ""
+        if let skipped = try lastSkipped(in: db, file: file) {
+            starts = [skipped] + starts.filter { $0.position.index > skipped.position.index }
+            condition = "WHERE idx > \(skipped.position.index.rawValue)"
+        }
+        let rows = try db.cursor("SELECT \(AuditRows.archiveColumns) FROM entries \(condition) ORDER BY idx")
         while let stored = try rows.next() {
             let row: Row = try usedIDs.unpacking(stored, file: file)
             let index = row.counter(0) ?? 0
@@ -89,6 +98,12 @@ package struct AuditFileCheck {
         }
         for start in starts { try begin(at: ChainWalk(start)) }
         report.setAsideCount = try db.firstRow("SELECT count(*) FROM set_aside")?.counter(0) ?? 0
+    }
+
+    /// The point after which the archive is read. Nil if it is read from its start.
+    private func lastSkipped(in db: Database, file: String) throws -> LogTail? {
+        guard firstNeeded > LogIndex(1), let tail = try ArchiveSchema.tail(db, file: file) else { return nil }
+        return try ArchiveSchema.point(db, at: min(firstNeeded.previous, tail.position.index), file: file)
     }
 
     // MARK: - log.db

@@ -13,12 +13,15 @@ extension AuditCommand {
                 backup. The command needs no quorum, and also works on a verifier.
 
                 With a backup directory, it exports the changes after the newest backup there. It replaces a file \
-                only with one that contains the same entries.
+                only with one that contains the same entries. If a stopped member's log continues no backup in the \
+                directory, its whole log is exported.
                 """)
 
         @Argument(help: "Output file, which must not exist yet, or a backup directory.", completion: .file()) var file:
             String
-        @Option(help: "Backup file. Export only the entries that a restore of this backup needs.", completion: .file())
+        @Option(
+            help: "Backup file, or - for standard input. Export only the entries that a restore of this backup needs.",
+            completion: .file())
         var sinceBackup: String?
         @Option(
             help: "Data directory of a stopped member to export from. Its last entries may not have been committed.",
@@ -39,10 +42,7 @@ extension AuditCommand {
         func perform() async throws(CommandFailure) {
             if BackupDirectory.isNamed(by: file) { return try await exportIntoDirectory() }
             guard prefix == nil else { throw .usage("--prefix requires a directory") }
-            let backup: Backup?
-            do throws(BackupFault) { backup = try sinceBackup.map(Backup.describe) } catch {
-                throw .refused(error.description)
-            }
+            let backup: Backup? = try givenBackup()
             if let dataDirectory {
                 return try await Self.write(file, since: backup, from: .dataDirectory(dataDirectory))
             }
@@ -65,17 +65,26 @@ extension AuditCommand {
             }
         }
 
+        private func givenBackup() throws(CommandFailure) -> Backup? {
+            guard let sinceBackup else { return nil }
+            var backup: Backup?
+            try BackupSpool.reading(sinceBackup) { (path) throws(CommandFailure) in
+                do throws(BackupFault) { backup = try Backup.describe(path) } catch {
+                    throw .refused(error.description)
+                }
+            }
+            return backup
+        }
+
         private func exportIntoDirectory() async throws(CommandFailure) {
-            guard sinceBackup == nil else { throw .usage("--since-backup cannot be combined with a directory") }
+            guard sinceBackup == nil || dataDirectory != nil else {
+                throw .usage("--since-backup can be combined with a directory only together with --from-directory")
+            }
             if let dataDirectory { try Offline.checkOwner(of: dataDirectory, "audit export") }
             let directory = try BackupDirectory(file, prefix: prefix)
             defer { withExtendedLifetime(directory) {} }
             guard let dataDirectory else { return try await directory.export(from: connection.remote()) }
-            let export: LogExport? = try Offline.run { () throws(StartError) in
-                try LogExport.write(from: dataDirectory, into: directory.path)
-            }
-            guard let export else { throw .refused("this member's audit log has no entries; use another member") }
-            Terminal.error("exported the entries up to index \(export.lastIndex) to \(directory.path)/\(export.name)")
+            try directory.export(fromDirectory: dataDirectory, since: givenBackup())
         }
 
         private static func read(_ directory: String, into output: Output) throws(CommandFailure) {
@@ -86,7 +95,8 @@ extension AuditCommand {
             // The callback cannot throw, so it keeps its first failure and skips the remaining entries.
             var failure: CommandFailure?
             do throws(AuditFault) {
-                _ = try AuditFiles.check(directory) { index, term, kind, bytes, previousChain, chain in
+                _ = try AuditFiles.check(directory, from: UInt64(output.firstIndex)) {
+                    index, term, kind, bytes, previousChain, chain in
                     guard failure == nil else { return }
                     let text = AuditItemText(
                         index: Int64(clamping: index), term: Int64(clamping: term), kind: Int64(kind), bytes: bytes,

@@ -44,13 +44,15 @@ struct BackupDirectory {
 
     /// The paths of the job's backups and exports, including unfinished ones.
     func ownPaths() throws(CommandFailure) -> [String] {
-        let names: [String]
-        do throws(FileError) { names = try SharedDirectory.fileNames(in: path) } catch {
-            throw .cannot("list \(path)", because: error)
-        }
-        return names.filter { name in
+        try fileNames().filter { name in
             name.hasPrefix(prefix + "-") && (name.contains(Self.backupSuffix) || name.contains(LogExport.suffix))
         }.map { "\(path)/\($0)" }
+    }
+
+    private func fileNames() throws(CommandFailure) -> [String] {
+        do throws(FileError) { return try SharedDirectory.fileNames(in: path) } catch {
+            throw .cannot("list \(path)", because: error)
+        }
     }
 
     /// - Parameter time: Unix seconds.
@@ -90,21 +92,50 @@ struct BackupDirectory {
         try await Self.checkIsNotSuperseded(remote)
     }
 
+    /// Exports a stopped member's entries after the newest backup that its log continues, or else its whole log.
+    ///
+    /// - Parameter given: A backup to use in place of those in the directory.
+    func export(fromDirectory dataDirectory: String, since given: Backup?) throws(CommandFailure) {
+        let listed: [ListedBackup] = Self.backupsNewestFirst(
+            among: try fileNames().filter { !Self.isUnfinished($0) }.map { "\(path)/\($0)" })
+        let export: LogExport? = try Offline.run { () throws(StartError) in
+            try LogExport.write(from: dataDirectory, into: path) { isContinued in
+                if let given, isContinued(given) { return given.index }
+                let newest = listed.first { isContinued($0.backup) && (try? Backup.check($0.path)) != nil }
+                if let newest { return newest.backup.index }
+                Terminal.error(
+                    "exporting the whole log, which can take long, because it continues no backup in \(Table.printable(path))"
+                )
+                return 0
+            }
+        }
+        guard let export else { throw .refused("this member's audit log has no entries; use another member") }
+        Terminal.error(
+            "exported the entries from index \(export.firstIndex) up to index \(export.lastIndex) to \(path)/\(export.name)"
+        )
+    }
+
     private func newestContinuedBackups(_ remote: Remote, countMax: Int) async throws(CommandFailure) -> [ListedBackup]
     {
-        let backups: [ListedBackup] = try ownPaths().filter { $0.hasSuffix(Self.backupSuffix) }.compactMap { path in
-            (try? Backup.describe(path)).map { ListedBackup(path: path, backup: $0) }
-        }
+        let backups: [ListedBackup] = Self.backupsNewestFirst(
+            among: try ownPaths().filter { $0.hasSuffix(Self.backupSuffix) })
         let pages = AuditPages(remote: remote)
         let head: AuditPages.Head = try await pages.head()
         var continued: [ListedBackup] = []
-        for listed in backups.sorted(by: { ($0.backup.index, $0.path) > ($1.backup.index, $1.path) }) {
+        for listed in backups {
             let index = Int64(clamping: listed.backup.index)
             let lacksLaterEntries: Bool = index < head.missing.last ?? 0
             if continued.count == countMax || lacksLaterEntries { break }
             if try await pages.chain(at: index, head) == listed.backup.chain { continued.append(listed) }
         }
         return continued
+    }
+
+    private static func backupsNewestFirst(among paths: [String]) -> [ListedBackup] {
+        let backups: [ListedBackup] = paths.compactMap { path in
+            (try? Backup.describe(path)).map { ListedBackup(path: path, backup: $0) }
+        }
+        return backups.sorted { ($0.backup.index, $0.path) > ($1.backup.index, $1.path) }
     }
 
     private func isExported(after backup: ListedBackup, through point: LogPoint) -> Bool {
