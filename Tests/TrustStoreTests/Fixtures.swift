@@ -269,7 +269,7 @@ enum Fixtures {
         signInChange,
     ] + renewals + ClientAudiencesTests.changes + RenewalSerialTests.changes + APIKeyCommandTests.changes + RestoredStateTests.changes + APIKeyCommandTests.edits + AdmissionTests.changes + RevocationListDifferenceTests.changes + ClientTokenFormatTests.changes
         + APIKeyCommandTests.conditions + ReversibleRevocationTests.changes + KeyReclamationTests.changes + SharedRevocationListTests.changes
-        + RevocationListDifferenceTests.amendingChanges + RevocationListDifferenceTests.partialChanges
+        + RevocationListDifferenceTests.amendingChanges + RevocationListDifferenceTests.partialChanges + RestoredStateTests.reviews
 
     /// Each of these is granted, if they are applied in order and 20 seconds apart.
     static var renewals: [any Change] {

@@ -17,8 +17,10 @@ struct RestoredStateTests {
         RemovePreviousVerifier(named: "v1"), MarkTestCopy(id: "copy"),
     ]
 
+    static let reviews: [any Change] = [ReviewHistory("original", through: LogIndex(9))]
+
     /// A log, with the state and the hash after each entry.
-    private struct History {
+    struct History {
         var logs = [Log()]
         var chains = [AppliedPoint.start.chain]
         var entries: [Entry] = []
@@ -36,7 +38,7 @@ struct RestoredStateTests {
                     + APIKeyCommandTests.changes + APIKeyCommandTests.edits + AdmissionTests.changes + [
                         Fixtures.rotation(signing: ["k0"])
                     ]
-                changes += PreviousVerifierTests.rareChanges + random[1..<10]
+                changes += PreviousVerifierTests.rareChanges + RestoredStateTests.reviews + random[1..<10]
                 changes += RevocationListDifferenceTests.refreshes(afterEntry: changes.count)
             }
             self.init(changes)

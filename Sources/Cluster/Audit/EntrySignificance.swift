@@ -38,7 +38,7 @@ package enum EntrySignificance: Equatable, Sendable {
         // Every rebuild deletes these tokens.
         case let token as AddJoinToken where !token.admission.isEphemeral: return .routine
         case is NewSigningKey: return .change
-        case is RecordBackup, is SettlePreviousMembers: return .routine
+        case is RecordBackup, is SettlePreviousMembers, is ReviewHistory: return .routine
         default: return routineMethods.contains(command.actor.method) ? .routine : .change
         }
     }

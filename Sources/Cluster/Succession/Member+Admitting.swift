@@ -32,6 +32,9 @@ extension Member {
         {
             discardThrough = min(discardThrough, unreviewed.lastKeptIndex)
         }
+        if let history = request.history {
+            discardThrough = max(discardThrough, history.lastIndex(reviewedBy: view.state))
+        }
 
         var offer: FollowOffer
         do throws(AuditError) {

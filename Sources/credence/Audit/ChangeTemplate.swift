@@ -33,6 +33,7 @@ enum ChangeTemplate {
         "settle_previous_members": "updated the status of members from before a restore",
         "remove_previous_verifier": "removed the verifier {name} from before a restore",
         "mark_test_copy": "marked the cluster as a test copy",
+        "review_history": "reviewed the entries of another history up to {through}",
         "record_backup": "downloaded a backup",
         "record_key_export": "exported the hashes of API keys",
         "leader_began": "A new leader was elected",
