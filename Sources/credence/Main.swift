@@ -18,7 +18,7 @@ enum Main {
     }
 
     /// Swift finds them beside the environment, and so finds none once a preloaded library has set a variable, as libfaketime does.
-    private static var arguments: [String] {
+    static var arguments: [String] {
         guard CommandLine.arguments.isEmpty, let bytes = try? FileArgument.read("/proc/self/cmdline") else { return CommandLine.arguments }
         return bytes.split(separator: 0, omittingEmptySubsequences: false).dropLast().map { String(decoding: $0, as: UTF8.self) }
     }

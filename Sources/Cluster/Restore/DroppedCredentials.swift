@@ -12,8 +12,9 @@ package struct DroppedCredentials: Sendable, Equatable {
     /// Includes the clients whose secret was rotated.
     package private(set) var clientCount: Int = 0
 
+    init() {}
+
     init(in later: TrustState, notIn earlier: TrustState, at now: Int64) {
-        guard later.lastCommandIndex != earlier.lastCommandIndex else { return }
         let view = TokenView(state: later, keys: KeyRing.of(later, unseal: { _ in nil }, unsealImported: { _ in nil }))
         for record in later.namedTokens.values {
             let isKept: Bool = earlier.namedTokens[record.id].map { $0.apiKey?.hash == record.apiKey?.hash } ?? false

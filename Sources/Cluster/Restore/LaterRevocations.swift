@@ -39,9 +39,9 @@ struct LaterRevocations {
         changes += certificateRemovals(now: now)
         changes += roleAndImportedKeyRemovals()
         changes += signingKeyRetirements(now: now)
-        changes += laterBroadRevocations.map(\.alone).flatMap(Self.revocations)
+        changes += laterBroadRevocations.map(\.alone).flatMap(\.repeatingChanges)
         changes += renewedAuthorityRevocations
-        if !backup.supports(.reversibleRevocations) { changes = changes.map(Self.withoutUndo) }
+        changes = changes.map(backup.storable)
         for record in latest.suspensions(after: nil) where backup.suspension(of: record.subject) != record {
             changes.append(SuspendSubject(record.subject, reason: record.hold.reason))
         }
@@ -167,81 +167,17 @@ struct LaterRevocations {
     private func signingKeyRetirements(now: Int64) -> [any Change] {
         var retirements: [any Change] = []
         for key in backup.signingKeys.values.sorted(by: { $0.kid < $1.kid }) where key.state != .retired {
-            guard let end = retirementTime(of: key, now: now) else { continue }
+            guard let end = latest.retirementTime(of: key, now: now) else { continue }
             retirements.append(RetireSigningKey(kid: key.kid, retiringSeconds: max(0, end - now)))
         }
         return retirements
     }
 
-    /// Returns nil if the key is still in use, or if the backup already has its retirement.
-    private func retirementTime(of key: SigningKeyRecord, now: Int64) -> Int64? {
-        // A key that was deleted after the backup is retired immediately.
-        guard let later = latest.signingKeys[key.kid] else { return now }
-        let isUnchanged = later.state == key.state && later.retireAfter == key.retireAfter
-        if isUnchanged { return nil }
-        switch later.state {
-        case .active, .pending: return nil
-        case .retiring: return later.retireAfter ?? now
-        case .retired: return now
-        }
-    }
-
-    /// The broad revocations that were created after the backup and have not been undone, in log order.
     private var laterBroadRevocations: [BroadRevocationRecord] {
-        let records: [BroadRevocationRecord] = latest.broadRevocations.values.filter { record in
+        latest.broadRevocations(after: backup.lastCommandIndex).filter { record in
             // `certificateRemovals` decides about the certificates that the backup has.
-            if case .formerCertificate(let fingerprint, _) = record.target, backup.certificates[fingerprint] != nil {
-                return false
-            }
-            return record.index > backup.lastCommandIndex
+            guard case .formerCertificate(let fingerprint, _) = record.target else { return true }
+            return backup.certificates[fingerprint] == nil
         }
-        return records.sorted { ($0.index, $0.target.name) < ($1.index, $1.target.name) }
-    }
-
-    /// Returns the changes that create this record again.
-    private static func revocations(_ record: BroadRevocationRecord) -> [any Change] {
-        let target: Revoke.Target
-        switch record.target {
-        case .subject(let subject, let before): target = .subject(subject, before: before)
-        case .certificate(let fingerprint), .formerCertificate(let fingerprint, _):
-            target = .certificate(fingerprint: fingerprint)
-        case .key(let kid): target = .key(kid: kid)
-        case .everything(let before): target = .everything(before: before)
-        case .issuer(let name, let before): target = .issuer(name, before: before)
-        case .session(let id, let issuer, _): target = .session(id, issuer: issuer)
-        // Only the removal of a CA creates it.
-        case .formerAuthority: return []
-        }
-        var revocation = Revoke(target, reason: record.reason)
-        revocation.group = record.group
-        revocation.isReversible = record.isReversible
-        guard let keysBefore = record.apiKeysBefore else { return absorbedRevocations(of: record) + [revocation] }
-        revocation.keepsAPIKeys = true
-        // A reversible revocation that keeps API keys keeps all of them.
-        guard !record.isReversible else { return [revocation] }
-        // API keys have an earlier cutoff than other tokens, so each cutoff needs its own revocation.
-        return [Revoke(.everything(before: keysBefore), reason: record.reason), revocation]
-    }
-
-    private static func absorbedRevocations(of record: BroadRevocationRecord) -> [any Change] {
-        guard let cutoff: Int64 = record.absorbedCutoff else { return [] }
-        let reason: String = "replaces earlier revocations"
-        switch record.target {
-        case .subject(let subject, _): return [Revoke(.subject(subject, before: cutoff), reason: reason)]
-        case .certificate(let fingerprint): return [Revoke(.certificate(fingerprint: fingerprint), reason: reason)]
-        case .key, .everything, .issuer, .session, .formerCertificate, .formerAuthority: return []
-        }
-    }
-
-    /// The change as a backup from before reversible revocations can store it.
-    private static func withoutUndo(_ change: any Change) -> any Change {
-        if var revocation = change as? Revoke {
-            revocation.group = nil
-            revocation.isReversible = false
-            return revocation
-        }
-        guard var descendants = change as? RevokeDescendants else { return change }
-        descendants.group = nil
-        return descendants
     }
 }

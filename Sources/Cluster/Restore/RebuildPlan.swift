@@ -15,8 +15,10 @@ package struct RebuildPlan: Sendable {
     /// The replayed changes that add an administrator or a source of trust. The operator must check that they are
     /// genuine.
     package let grants: [LoggedChange]
-    /// The changes after `--until` that took access away. They are not replayed, so that access returns.
-    package let undone: [LoggedChange]
+    /// The first change that a user made after `--until`.
+    package let firstLaterChange: LoggedChange?
+    /// The changes after `--until` that took access away.
+    package let laterRestrictions: [LoggedChange]
     /// The credentials that work at the last entry, and that the rebuild invalidates.
     package let loss: CredentialLoss
     /// The credentials that were created after `--until`, and that the restored cluster therefore lacks.
@@ -32,6 +34,8 @@ package struct RebuildPlan: Sendable {
     /// The outcome of repeating the revocations and removals from after the backup. Nil unless this is a restore with
     /// `--audit-export`.
     package var repeated: RepeatedRevocations?
+    /// What becomes of the revocations that are not replayed. Nil for a recovery.
+    package var review: RevocationReview?
 
     init(_ history: ReplayedHistory, _ rebuilding: Rebuilding) {
         let before: TrustState = history.kept.state
@@ -39,7 +43,8 @@ package struct RebuildPlan: Sendable {
         changedAt = before.appliedAtMilliseconds / 1_000
         replayedCount = history.keptEntries.count
         grants = history.grants
-        undone = history.undone
+        firstLaterChange = history.firstLaterChange
+        laterRestrictions = history.undone
         // The loss is computed from stored records, so no signature is checked and no secret is needed. It uses the
         // ring only for the parsed client certificates and client CAs. A rebuild adds neither, so the ring of the
         // earlier state serves both states.
@@ -47,7 +52,11 @@ package struct RebuildPlan: Sendable {
         loss = CredentialLoss(
             from: TokenView(state: before, keys: keys), to: TokenView(state: rebuilding.state, keys: keys),
             at: WallClock.nowSeconds())
-        dropped = DroppedCredentials(in: history.latest, notIn: before, at: WallClock.nowSeconds())
+        // The rebuild may have repeated a rotation, whose new secret then works.
+        dropped =
+            history.laterEntries.isEmpty
+            ? DroppedCredentials()
+            : DroppedCredentials(in: history.latest, notIn: rebuilding.state, at: WallClock.nowSeconds())
         isTestCopy = rebuilding.state.cluster?.testCopyID != nil
         unconfirmedMembers = rebuilding.state.previousMembers.filter(\.mayBeRunning).map(\.name)
         untrackedVerifiers = rebuilding.untrackedVerifiers

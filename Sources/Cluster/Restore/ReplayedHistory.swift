@@ -19,6 +19,10 @@ struct ReplayedHistory {
     private(set) var latest: TrustState
     /// The kept changes that add an administrator or a source of trust.
     private(set) var grants: [LoggedChange] = []
+    /// The entries beyond the limit.
+    private(set) var laterEntries: ArraySlice<Entry> = []
+    /// The first change that a user made beyond the limit.
+    private(set) var firstLaterChange: LoggedChange?
     /// The changes beyond the limit that took access away.
     private(set) var undone: [LoggedChange] = []
 
@@ -28,7 +32,8 @@ struct ReplayedHistory {
         latest = start.state
         keptEntries = Array(entries.prefix(try Self.count(of: entries, after: start, until: limit)))
         try applyKeptEntries(firstDataKeyID: start.state.cluster?.dataKeyID)
-        try inspectUndoneEntries(entries.dropFirst(keptEntries.count))
+        laterEntries = entries.dropFirst(keptEntries.count)
+        try inspectLaterEntries()
     }
 
     /// Advances `kept` to the limit, and sets `grants` and `decryptable`.
@@ -44,16 +49,20 @@ struct ReplayedHistory {
         }
     }
 
-    /// Applies the entries beyond the limit to a copy of `kept`, and sets `undone` and `latest`.
-    private mutating func inspectUndoneEntries(_ entries: ArraySlice<Entry>) throws(StartError) {
+    /// Applies the entries beyond the limit to a copy of `kept`, and sets `firstLaterChange`, `undone` and `latest`.
+    private mutating func inspectLaterEntries() throws(StartError) {
         var replay: Replay = kept
-        for entry in entries {
+        for entry in laterEntries {
             let before: TrustState = replay.state.forReaders
             for applied in try replay.apply([entry]).commands {
-                guard case .done = applied.outcome,
-                    applied.command.removesAccess(from: before, to: replay.state)
-                else { continue }
-                undone.append(LoggedChange(applied.command, at: entry.index))
+                guard case .done = applied.outcome else { continue }
+                let command: Command = applied.command
+                if firstLaterChange == nil, EntrySignificance.of(command, at: entry.index.rawValue).isChange {
+                    firstLaterChange = LoggedChange(command, at: entry.index)
+                }
+                if command.removesAccess(from: before, to: replay.state) {
+                    undone.append(LoggedChange(command, at: entry.index))
+                }
             }
         }
         latest = replay.state

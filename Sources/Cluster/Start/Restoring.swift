@@ -30,6 +30,7 @@ package struct Restoring: Sendable {
     package var until: ReplayLimit?
     /// If true, only the revocations and removals among `laterEntries` are applied.
     package var onlyRemovesAccess: Bool = false
+    package var review = RevocationReview.Request()
 
     package init(
         path: String, dataDirectory: String, name: String, advertise: [String], encryptsKeystore: Bool, passphrase: SecretBytes?,
@@ -108,7 +109,8 @@ package struct Restoring: Sendable {
         let certificate = try Founding.makeMemberCertificate(
             key.publicKey, clusterID: cluster.id, member: id, authority: secrets.authority, secrets.authorityKey, now: WallClock.nowSeconds())
         let (rebuilding, plan) = try rebuild(
-            around: NewMember(id: id, name: name, addresses: advertise, publicKey: key.publicKey.spki, certificate: certificate.der), history, secrets)
+            around: NewMember(id: id, name: name, addresses: advertise, publicKey: key.publicKey.spki, certificate: certificate.der), history, secrets,
+            scratch: directory.statePath + ".next")
         guard confirm(plan) else { throw StartError.declined }
 
         let entries = history.keptEntries + rebuilding.entries
@@ -128,7 +130,7 @@ package struct Restoring: Sendable {
         return plan
     }
 
-    private func rebuild(around member: NewMember, _ history: ReplayedHistory, _ secrets: RestoredSecrets) throws -> (Rebuilding, RebuildPlan) {
+    private func rebuild(around member: NewMember, _ history: ReplayedHistory, _ secrets: RestoredSecrets, scratch: String) throws -> (Rebuilding, RebuildPlan) {
         var rebuilding = try Rebuilding(
             after: history.kept, hardState: HardState(), RebuildCluster(origin: .backup, member: member, revokeBefore: keepsAPIKeys ? nil : revokeBefore))
         let replaced = try secrets.install(in: &rebuilding)
@@ -137,6 +139,7 @@ package struct Restoring: Sendable {
             repeated = try RepeatedRevocations(laterEntries, after: history.kept.state, in: &rebuilding, custody: secrets.custody)
         }
         if let revokeBefore, keepsAPIKeys { try rebuilding.revokeJWTs(issuedUntil: revokeBefore) }
+        let review = try RevocationReview(review, after: history, hasLimit: until != nil, in: &rebuilding, custody: secrets.custody, scratch: scratch)
 
         let previous = history.kept.state.members.values.sorted { $0.id < $1.id }
         if isTestCopy { try rebuilding.markAsTestCopy() }
@@ -145,6 +148,7 @@ package struct Restoring: Sendable {
         }
         var plan = RebuildPlan(history, rebuilding)
         (plan.replacedSecrets, plan.repeated) = (replaced, repeated)
+        plan.review = review
         return (rebuilding, plan)
     }
 

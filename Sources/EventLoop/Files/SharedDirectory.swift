@@ -20,6 +20,15 @@ package enum SharedDirectory {
 
     /// The sorted names of the regular files in a directory.
     package static func fileNames(in path: String) throws(FileError) -> [String] {
+        try names(in: path, where: \.isRegularFile)
+    }
+
+    /// The sorted names of the subdirectories, including symbolic links to directories.
+    package static func directoryNames(in path: String) throws(FileError) -> [String] {
+        try names(in: path, where: \.isDirectory).filter { $0 != "." && $0 != ".." }
+    }
+
+    private static func names(in path: String, where isListed: (FileFacts) -> Bool) throws(FileError) -> [String] {
         guard let handle = unsafe opendir(path) else { throw .from(errno: errno, operation: "list", path: path) }
         defer { unsafe closedir(handle) }
         var names: [String] = []
@@ -27,7 +36,7 @@ package enum SharedDirectory {
             let name: String = unsafe withUnsafePointer(to: &entry.pointee.d_name) {
                 unsafe $0.withMemoryRebound(to: CChar.self, capacity: 256) { unsafe String(cString: $0) }
             }
-            if (try? FileFacts(of: "\(path)/\(name)"))?.isRegularFile == true { names.append(name) }
+            if let facts = try? FileFacts(of: "\(path)/\(name)"), isListed(facts) { names.append(name) }
         }
         return names.sorted()
     }

@@ -68,7 +68,8 @@ package struct BinaryInput: Sendable, Equatable {
         return body
     }
 
-    private static func compression(of bytes: ArraySlice<UInt8>) -> BinaryInput? {
+    /// The format of a compressed file that starts with these bytes.
+    package static func compression(of bytes: ArraySlice<UInt8>) -> BinaryInput? {
         // The fourth byte is the compression level.
         if bytes.starts(with: "BZh".utf8), bytes.dropFirst(4).starts(with: "1AY&SY".utf8) { return bzip2 }
         return compressions.first { bytes.starts(with: $0.magic) }?.input

@@ -31,7 +31,7 @@ package struct ChangeSettings: AppliedChange {
     }
 
     /// These settings do not decide which existing credentials are accepted.
-    private static let accessNeutralSettings: Set<ClusterSetting> = [
+    package static let accessNeutralSettings: Set<ClusterSetting> = [
         .joinTokenSeconds, .addTokenSeconds, .tokenSecondsDefault, .keyRotationSeconds, .votersMax,
         .replaceAfterSeconds, .forgetAfterSeconds, .tokenAlgorithm, .auditTokens, .trackUse, .useReportSeconds,
     ]

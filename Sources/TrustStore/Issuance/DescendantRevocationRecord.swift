@@ -1,5 +1,5 @@
 import HashTreeCollections
-import Raft
+package import Raft
 
 /// The periods in which everything that one principal issued is revoked.
 ///
@@ -9,9 +9,9 @@ package struct DescendantRevocationRecord: Sendable, Equatable {
         /// The first second of the period.
         package var since: Int64 = 0
         /// The log entry that ends the period.
-        var index = LogIndex.zero
+        package internal(set) var index = LogIndex.zero
         /// The time of that entry.
-        var seconds: Int64 = 0
+        package internal(set) var seconds: Int64 = 0
 
         /// Members' clocks differ by less than this.
         private static let clockToleranceSeconds: Int64 = 2

@@ -137,7 +137,7 @@ package struct ChangeIssuer: AppliedChange, ConditionalChange {
 extension IssuerRecord {
     /// Whether the audiences, rules or substitute claims may give a token less access than under `former`.
     /// Appending a rule does not count.
-    fileprivate func reducesAccess(comparedWith former: IssuerRecord) -> Bool {
+    package func reducesAccess(comparedWith former: IssuerRecord) -> Bool {
         let dropsAudience = !Set(former.audiences).isSubset(of: audiences)
         let changesExistingRules = !rules.starts(with: former.rules)
         let changesAudienceClaim = former.audienceClaim != nil && former.audienceClaim != audienceClaim

@@ -27,7 +27,7 @@ package struct RoleLimits: Sendable, Equatable {
     package func check() throws(CommandRefusal) { try checkFields() }
 
     /// Whether these limits drop a permission or a pattern of `old`, or shorten its maximum lifetime.
-    func allowsLess(than old: RoleLimits) -> Bool {
+    package func allowsLess(than old: RoleLimits) -> Bool {
         let dropsPermission: Bool = !old.allow.allSatisfy(allow.contains)
         let dropsPattern: Bool =
             subjects.lacksAny(of: old.subjects) || scopes.lacksAny(of: old.scopes)

@@ -27,7 +27,7 @@ struct RebuildOptions: ParsableArguments {
         return try RevokeBefore.seconds(revokeIssuedBefore, now: WallClock.nowSeconds())
     }
 
-    func explanation(of plan: RebuildPlan, cutoff: Int64?) -> [String] {
+    func explanation(of plan: RebuildPlan, cutoff: Int64?, keepsRevocations: Bool = false) -> [String] {
         var lines: [String] = []
         if !replay.isEmpty {
             lines.append("\(plan.replayedCount) entries will be replayed, up to entry \(plan.lastIndex).")
@@ -35,8 +35,7 @@ struct RebuildOptions: ParsableArguments {
         lines += Self.list(
             plan.grants,
             "These replayed changes add an administrator or a source of trust. Check that they are genuine:")
-        lines += Self.list(
-            plan.undone, "These later changes took access away, and will be UNDONE. Repeat those that you still need:")
+        lines += plan.review?.explanation(of: plan, keepsRevocations: keepsRevocations) ?? []
         if let repeated = plan.repeated { lines += LaterAuditExport.report(repeated) }
         lines.append(lostChangesWarning(of: plan))
         if let dropped = Self.text(of: plan.dropped) { lines.append(dropped) }
@@ -54,11 +53,12 @@ struct RebuildOptions: ParsableArguments {
     }
 
     private func lostChangesWarning(of plan: RebuildPlan) -> String {
-        // `repeated` has the later revocations that are applied again from an audit export. Those are not lost.
-        let changes = plan.repeated == nil ? "Any changes" : "Any other changes"
+        // The later revocations that are applied again are not lost.
+        let repeatsRevocations: Bool = plan.repeated != nil || plan.review?.repeated.isEmpty == false
+        let changes = repeatsRevocations ? "Any other changes" : "Any changes"
         let advice = replay.isEmpty ? " To keep later changes, pass an audit export with --replay." : ""
         return "\(changes) after \(RFC3339.text(plan.changedAt)) (entry \(plan.lastIndex)) will be LOST. "
-            + "Credentials that they created stop working, and credentials that they revoked will be ACCEPTED AGAIN. "
+            + "Credentials that they created stop working. If a revocation is in none of the files, its credentials will be ACCEPTED AGAIN. "
             + "Unused join and enrollment tokens stop working, except those of ephemeral verifiers."
             + advice
     }
@@ -94,8 +94,7 @@ struct RebuildOptions: ParsableArguments {
     /// The list is never shortened, because a forged change could hide behind many others.
     private static func list(_ changes: [LoggedChange], _ heading: String) -> [String] {
         guard !changes.isEmpty else { return [] }
-        return [heading]
-            + changes.map { Table.printable("  \($0.index)  \(RFC3339.text($0.time))  \($0.actor)  \($0.summary)") }
+        return [heading] + changes.map(\.line)
     }
 
     /// Nil for join and enrollment tokens, which `lostChangesWarning` already mentions.
@@ -113,4 +112,8 @@ struct RebuildOptions: ParsableArguments {
         case .joinToken, .addToken: nil
         }
     }
+}
+
+extension LoggedChange {
+    var line: String { Table.printable("  \(index)  \(RFC3339.text(time))  \(actor)  \(summary)") }
 }

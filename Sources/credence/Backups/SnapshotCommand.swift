@@ -96,17 +96,22 @@ extension SnapshotCommand {
             abstract: "Verify a backup file and summarize its contents, without contacting a member.",
             discussion: """
                 The whole file is read and compared with its checksums. With --full, the state is also extracted \
-                and checked, as it would be during a restore. With a directory, it shows the files that a restore would choose.
+                and checked, as it would be during a restore. With a directory, it shows the files that a restore would choose, and \
+                fails if later changes are known but unusable.
                 """)
         @Argument(help: "Backup file, a backup directory, or - for standard input.", completion: .file()) var file: String
         @Flag(help: "Also check the state in the backup, using a temporary copy in $TMPDIR.") var full = false
         @Option(name: [.customLong("snapshot-passphrase-file"), .long], help: "Also check that the passphrase in this file decrypts the backup.", completion: .file()) var passphraseFile: String?
+        @Option(help: "With a directory that has several histories, the last file of the one to check.", completion: .file()) var replay: [String] = []
+        @Flag(help: "With a directory, succeed although damaged or missing files lose later changes.") var acceptLoss = false
         @Option(help: "Output format: table, json, yaml or csv.") var format: OutputFormat = .table
 
         func perform() async throws(CommandFailure) {
             try Passphrase.checkOneReadsStandardInput(file, passphraseFile)
             var chosen = self
-            if let catalog = try BackupCatalog.named(by: file) { chosen.file = try catalog.chooseAndReport(until: nil).backup.path }
+            let source = RestoreSource(file, requiring: replay)
+            guard source != nil || replay.isEmpty else { throw .usage("--replay requires a directory") }
+            if let source { chosen.file = try source.chooseAndReport(until: nil, acceptsLoss: acceptLoss).backup.path }
             try BackupSpool.reading(chosen.file, chosen.inspect)
         }
 
@@ -148,11 +153,12 @@ extension SnapshotCommand {
                 valid. Previous voters and replicas must join as new members. All changes made \
                 after the backup are lost, including revocations, unless you pass --replay.
 
-                With a directory, it restores the newest sound backup and replays the exports that continue it. If the \
-                directory has several histories, pass the last export of one of them in its place.
+                With a directory, it restores the newest sound backup and replays the exports that continue it, also from \
+                subdirectories. If there are several histories, pass the last file of one of them to --replay. Each \
+                revocation in the files is in effect afterwards, or is named as undone.
 
                 Examples:
-                  credence snapshot restore /var/lib/credence-backups --config /etc/credence/credence.yaml
+                  credence snapshot restore backups/ --config /etc/credence/credence.yaml --keep-revocations
                   credence snapshot restore credence.backup --config /etc/credence/credence.yaml
                 """)
         @Argument(help: "Backup file, a backup directory, or - for standard input.", completion: .file()) var file: String
@@ -161,11 +167,15 @@ extension SnapshotCommand {
         @Option(help: "Address that the member will listen on, used to derive --advertise. Default: [::]:8443.") var listen = ListenOption()
         @Option(help: "HOST:PORT at which other members and clients reach the member. Can be repeated.") var advertise: [String] = []
         @Option(help: "Whether to encrypt the keystore with a passphrase: true (default) or false.") var encryptKeystore: String?
-        @Option(help: "File with the passphrase for the new keystore.", completion: .file()) var keystorePassphraseFile: String?
-        @Option(help: "File with the passphrase of the backup. Default: the passphrase of the new keystore.", completion: .file())
+        @Option(help: "File with the passphrase for the new keystore. Default: the same as for `credence serve`, or the file passphrase beside --config.", completion: .file()) var keystorePassphraseFile: String?
+        @Option(help: "File with the passphrase of the backup. Default: the file backup.passphrase beside --config, or the passphrase of the new keystore.", completion: .file())
         var snapshotPassphraseFile: String?
         @OptionGroup var rebuild: RebuildOptions
         @Option(help: "With a directory or --replay, the last change to apply: its index in the audit log, or a time such as 2026-01-31T12:00:00Z. A number is always an index.") var until: String?
+        @Flag(help: "Also apply the revocations that are not replayed: those of other histories, and those after --until. The first change after --until is the mistake, and stays dropped.")
+        var keepRevocations = false
+        @Option(help: "With --until and --keep-revocations, the index of the last entry of a mistake that has several entries.") var dropThrough: UInt64?
+        @Flag(help: "With a directory, restore although damaged or missing files lose later changes.") var acceptLoss = false
         @Option(help: .hidden, completion: .file()) var auditExport: String?
         @Flag(help: "Do not prompt for confirmation.") var yes = false
         @Flag(help: "Restore a copy for testing, which signs with keys of its own. The original members and verifiers ignore the copy, even if they reach it at one of their addresses.")
@@ -175,19 +185,31 @@ extension SnapshotCommand {
             let before = try rebuild.cutoff()
             guard auditExport == nil || rebuild.replay.isEmpty else { throw .usage("--audit-export cannot be combined with --replay") }
             if let until, let index = UInt64(until), let notice = UnitNotice.index(index, option: "--until") { Terminal.error(notice) }
-            let catalog = try BackupCatalog.named(by: file, exports: rebuild.replay)
+            let catalog = RestoreSource(file, requiring: rebuild.replay)
             guard until == nil || catalog != nil || !rebuild.replay.isEmpty else { throw .usage("--until requires --replay, or a directory") }
             guard auditExport == nil || catalog == nil else { throw .usage("--audit-export cannot be combined with a directory") }
+            try checkRevocationOptions(hasLaterFiles: catalog != nil || !rebuild.replay.isEmpty)
             let (directory, sources) = try member.resolve()
             var settled = try settled(by: sources)
             try Offline.checkOwner(of: directory, "snapshot restore")
             try Passphrase.checkOneReadsStandardInput(file, settled.keystorePassphraseFile, snapshotPassphraseFile)
-            let choice = try catalog?.chooseAndReport(until: limit())
+            // --until alone gives up everything that follows it.
+            let choice = try catalog?.chooseAndReport(until: limit(), acceptsLoss: acceptLoss || (until != nil && !keepRevocations))
             if let choice {
                 settled.file = choice.backup.path
                 settled.rebuild.replay = choice.parts.map(\.span.path)
             }
-            try BackupSpool.reading(settled.file) { (path) throws(CommandFailure) in try settled.restore(path, choice?.parts, into: directory, before: before) }
+            try BackupSpool.reading(settled.file) { (path) throws(CommandFailure) in try settled.restore(path, choice, into: directory, before: before) }
+        }
+
+        private func checkRevocationOptions(hasLaterFiles: Bool) throws(CommandFailure) {
+            guard dropThrough == nil || (keepRevocations && until != nil) else { throw .usage("--drop-through requires --until and --keep-revocations") }
+            guard keepRevocations else { return }
+            guard hasLaterFiles else { throw .usage("--keep-revocations requires --replay, or a directory") }
+            // An unrelated change can lie between a time and the mistake.
+            if let until, UInt64(until) == nil, dropThrough == nil {
+                throw .usage("with --keep-revocations, --until must be the index before the mistake; find it with `credence audit list`")
+            }
         }
 
         private func limit() throws(CommandFailure) -> ReplayLimit? {
@@ -205,20 +227,24 @@ extension SnapshotCommand {
             settled.advertise = try ServeSettings.advertised(advertised, listen: listening)
             settled.name = try sources.value("name", name)
             settled.encryptKeystore = try sources.value("encrypt-keystore", encryptKeystore)
-            settled.keystorePassphraseFile = try sources.value("keystore-passphrase-file", keystorePassphraseFile)
+            settled.keystorePassphraseFile = try sources.value("keystore-passphrase-file", keystorePassphraseFile) ?? RestoreDefaults(config: member.config).keystorePassphraseFile
             return settled
         }
 
-        /// - Parameter parts: The exports that were chosen from a directory.
-        private func restore(_ file: String, _ parts: [RestoreRoute.Part]?, into directory: String, before: Int64?) throws(CommandFailure) {
+        /// - Parameter choice: The files that were chosen from a directory.
+        private func restore(_ file: String, _ choice: BackupCatalog.Choice?, into directory: String, before: Int64?) throws(CommandFailure) {
             let backup: Backup
             do throws(BackupFault) { backup = try Backup.check(file) } catch { throw .refused(error.description) }
             if let failure = RevokeBefore.slowClock(for: rebuild.revokeIssuedBefore, behind: backup.madeAt) { throw failure }
             let encrypts = try ServeSettings.flag("encrypt-keystore", encryptKeystore) ?? true
             let limit = try limit()
             var later = LaterEntries(after: backup)
+            var review = RevocationReview.Request()
+            review.keepsRevocations = keepRevocations
+            review.mistakeEnd = dropThrough
             try Offline.run { () throws(StartError) in
-                if let parts { return try LaterAuditExport.read(parts, into: &later) }
+                for history in choice?.unusedHistories ?? [] { review.histories.append(try history.read()) }
+                if let choice { return try LaterAuditExport.read(choice.parts, into: &later) }
                 try LaterAuditExport.read(auditExport.map { [$0] } ?? rebuild.replay, into: &later)
             }
             let name = name ?? String(Terminal.hostName.prefix { $0 != "." })
@@ -232,6 +258,7 @@ extension SnapshotCommand {
             restoring.isTestCopy = testCopy
             (restoring.laterEntries, restoring.until, restoring.onlyRemovesAccess) = (later, limit, auditExport != nil)
             restoring.keepsAPIKeys = rebuild.keepsAPIKeys
+            restoring.review = review
             var objection: CommandFailure?
             let plan: RebuildPlan
             do throws(StartError) {
@@ -239,7 +266,7 @@ extension SnapshotCommand {
                     objection = RevokeBefore.slowClock(for: rebuild.revokeIssuedBefore, behind: plan.replayedCount > 0 ? plan.changedAt : 0)
                     guard objection == nil else { return false }
                     if plan.isTestCopy, !testCopy { Terminal.error("WARNING: these files come from a test copy, so the restored cluster is a test copy too") }
-                    for line in rebuild.explanation(of: plan, cutoff: before) { Terminal.error(line) }
+                    for line in rebuild.explanation(of: plan, cutoff: before, keepsRevocations: keepRevocations) { Terminal.error(line) }
                     if !yes, !Terminal.ask("Restore?") { objection = .refused("cancelled; nothing was changed") }
                     return objection == nil
                 }
@@ -257,6 +284,7 @@ extension SnapshotCommand {
             if backup.holdsKeyInClear { return nil }
             let opens = Inspect.opens(file)
             if let snapshotPassphraseFile { return try Passphrase.read(snapshotPassphraseFile, opens: opens) }
+            if let path = RestoreDefaults(config: member.config).backupPassphraseFile, let beside = try? Passphrase.read(path, opens: opens), opens(beside) { return beside }
             if keystore != nil, let keystorePassphraseFile, !StreamArgument.isInput(keystorePassphraseFile) { return try Passphrase.read(keystorePassphraseFile, opens: opens) }
             if let keystore { return keystore }
             return Terminal.isInteractive ? Terminal.readSecret(prompt: "Backup passphrase: ") : nil

@@ -3,80 +3,85 @@ import Commands
 import EventLoop
 import Notation
 
-/// The backups and exports in a directory. Files are recognized by their content, so their names and times do not matter.
+/// The histories in a backup directory. They are found from the content of the files, and not from names or times.
 final class BackupCatalog {
     /// The files that a restore uses.
     struct Choice {
         let backup: ListedBackup
         let parts: [RestoreRoute.Part]
-        let lastIndex: UInt64
+        let unusedHistories: [UnusedHistory]
+        /// The warnings about files with later entries, which no other file has.
+        let losses: [String]
     }
 
-    let directory: String
-    /// The files that are damaged or cannot be used.
-    private(set) var warnings: [String] = []
-    private var backups: [ListedBackup] = []
-    private var spans: [ExportSpan] = []
-    /// The history must contain the last entry of each export that the operator has named.
+    private(set) var files: BackupFiles
+    private(set) var spans: [ExportSpan] = []
+    private(set) var damagedFiles: [DamagedFile]
+    /// The backups that have failed a check so far.
+    private(set) var unsoundBackups: [(listed: ListedBackup, problem: String)] = []
+    /// The exports with changes that no sound backup leads to.
+    private(set) var orphans: [(route: RestoreRoute, problem: String)] = []
+    private var notes: [String] = []
+    /// The history must contain the last entry of each file that the operator has named.
     private var requiredPoints: [LogPoint] = []
     private var isSoundByPath: [String: Bool] = [:]
     private var knownOrigins: [(backup: Backup, origin: BackupHistory.Origin)] = []
 
-    /// Returns nil unless the argument is a directory, or an export that selects a history of its directory.
-    static func named(by argument: String, exports: [String] = []) throws(CommandFailure) -> BackupCatalog? {
-        guard let facts = try? FileFacts(of: argument), !StreamArgument.isInput(argument) else { return nil }
-        if facts.isDirectory { return try BackupCatalog(argument, requiring: exports) }
-        guard facts.isRegularFile, (try? AuditExportFile.isOne(argument)) == true, !Backup.isOne(argument) else {
-            return nil
-        }
-        let parent: String = argument.lastIndex(of: "/").map { String(argument[...$0]) } ?? "."
-        return try BackupCatalog(parent, requiring: exports + [argument])
+    private var directory: String { files.directory }
+
+    /// The files that are skipped, damaged or unusable.
+    var warnings: [String] {
+        files.warnings + damagedFiles.map(\.problem) + unsoundBackups.map(\.problem) + orphans.map(\.problem) + notes
     }
 
-    init(_ path: String, requiring exports: [String] = []) throws(CommandFailure) {
-        directory = path.count > 1 && path.hasSuffix("/") ? String(path.dropLast()) : path
-        let names: [String]
-        do throws(FileError) { names = try SharedDirectory.fileNames(in: path) } catch {
-            throw .cannot("list \(path)", because: error)
-        }
-        for name in names where !BackupDirectory.isUnfinished(name) { try read("\(directory)/\(name)") }
-        for export in exports {
-            let contents = ExportContents(reading: export)
-            guard let end = contents.spans.last?.end else {
-                throw .refused("cannot use the audit export \(export): \(contents.damage ?? "it has no entries")")
-            }
-            let isListed: Bool = spans.contains { $0.path == export || $0.path == "./\(export)" }
-            if !isListed { add(contents, from: export) }
-            requiredPoints.append(end)
+    /// Whether all files are intact, and lead from a sound backup to the same last entry. A test copy does not count,
+    /// because the files before it belong to its original.
+    var isUnambiguous: Bool {
+        let routes: [RestoreRoute] = RestoreRoute.all(backups: files.backups, spans: spans)
+        guard damagedFiles.isEmpty, routes.count == 1, routes[0].backups.first.map(isSound) == true,
+            let origin: BackupHistory.Origin = try? origin(of: routes[0])
+        else { return false }
+        return origin.testCopyID == nil
+    }
+
+    init(_ files: BackupFiles, requiring paths: [String] = []) throws(CommandFailure) {
+        self.files = files
+        damagedFiles = files.unusable
+        for path in files.exportPaths { add(ExportContents(reading: path), from: path) }
+        for path in paths {
+            requiredPoints.append(try Backup.isOne(path) ? require(backup: path) : require(export: path))
         }
     }
 
-    private func read(_ path: String) throws(CommandFailure) {
-        // A file that this user cannot open is not damaged, and may have the newest changes.
-        do throws(FileError) { _ = try FileDescriptor.openForReading(path) } catch .permissionDenied {
-            guard path.hasSuffix(BackupDirectory.backupSuffix) || path.hasSuffix(LogExport.suffix) else { return }
-            throw .refused("permission denied for \(path); make it readable for this user, or move it away")
-        } catch {
-            // The next step reports the cause.
+    private func require(backup path: String) throws(CommandFailure) -> LogPoint {
+        let listed: ListedBackup
+        do throws(BackupFault) { listed = ListedBackup(path: path, backup: try Backup.check(path)) } catch {
+            throw .refused(error.description)
         }
-        if path.hasSuffix(BackupDirectory.backupSuffix) || Backup.isOne(path) {
-            do throws(BackupFault) { backups.append(ListedBackup(path: path, backup: try Backup.describe(path))) } catch
-            {
-                warnings.append("skipped the backup \(path): \(error)")
-            }
-            return
-        }
-        let isNamedAsExport: Bool = path.hasSuffix(LogExport.suffix)
-        guard isNamedAsExport || (try? AuditExportFile.isOne(path)) == true else { return }
+        if !files.backups.contains(where: { $0.path == path }) { files.backups.append(listed) }
+        return listed.point
+    }
+
+    private func require(export path: String) throws(CommandFailure) -> LogPoint {
         let contents = ExportContents(reading: path)
-        if isNamedAsExport || !contents.spans.isEmpty { add(contents, from: path) }
+        guard let end = contents.spans.last?.end else {
+            throw .refused("cannot use the audit export \(path): \(contents.damage ?? "it has no entries")")
+        }
+        let isListed: Bool = spans.contains { $0.path == path || $0.path == "./\(path)" }
+        if !isListed { add(contents, from: path) }
+        return end
     }
 
     private func add(_ contents: ExportContents, from path: String) {
         spans += contents.spans
         guard let damage = contents.damage else { return }
-        let effect: String = contents.spans.last.map { "is usable only up to entry \($0.end.index)" } ?? "is unusable"
-        warnings.append("the export \(path) \(effect): \(damage)")
+        let last: LogPoint? = contents.spans.last?.end
+        let effect: String = last.map { "is usable only up to entry \($0.index)" } ?? "is unusable"
+        let outline = ExportOutline(reading: path)
+        damagedFiles.append(
+            DamagedFile(
+                path: path, kind: .export, problem: "the export \(path) \(effect): \(damage)",
+                base: outline.base, reached: last, end: outline.end))
     }
 
     // MARK: - Choosing
@@ -84,18 +89,27 @@ final class BackupCatalog {
     /// Chooses the newest sound backup before the limit, and the exports that continue it. Fails for several histories.
     func choose(until limit: ReplayLimit?) throws(CommandFailure) -> Choice {
         let all: [BackupHistory] = try histories()
-        let routes: [RestoreRoute] = try onlyHistory(among: all).routes(among: all)
+        let history: BackupHistory = try onlyHistory(among: all)
+        let routes: [RestoreRoute] = history.routes(among: all)
         for route in routes {
             guard let backup = route.backups.first(where: { $0.precedes(limit) && isSound($0) }) else { continue }
             if route.end != routes[0].end {
-                warnings.append(
+                notes.append(
                     "\(routes[0].lastPath) reaches entry \(routes[0].end.index), but no export continues entry \(route.end.index)"
                 )
             }
-            return Choice(backup: backup, parts: route.parts(after: backup), lastIndex: route.end.index)
+            let relatives: [BackupHistory] = all.filter { $0.origin.isOfSameCluster(as: history.origin) }
+            let unused: [UnusedHistory] = unusedHistories(beside: route, among: relatives)
+            return Choice(
+                backup: backup, parts: route.parts(after: backup), unusedHistories: unused,
+                losses: losses(beside: newestUsableRoute(of: history) ?? route, relatives: relatives, all: all))
         }
         throw .refused("\(directory) has no sound backup\(limit == nil ? "" : " from before --until")")
     }
+
+    func isUsable(_ route: RestoreRoute) -> Bool { route.backups.contains(where: isSound) }
+
+    func newestUsableRoute(of history: BackupHistory) -> RestoreRoute? { history.routes.first(where: isUsable) }
 
     /// The files that a restore of the last entry of each history needs.
     func neededPaths() throws(CommandFailure) -> Set<String> {
@@ -119,10 +133,11 @@ final class BackupCatalog {
         var candidates: [BackupHistory] = BackupHistory.distinct(selected)
         if candidates.contains(where: { $0.origin.testCopyID == nil }) {
             for copy in candidates where copy.origin.testCopyID != nil {
-                warnings.append("skipped the files of a test copy, up to \(copy.routes[0].lastPath)")
+                notes.append("skipped the files of a test copy, up to \(copy.routes[0].lastPath)")
             }
             candidates.removeAll { $0.origin.testCopyID != nil }
         }
+        if requiredPoints.isEmpty { candidates = withoutSetAside(candidates) }
         guard candidates.count > 1 else { return candidates[0] }
         let lines: [String] = candidates.map { history in
             let isLatest: Bool = history.origin == candidates.last?.origin && history.origin.rebuilds.rebuiltAt != nil
@@ -131,11 +146,27 @@ final class BackupCatalog {
         }
         throw .refused(
             "\(directory) has \(candidates.count) histories, and a restore can continue only one; "
-                + "pass its last file in place of the directory:\n" + lines.joined(separator: "\n"))
+                + "pass its last file to --replay:\n" + lines.joined(separator: "\n"))
+    }
+
+    /// An operator can set a history aside by moving its files into a subdirectory.
+    private func withoutSetAside(_ candidates: [BackupHistory]) -> [BackupHistory] {
+        let atTop: [BackupHistory] = candidates.filter { !files.isInSubdirectory($0.routes[0].lastPath) }
+        guard atTop.count == 1 else { return candidates }
+        let others: [BackupHistory] = candidates.filter { $0.origin != atTop[0].origin }
+        let hasSuccessor: Bool = others.contains { other in
+            other.origin.isOfSameCluster(as: atTop[0].origin)
+                && other.origin.rebuilds.isLater(than: atTop[0].origin.rebuilds)
+        }
+        guard !hasSuccessor else { return candidates }
+        for other in others where !other.origin.isOfSameCluster(as: atTop[0].origin) {
+            notes.append("skipped the files of another cluster, up to \(other.routes[0].lastPath)")
+        }
+        return atTop
     }
 
     private func histories() throws(CommandFailure) -> [BackupHistory] {
-        let routes: [RestoreRoute] = RestoreRoute.all(backups: backups, spans: spans).sorted {
+        let routes: [RestoreRoute] = RestoreRoute.all(backups: files.backups, spans: spans).sorted {
             $0.backups.first?.backup.madeAt ?? 0 > $1.backups.first?.backup.madeAt ?? 0
         }
         let hasAlternatives: Bool = routes.count { !$0.backups.isEmpty } > 1
@@ -146,9 +177,12 @@ final class BackupCatalog {
             } else if let origin = try origin(of: route) {
                 identified.append((route, origin))
             } else if let first = route.parts.first?.span.base.index, route.mayHaveChanges(after: first) {
-                warnings.append(
-                    "skipped the export \(route.lastPath), because no sound backup leads to its entries \(first + 1) to \(route.end.index)"
-                )
+                let entries: String = "\(first + 1) to \(route.end.index)"
+                orphans.append(
+                    (
+                        route,
+                        "skipped the export \(route.lastPath), because no sound backup leads to its entries \(entries)"
+                    ))
             }
         }
         return BackupHistory.all(identified)
@@ -156,11 +190,11 @@ final class BackupCatalog {
 
     // MARK: - Reading backups
 
-    private func isSound(_ listed: ListedBackup) -> Bool {
+    func isSound(_ listed: ListedBackup) -> Bool {
         if let isSound = isSoundByPath[listed.path] { return isSound }
         var isSound: Bool = true
         do throws(BackupFault) { _ = try Backup.check(listed.path) } catch {
-            warnings.append("skipped the backup \(listed.path): \(error)")
+            unsoundBackups.append((listed, "skipped the backup \(listed.path): \(error)"))
             isSound = false
         }
         isSoundByPath[listed.path] = isSound
@@ -203,21 +237,5 @@ final class BackupCatalog {
         } catch {
             throw .refused(error.description)
         }
-    }
-}
-
-extension BackupCatalog {
-    /// As `choose`, and prints the warnings and the choice.
-    func chooseAndReport(until limit: ReplayLimit?) throws(CommandFailure) -> Choice {
-        let result: Result<Choice, CommandFailure>
-        do throws(CommandFailure) { result = .success(try choose(until: limit)) } catch { result = .failure(error) }
-        for warning in warnings { Terminal.error("WARNING: \(Table.printable(warning))") }
-        let choice: Choice = try result.get()
-        Terminal.error(
-            Table.printable("Chose the backup \(choice.backup.path), up to entry \(choice.backup.backup.index)."))
-        for part in choice.parts {
-            Terminal.error(Table.printable("Chose the export \(part.span.path), up to entry \(part.through)."))
-        }
-        return choice
     }
 }

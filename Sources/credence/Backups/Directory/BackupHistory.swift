@@ -9,6 +9,11 @@ struct BackupHistory {
         var rebuilds: RebuildHistory = RebuildHistory()
         var testCopyID: String?
 
+        /// A test copy counts as another cluster.
+        func isOfSameCluster(as other: Origin) -> Bool {
+            clusterID == other.clusterID && testCopyID == other.testCopyID
+        }
+
         /// The origin of the same log after these entries.
         func after(_ events: [EntrySignificance]) -> Origin {
             var origin: Origin = self
@@ -60,8 +65,7 @@ struct BackupHistory {
     }
 
     private func commonIndex(withEarlier other: BackupHistory) -> UInt64? {
-        let isSameCluster: Bool = origin.clusterID == other.origin.clusterID
-        guard isSameCluster, origin.testCopyID == other.origin.testCopyID else { return nil }
+        guard origin.isOfSameCluster(as: other.origin) else { return nil }
         guard origin.rebuilds.isLater(than: other.origin.rebuilds) else { return nil }
         return origin.rebuilds.commonIndexValue(with: other.origin.rebuilds)
     }

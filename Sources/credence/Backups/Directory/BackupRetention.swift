@@ -66,7 +66,7 @@ struct BackupRetention {
     /// Warns and returns nil if a file cannot be read. Nothing may be deleted then, but the job must still save its backup.
     private func neededPaths() -> Set<String>? {
         do throws(CommandFailure) {
-            return try BackupCatalog(directory.path).neededPaths()
+            return try BackupCatalog(BackupFiles(in: directory.path, depth: 0)).neededPaths()
         } catch {
             Terminal.error("WARNING: no old files were deleted: \(Table.printable(error.message))")
             return nil

@@ -15,6 +15,12 @@ struct LogPoint: Hashable {
     init(index: UInt64, chain: [UInt8]) {
         self.init(index: index, mark: chain.prefix(MemoryLayout<UInt64>.size).reduce(0) { $0 << 8 | UInt64($1) })
     }
+
+    var chainPrefix: [UInt8] {
+        (0..<MemoryLayout<UInt64>.size).reversed().map { UInt8(truncatingIfNeeded: mark >> ($0 * 8)) }
+    }
+
+    func hasChain(startingWith prefix: [UInt8]) -> Bool { chainPrefix.starts(with: prefix) }
 }
 
 /// A run of consecutive entries in an export. It holds at most one entry, so that a week of exports fits in memory.
@@ -41,9 +47,12 @@ struct ExportSpan {
     /// The time of the last change in Unix seconds.
     var changedAt: Int64? { (try? Command(decoding: lastChange)).map { $0.stampedAtMilliseconds / 1_000 } }
 
-    func contains(_ point: LogPoint) -> Bool {
-        (base.index...end.index).contains(point.index) && marks[Int(point.index - base.index)] == point.mark
+    func point(at index: UInt64) -> LogPoint? {
+        guard (base.index...end.index).contains(index) else { return nil }
+        return LogPoint(index: index, mark: marks[Int(index - base.index)])
     }
+
+    func contains(_ point: LogPoint) -> Bool { self.point(at: point.index) == point }
 
     /// Whether the span has later entries of the same cluster. A test copy does not continue its original.
     func continues(_ point: LogPoint) -> Bool {

@@ -68,8 +68,17 @@ struct RestoreRoute {
         point == end || parts.contains { point.index <= $0.through && $0.span.contains(point) }
     }
 
+    /// Nil if only a backup has the entry, or if the route ends before it.
+    func point(at index: UInt64) -> LogPoint? {
+        if index == end.index { return end }
+        return parts.lazy.compactMap { index <= $0.through ? $0.span.point(at: index) : nil }.first
+    }
+
     /// The exports that a restore of this backup replays.
-    func parts(after backup: ListedBackup) -> [Part] { parts.filter { $0.through > backup.backup.index } }
+    func parts(after backup: ListedBackup, through last: UInt64 = .max) -> [Part] {
+        parts.filter { $0.span.base.index < last }.map { Part(span: $0.span, through: min($0.through, last)) }
+            .filter { $0.through > backup.backup.index }
+    }
 
     func events(after index: UInt64) -> [EntrySignificance] {
         parts.flatMap { part in part.span.events.filter { $0.index > index && $0.index <= part.through } }

@@ -1,0 +1,77 @@
+import HashTreeCollections
+import Raft
+import TrustStore
+
+/// The states of a history that a restore does not continue. It begins with the entries that an operator has dropped.
+struct Branch {
+    private struct Point {
+        let state: TrustState
+        let index: LogIndex
+
+        init(_ replay: Replay) {
+            state = replay.state.forReaders
+            index = replay.applied.index
+        }
+    }
+
+    let commonIndex: LogIndex
+    private let droppedThrough: LogIndex
+    /// The state at the common entry, or the nearest one that the files have.
+    private var fork: Point
+    /// The first state that includes all dropped entries.
+    private var resumption: Point
+    private var end: Point
+    /// The index of each certificate's last forced renewal, by its first fingerprint.
+    private var forcedRenewals: [String: LogIndex] = [:]
+
+    init(from start: Replay, commonIndex: LogIndex, droppedThrough: LogIndex) {
+        self.commonIndex = commonIndex
+        self.droppedThrough = droppedThrough
+        fork = Point(start)
+        resumption = fork
+        end = fork
+    }
+
+    mutating func follow(_ entries: some Sequence<Entry>, after start: Replay) throws(StartError) {
+        var replay: Replay = start
+        for entry in entries {
+            for applied in try replay.apply([entry]).commands {
+                guard let renewal = applied.command.change as? RenewCertificate, renewal.terms.isForced,
+                    case .done(let result) = applied.outcome, let record = replay.state.certificates[result.id]
+                else { continue }
+                forcedRenewals[record.firstFingerprint] = entry.index
+            }
+            if entry.index <= max(commonIndex, droppedThrough) { resumption = Point(replay) }
+            if entry.index <= commonIndex { fork = resumption }
+        }
+        end = Point(replay)
+    }
+
+    /// Continues with a later backup. If the gap has a dropped entry, the other changes in it cannot be told from that one.
+    mutating func skip(to later: Replay) {
+        if droppedThrough > max(end.index, commonIndex) { resumption = Point(later) }
+        end = Point(later)
+    }
+
+    /// The index of the earliest state, if the files have none from before the history began.
+    var unknownThrough: LogIndex? { fork.index > commonIndex ? fork.index : nil }
+    var lastDroppedIndex: LogIndex { droppedThrough > commonIndex ? resumption.index : commonIndex }
+    var lastIndex: LogIndex { end.index }
+    var lastState: TrustState { end.state }
+
+    /// All revocations of the history.
+    var whole: RevocationComparison { comparison(from: fork, since: commonIndex) }
+    /// Those of the dropped entries. Nil if there are none.
+    var dropped: RevocationComparison? {
+        guard lastDroppedIndex > commonIndex else { return nil }
+        return RevocationComparison(before: fork.state, after: resumption.state, sinceIndex: commonIndex)
+    }
+    /// Those after the dropped entries.
+    var remainder: RevocationComparison { comparison(from: resumption, since: lastDroppedIndex) }
+
+    private func comparison(from start: Point, since index: LogIndex) -> RevocationComparison {
+        RevocationComparison(
+            before: start.state, after: end.state, sinceIndex: index,
+            forcedRenewals: Set(forcedRenewals.filter { $0.value > index }.keys))
+    }
+}

@@ -1,0 +1,44 @@
+import Notation
+import TrustStore
+
+/// A revocation, removal or restriction from another history that is not in effect in a restored state.
+struct MissingRevocation {
+    /// How a restore puts it into effect.
+    enum Remedy {
+        /// - Parameter trace: The callers from which a rotated secret must descend.
+        case changes([any Change], trace: IssuanceTrace? = nil)
+        /// The restore combines these into few log entries.
+        case token(RevokeTokens.Token, reason: String?)
+        case certificateRemoval(fingerprint: String)
+        case authorityRemoval(fingerprint: String)
+        /// A CRL for the trusted CA with this fingerprint.
+        case revocationList(RevocationListContents, serials: [PackedSerials], authority: String)
+        /// Repeating the change could also grant access, so an operator must decide.
+        case manual
+    }
+
+    /// For example: `the role backend was removed`. Two histories that take away the same access have the same fact.
+    let fact: String
+    let remedy: Remedy
+    /// Nil if the state does not record who made the change, and when.
+    private(set) var origin: (author: String, time: Int64)?
+
+    init(_ fact: String, _ remedy: Remedy) {
+        self.fact = fact
+        self.remedy = remedy
+    }
+
+    init(_ fact: String, change: any Change) { self.init(fact, .changes([change])) }
+
+    /// - Parameter time: Unix seconds.
+    func made(by author: String, at time: Int64) -> MissingRevocation {
+        var revocation: MissingRevocation = self
+        revocation.origin = (author, time)
+        return revocation
+    }
+
+    var text: String { origin.map { "\(fact) at \(RFC3339.text($0.time)) by \($0.author)" } ?? fact }
+
+    /// False if an earlier restore may only have repeated it.
+    var isOriginal: Bool { origin.map { $0.author != Rebuilding.operatorOfMachine.id } ?? false }
+}

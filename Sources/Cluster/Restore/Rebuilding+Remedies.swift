@@ -1,0 +1,78 @@
+import EventLoop
+import HashTreeCollections
+import Raft
+import Tokens
+import TrustStore
+
+extension Rebuilding {
+    /// Adds the changes that put these revocations into effect. Compare again afterwards, because the state can reject some.
+    mutating func remedy(_ missing: [MissingRevocation]) {
+        var tokens: [(token: RevokeTokens.Token, reason: String?)] = []
+        // The view is needed only for its parsed certificates, to which no remedy adds.
+        lazy var keys: KeyRing = KeyRing.of(state, unseal: { _ in nil }, unsealImported: { _ in nil })
+        for revocation in missing {
+            switch revocation.remedy {
+            case .token(let token, let reason):
+                tokens.append((token, reason))
+            case .changes(let changes, let trace):
+                attempt(changes, trace: trace)
+            case .certificateRemoval(let fingerprint):
+                guard let record = state.certificates[fingerprint] else { continue }
+                attempt(TokenView(state: state, keys: keys).removal(of: record, expecting: nil))
+            case .authorityRemoval(let fingerprint):
+                removeAuthority(fingerprint)
+            case .revocationList(let contents, let serials, let authority):
+                storeList(contents, serials: serials, ofAuthority: authority)
+            case .manual:
+                break
+            }
+        }
+        revoke(tokens)
+    }
+
+    private mutating func attempt(_ changes: [any Change], trace: IssuanceTrace? = nil) {
+        for change in changes { _ = attempt(state.storable(change).withSubject(in: state), trace: trace) }
+    }
+
+    private mutating func revoke(_ tokens: [(token: RevokeTokens.Token, reason: String?)]) {
+        let groups: [String?: [(token: RevokeTokens.Token, reason: String?)]] = Dictionary(
+            grouping: tokens, by: \.reason)
+        for (reason, group) in groups.sorted(by: { $0.key ?? "" < $1.key ?? "" }) {
+            for start in stride(from: 0, to: group.count, by: RevokeTokens.countMax) {
+                let batch = RevokeTokens(group[start...].prefix(RevokeTokens.countMax).map(\.token), reason: reason)
+                // The subjects for the audit log may not fit into the entry.
+                if attempt(batch.withSubject(in: state)) != nil { _ = attempt(batch) }
+            }
+        }
+    }
+
+    private mutating func removeAuthority(_ fingerprint: String) {
+        guard let record: AuthorityRecord = state.authorities[fingerprint] else { return }
+        let view = TokenView(state: state, keys: KeyRing.of(state, unseal: { _ in nil }, unsealImported: { _ in nil }))
+        let removal: AuthorityRemoval = view.removal(ofAuthority: fingerprint, at: WallClock.nowSeconds())
+        guard !removal.losesList else { return }
+        if let transfer: ChangeAuthority = removal.urlTransfer { attempt([transfer]) }
+        attempt(removal.commands(removing: record))
+    }
+
+    /// The certificates that the active CRL lists stay revoked.
+    private mutating func storeList(
+        _ list: RevocationListContents, serials: [PackedSerials], ofAuthority holder: String
+    ) {
+        var contents: RevocationListContents = list
+        var combined: [PackedSerials] = serials
+        var retainedFor: String?
+        if let active: RevocationListRecord = state.revocationList(ofAuthority: holder) {
+            if contents.covers(active.contents) {
+                combined = serials.union(state.serials(of: active).groups)
+            } else {
+                retainedFor = state.authorities[holder]?.identity
+            }
+        }
+        contents.count = Int64(combined.serialCount)
+        guard attempt(BeginRevocationList(authority: holder, contents: contents)) == nil else { return }
+        let id: String = RevocationListRecord.id(state.lastCommandIndex)
+        let (parts, commit) = RevocationListParts.plan(combined, asList: id, retainingFor: retainedFor, in: state)
+        attempt(parts + [commit])
+    }
+}

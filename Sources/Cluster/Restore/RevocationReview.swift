@@ -1,0 +1,155 @@
+import EventLoop
+import HashTreeCollections
+import Raft
+import TrustStore
+
+/// Ensures that each revocation in the files of a restore is in effect afterwards, or is named as undone.
+package struct RevocationReview: Sendable {
+    /// What the operator has asked for.
+    package struct Request: Sendable {
+        package var histories: [AbandonedHistory] = []
+        package var keepsRevocations: Bool = false
+        /// The last entry of the mistake that follows `--until`. By default, the mistake is the first change.
+        package var mistakeEnd: UInt64?
+
+        package init() {}
+    }
+
+    /// The revocations that the restore applies again.
+    package private(set) var repeated: [String] = []
+    /// The revocations that are not in effect afterwards.
+    package private(set) var undone: [String] = []
+    /// The last entry of the mistake. Nil if the files have no change after `--until`.
+    package private(set) var mistakeEnd: UInt64?
+    /// False if the feature level is too low for `ReviewHistory`.
+    package private(set) var isRecorded: Bool = true
+
+    /// A branch, and what the restore needs to record its review.
+    private struct Subject {
+        let branch: Branch
+        let rebuilds: RebuildHistory
+        let path: String?
+        let isCommitted: Bool
+    }
+
+    /// - Parameters:
+    ///   - history: Its entries beyond the limit are reviewed too.
+    ///   - scratch: A path for a temporary copy of a backup's state.
+    init(
+        _ request: Request, after history: ReplayedHistory, hasLimit: Bool, in rebuilding: inout Rebuilding,
+        custody: KeyCustody, scratch: String
+    ) throws {
+        let mistakeEnd: LogIndex? = hasLimit ? try Self.mistakeEnd(of: history, request) : nil
+        self.mistakeEnd = mistakeEnd?.rawValue
+        let subjects: [Subject] = try Self.subjects(request, history, mistakeEnd: mistakeEnd, scratch: scratch)
+        guard !subjects.isEmpty else { return }
+        if request.keepsRevocations {
+            let dropped: [MissingRevocation] = subjects.compactMap(\.branch.dropped).flatMap {
+                Self.missing($0, in: rebuilding.state)
+            }
+            let droppedFacts = Set(dropped.map(\.fact))
+            for subject in subjects { repeatRevocations(of: subject.branch, except: droppedFacts, in: &rebuilding) }
+            // The successor of a retired key is in the other history. Without a key, the cluster could not issue tokens.
+            try RestoredSecrets.createMissingKeys(like: history.kept.state, with: custody, in: &rebuilding)
+        }
+        undone = Self.undone(of: subjects, in: rebuilding.state)
+        for subject in subjects where subject.isCommitted {
+            try record(subject, isComplete: request.keepsRevocations, in: &rebuilding)
+        }
+    }
+
+    // MARK: - The branches
+
+    private static func mistakeEnd(of history: ReplayedHistory, _ request: Request) throws(StartError) -> LogIndex? {
+        let limit: LogIndex = history.kept.applied.index
+        if let given = request.mistakeEnd {
+            guard given > limit.rawValue else { throw .cannotReplay("--drop-through must be an entry after --until") }
+            return LogIndex(min(given, SettlePreviousMembers.allEntries.rawValue))
+        }
+        if let first: LoggedChange = history.firstLaterChange { return LogIndex(first.index) }
+        // The mistake is then among the entries that only a later backup has.
+        let rebuilds = RebuildHistory(of: history.latest)
+        let last: LogIndex = history.laterEntries.last?.index ?? limit
+        let hasLaterBackup: Bool = request.histories.contains { $0.rebuilds == rebuilds && $0.commonIndex >= last }
+        return hasLaterBackup ? last.next : nil
+    }
+
+    private static func subjects(_ request: Request, _ history: ReplayedHistory, mistakeEnd: LogIndex?, scratch: String)
+        throws -> [Subject]
+    {
+        let ownRebuilds = RebuildHistory(of: history.latest)
+        var dropped: [String: LogIndex] = [:]
+        if let mistakeEnd { dropped = ownRebuilds.lastIndexes(upTo: mistakeEnd) }
+        func droppedThrough(in rebuilds: RebuildHistory) -> LogIndex {
+            rebuilds.lastIndex { max(dropped[$0] ?? .zero, history.kept.state.reviewedIndex(ofHistory: $0)) }
+        }
+
+        var subjects: [Subject] = []
+        if !history.laterEntries.isEmpty {
+            var tail = Branch(
+                from: history.kept, commonIndex: history.kept.applied.index,
+                droppedThrough: droppedThrough(in: ownRebuilds))
+            try tail.follow(history.laterEntries, after: history.kept)
+            subjects.append(Subject(branch: tail, rebuilds: ownRebuilds, path: nil, isCommitted: true))
+        }
+        for other in request.histories {
+            guard let branch = try other.branch(droppedThrough: droppedThrough(in: other.rebuilds), scratch: scratch)
+            else { continue }
+            subjects.append(
+                Subject(branch: branch, rebuilds: other.rebuilds, path: other.path, isCommitted: other.isCommitted))
+        }
+        return subjects
+    }
+
+    // MARK: - Repeating and naming
+
+    /// - Parameter droppedFacts: An earlier attempt may have copied these into its own history.
+    private mutating func repeatRevocations(
+        of branch: Branch, except droppedFacts: Set<String>, in rebuilding: inout Rebuilding
+    ) {
+        let comparison: RevocationComparison = branch.remainder
+        let missing: [MissingRevocation] = Self.missing(comparison, in: rebuilding.state).filter {
+            $0.isOriginal || !droppedFacts.contains($0.fact)
+        }
+        guard !missing.isEmpty else { return }
+        rebuilding.remedy(missing)
+        let failed = Set(Self.missing(comparison, in: rebuilding.state).map(\.text))
+        repeated += missing.map(\.text).filter { !failed.contains($0) }
+    }
+
+    private static func undone(of subjects: [Subject], in state: TrustState) -> [String] {
+        var facts: Set<String> = []
+        var texts: [String] = []
+        for subject in subjects {
+            texts += missing(subject.branch.whole, in: state).filter { facts.insert($0.fact).inserted }.map(\.text)
+            guard let last: LogIndex = subject.branch.unknownThrough, let path = subject.path else { continue }
+            texts.append(
+                "any removals and edits in the entries \(subject.branch.commonIndex.next) to \(last) of \(path), "
+                    + "because no backup is old enough to find them")
+        }
+        return texts
+    }
+
+    private static func missing(_ comparison: RevocationComparison, in state: TrustState) -> [MissingRevocation] {
+        // An entry's time is never earlier than that of the previous entry.
+        comparison.missing(in: state, now: max(WallClock.nowSeconds(), state.appliedAtMilliseconds / 1_000))
+    }
+
+    /// - Parameter isComplete: False if only the dropped entries are settled, so that another restore may apply the rest.
+    private mutating func record(_ subject: Subject, isComplete: Bool, in rebuilding: inout Rebuilding)
+        throws(StartError)
+    {
+        let branch: Branch = subject.branch
+        guard branch.unknownThrough == nil else { return }
+        let reviewed: LogIndex = isComplete ? branch.lastIndex : branch.lastDroppedIndex
+        for (history, last) in subject.rebuilds.lastIndexes(upTo: reviewed).sorted(by: { $0.key < $1.key }) {
+            guard last > max(branch.commonIndex, rebuilding.state.reviewedIndex(ofHistory: history)) else { continue }
+            let review = ReviewHistory(history, through: last)
+            if review.isKnown(at: rebuilding.state.featureLevel) {
+                try rebuilding.add(review)
+            } else {
+                isRecorded = false
+            }
+        }
+    }
+}

@@ -1,0 +1,30 @@
+import Cluster
+import Notation
+
+/// What the name of a backup or an export tells about its content. It matters only if the content cannot be read.
+struct BackupFileName {
+    enum Kind { case backup, export }
+
+    /// Also set if another suffix follows, as in `a.audit.gz`.
+    let kind: Kind?
+    /// `PREFIX-TIME`, which a scheduled backup shares with its export.
+    private(set) var stem: String?
+    /// The time of a scheduled backup in Unix seconds.
+    private(set) var time: Int64?
+    /// Set for the export of a stopped member.
+    let lastEntry: (index: UInt64, chainPrefix: [UInt8])?
+
+    init(_ path: String) {
+        let name: String = path.split(separator: "/").last.map(String.init) ?? ""
+        let suffixes: [String] = name.split(separator: ".").dropFirst().map { ".\($0)" }
+        if suffixes.contains(LogExport.suffix) {
+            kind = .export
+        } else {
+            kind = suffixes.contains(BackupDirectory.backupSuffix) ? .backup : nil
+        }
+        lastEntry = LogExport.lastEntry(ofFileNamed: name)
+        guard let match = name.firstMatch(of: /^.*-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z/) else { return }
+        stem = String(match.0)
+        time = RFC3339.seconds("\(match.1)-\(match.2)-\(match.3)T\(match.4):\(match.5):\(match.6)Z")
+    }
+}

@@ -1,0 +1,114 @@
+import Cluster
+import Commands
+import EventLoop
+import Intake
+
+/// The files in a backup directory, sorted by kind. They are recognized by their content, and only their first bytes are read.
+struct BackupFiles {
+    /// How many levels of subdirectories a restore searches. This also ends a loop of symbolic links.
+    static let depthMax: Int = 4
+    /// A search ends after this many subdirectories.
+    static let directoriesMax: Int = 1_000
+    private static let unrelatedNamesShownMax: Int = 10
+    private static let magicBytes: Int = 16
+
+    let directory: String
+    var backups: [ListedBackup] = []
+    var exportPaths: [String] = []
+    /// The backups and exports of which nothing can be read.
+    private(set) var unusable: [DamagedFile] = []
+    private var skipped: [String] = []
+    private var unrelatedPaths: [String] = []
+
+    init(in path: String, depth: Int = Self.depthMax) throws(CommandFailure) {
+        directory = path.count > 1 && path.hasSuffix("/") ? String(path.dropLast()) : path
+        var pending: [(path: String, depth: Int)] = [(directory, 0)]
+        var searchedCount: Int = 0
+        while searchedCount < pending.count {
+            let next = pending[searchedCount]
+            searchedCount += 1
+            let subdirectories: [String] = try search(next.path)
+            guard depth > 0 else { continue }
+            for subdirectory in subdirectories {
+                if next.depth < depth, pending.count <= Self.directoriesMax {
+                    pending.append((subdirectory, next.depth + 1))
+                } else {
+                    skipped.append("skipped the directory \(subdirectory), because there are too many subdirectories")
+                }
+            }
+        }
+    }
+
+    /// Names everything that is neither a backup nor an export.
+    var warnings: [String] {
+        guard !unrelatedPaths.isEmpty else { return skipped }
+        var list: String = unrelatedPaths.prefix(Self.unrelatedNamesShownMax).joined(separator: ", ")
+        if unrelatedPaths.count > Self.unrelatedNamesShownMax {
+            list += " and \(unrelatedPaths.count - Self.unrelatedNamesShownMax) more"
+        }
+        return skipped + ["skipped these files, which are neither backups nor exports: \(list)"]
+    }
+
+    func isInSubdirectory(_ path: String) -> Bool {
+        path.hasPrefix(directory + "/") && path.dropFirst(directory.count + 1).contains("/")
+    }
+
+    /// Adds the files of a directory, and returns its subdirectories.
+    private mutating func search(_ path: String) throws(CommandFailure) -> [String] {
+        let fileNames: [String]
+        let directoryNames: [String]
+        do throws(FileError) {
+            fileNames = try SharedDirectory.fileNames(in: path)
+            directoryNames = try SharedDirectory.directoryNames(in: path)
+        } catch {
+            guard path != directory else { throw .cannot("list \(path)", because: error) }
+            skipped.append("skipped the directory \(path): \(error.reason)")
+            return []
+        }
+        for name in fileNames {
+            if BackupDirectory.isUnfinished(name) {
+                skipped.append("skipped \(path)/\(name), which is unfinished")
+            } else {
+                try add("\(path)/\(name)")
+            }
+        }
+        return directoryNames.filter { $0 != "lost+found" }.map { "\(path)/\($0)" }
+    }
+
+    private mutating func add(_ path: String) throws(CommandFailure) {
+        let isNamedAsBackup: Bool = path.hasSuffix(BackupDirectory.backupSuffix)
+        let isNamedAsExport: Bool = path.hasSuffix(LogExport.suffix)
+        var start: [UInt8] = []
+        do throws(FileError) {
+            start = try PrivateFile.read(path, from: 0, countMax: Self.magicBytes)
+        } catch .permissionDenied where isNamedAsBackup || isNamedAsExport {
+            // A file that this user cannot open is not damaged, and may have the newest changes.
+            throw .refused("permission denied for \(path); make it readable for this user, or move it away")
+        } catch {
+            // If it is named like a backup or an export, the next step reports the cause.
+        }
+        if let compression = BinaryInput.compression(of: start[...]) {
+            addCompressed(path, compression)
+        } else if isNamedAsBackup || Backup.isOne(path) {
+            do throws(BackupFault) { backups.append(ListedBackup(path: path, backup: try Backup.describe(path))) } catch
+            {
+                unusable.append(DamagedFile(path: path, kind: .backup, problem: "skipped the backup \(path): \(error)"))
+            }
+        } else if isNamedAsExport || ExportOutline.hasHeader(path) {
+            exportPaths.append(path)
+        } else {
+            unrelatedPaths.append(path)
+        }
+    }
+
+    private mutating func addCompressed(_ path: String, _ compression: BinaryInput) {
+        let problem: String = "skipped \(path), which is \(compression.description); unpack it to use it"
+        let name = BackupFileName(path)
+        let unpackedPath: String = path.lastIndex(of: ".").map { String(path[..<$0]) } ?? path
+        guard let kind = name.kind, !PrivateFile.exists(unpackedPath) || SharedDirectory.exists(unpackedPath) else {
+            skipped.append(problem)
+            return
+        }
+        unusable.append(DamagedFile(path: path, kind: kind, problem: problem))
+    }
+}

@@ -1,0 +1,13 @@
+/// A backup or an export that cannot be read to its end.
+struct DamagedFile {
+    let path: String
+    let kind: BackupFileName.Kind
+    /// Names the file, and says what is wrong with it.
+    let problem: String
+    /// The position before its first entry.
+    var base: LogPoint?
+    /// Its last intact entry.
+    var reached: LogPoint?
+    /// The position that its end marker states.
+    var end: LogPoint?
+}

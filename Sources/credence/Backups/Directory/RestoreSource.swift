@@ -1,0 +1,68 @@
+import Cluster
+import Commands
+import EventLoop
+import Notation
+
+/// A directory from which `snapshot restore` and `snapshot inspect` choose their files.
+struct RestoreSource {
+    private let directory: String
+    /// The chosen history must contain the last entry of each of these files.
+    private let requiredPaths: [String]
+
+    /// Returns nil unless the argument is a directory, or an export that selects a history of its directory.
+    init?(_ argument: String, requiring paths: [String]) {
+        guard let facts = try? FileFacts(of: argument), !StreamArgument.isInput(argument) else { return nil }
+        if facts.isDirectory {
+            directory = argument
+            requiredPaths = paths
+            return
+        }
+        guard facts.isRegularFile, (try? AuditExportFile.isOne(argument)) == true, !Backup.isOne(argument) else {
+            return nil
+        }
+        directory = argument.lastIndex(of: "/").map { String(argument[...$0]) } ?? "."
+        requiredPaths = paths + [argument]
+    }
+
+    /// Prints the warnings and the choice. Fails if later entries are known but unusable, unless `acceptsLoss` is true.
+    func chooseAndReport(until limit: ReplayLimit?, acceptsLoss: Bool) throws(CommandFailure) -> BackupCatalog.Choice {
+        let files = try BackupFiles(in: directory)
+        let catalog: BackupCatalog = try catalog(of: files, until: limit)
+        let result = Result { () throws(CommandFailure) in try catalog.choose(until: limit) }
+        let refused: [String] = acceptsLoss ? [] : (try? result.get())?.losses ?? []
+        for warning in catalog.warnings where !refused.contains(warning) {
+            Terminal.error("WARNING: \(Table.printable(warning))")
+        }
+        let choice: BackupCatalog.Choice = try result.get()
+        guard refused.isEmpty else { throw Self.failure(losing: refused) }
+        Terminal.error(
+            Table.printable("Chose the backup \(choice.backup.path), up to entry \(choice.backup.backup.index)."))
+        for part in choice.parts {
+            Terminal.error(Table.printable("Chose the export \(part.span.path), up to entry \(part.through)."))
+        }
+        for history in choice.unusedHistories {
+            Terminal.error(
+                Table.printable(
+                    "The changes after entry \(history.commonIndex) in \(history.lastPath) are not replayed."))
+        }
+        return choice
+    }
+
+    /// Ordinarily, the files from before the newest backup need not be read.
+    private func catalog(of files: BackupFiles, until limit: ReplayLimit?) throws(CommandFailure) -> BackupCatalog {
+        if limit == nil, requiredPaths.isEmpty, files.unusable.isEmpty {
+            let recent = try BackupCatalog(files.recent)
+            if recent.isUnambiguous { return recent }
+        }
+        return try BackupCatalog(files, requiring: requiredPaths)
+    }
+
+    private static func failure(losing losses: [String]) -> CommandFailure {
+        let command: [String] = ["credence"] + Main.arguments.dropFirst() + ["--accept-loss"]
+        var lines: [String] = ["later changes, which may include revocations, cannot be restored:"]
+        lines += losses.map { "  " + Table.printable($0) }
+        lines.append("Repair these files, or add another member's export. To continue without the changes, run:")
+        lines.append("  " + Table.printable(command.map(ShellWord.quoted).joined(separator: " ")))
+        return .refused(lines.joined(separator: "\n"))
+    }
+}

@@ -1,0 +1,49 @@
+import Cluster
+import Commands
+
+extension RevocationReview {
+    /// The undone revocations are never shortened, because each of them gives access.
+    private static let repeatedShownMax: Int = 100
+    private static let followingShownMax: Int = 10
+
+    func explanation(of plan: RebuildPlan, keepsRevocations: Bool) -> [String] {
+        var lines: [String] = keepsRevocations ? explanationOfMistake(in: plan) : []
+        if !repeated.isEmpty {
+            lines.append("These revocations are not replayed, but will be applied again:")
+            lines += Self.items(repeated.prefix(Self.repeatedShownMax))
+            if repeated.count > Self.repeatedShownMax {
+                lines.append("  and \(repeated.count - Self.repeatedShownMax) more")
+            }
+        }
+        if !undone.isEmpty {
+            let advice: String =
+                keepsRevocations ? "Repeat those that you still need" : "To keep them, add --keep-revocations"
+            lines.append("These changes took access away, and will be UNDONE. \(advice):")
+            lines += Self.items(undone[...])
+        }
+        if !isRecorded, !undone.isEmpty, !plan.isTestCopy {
+            lines.append(
+                "WARNING: the backup's feature level is too low to record this review. A later restore with "
+                    + "--keep-revocations applies the undone changes again, unless you remove their files first.")
+        }
+        return lines
+    }
+
+    private func explanationOfMistake(in plan: RebuildPlan) -> [String] {
+        guard let mistakeEnd else { return [] }
+        guard let first: LoggedChange = plan.firstLaterChange else {
+            return [
+                "No export has the mistake after --until, so the revocations up to the next backup are dropped with it."
+            ]
+        }
+        var lines: [String] = ["The mistake, which ends at entry \(mistakeEnd), will be dropped:"]
+        let rest: [LoggedChange] = plan.laterRestrictions.filter { $0.index > first.index }
+        lines += ([first] + rest.filter { $0.index <= mistakeEnd }).map(\.line)
+        let following: [LoggedChange] = rest.filter { $0.index > mistakeEnd }
+        guard !following.isEmpty else { return lines }
+        lines.append("If any of the next entries belong to the mistake, pass the last of those to --drop-through:")
+        return lines + following.prefix(Self.followingShownMax).map(\.line)
+    }
+
+    private static func items(_ texts: ArraySlice<String>) -> [String] { texts.map { "  " + Table.printable($0) } }
+}
