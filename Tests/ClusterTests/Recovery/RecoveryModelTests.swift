@@ -9,7 +9,8 @@ extension ClusterTests {
         private static let seeds: [UInt64] = SuiteSize.current == .long ? Array(1...6) : [1]
 
         @Test(
-            "every change stays restorable, and each verifier serves or the doctor names it", .ci, arguments: seeds)
+            "every change stays restorable, no revocation is undone unnoticed, and each verifier serves or is named",
+            .ci, arguments: seeds)
         func sequence(seed: UInt64) async throws {
             try await RecoverySite.with { site in
                 var model = RecoveryModel(site: site, random: SplitMix64(seed: seed))
@@ -36,6 +37,7 @@ extension ClusterTests {
 private struct RecoveryModel {
     enum Step: CaseIterable {
         case saveBackup, export, restore, restoreUntil, restoreAfterLosingDisks, recover, testCopy
+        case restoreTruncated, restoreMisplaced, restoreCompressed
     }
 
     var site: RecoverySite
@@ -43,6 +45,12 @@ private struct RecoveryModel {
     /// The last change that was made on each voter, by the voter's name. Restoring it restores all earlier ones.
     private var lastChanges: [String: (index: Int64, chain: String)] = [:]
     private var keyCount = 0
+    /// The revoked keys that only the running members know.
+    private var unsavedRevocations: Set<String> = []
+    /// The revoked keys that some file in the backup directory knows, in any history.
+    private var savedRevocations: Set<String> = []
+    /// The keys whose revocation a restore with --until has dropped.
+    private var droppedRevocations: Set<String> = []
     /// No restore goes back further, because every verifier has joined by then.
     private var firstIndex: Int64?
 
@@ -55,10 +63,14 @@ private struct RecoveryModel {
         if firstIndex == nil { firstIndex = try await head().index }
         let working = try await site.acceptedKeys(on: site.voter)
         keyCount += 1
-        var commands = ["key k\(keyCount)"]
+        // Each step has a new revocation to lose.
+        var commands = ["key k\(keyCount)", "key r\(keyCount)", "credence revoke - < r\(keyCount).key"]
+        unsavedRevocations.insert("r\(keyCount)")
         if let key = working.randomElement(using: &random) {
             let edits = ["credence revoke - < \(key).key", "credence token edit \(key) --metadata '{}'", "true"]
-            commands.append(try #require(edits.randomElement(using: &random)))
+            let edit = try #require(edits.randomElement(using: &random))
+            if edit == edits[0] { unsavedRevocations.insert(key) }
+            commands.append(edit)
         }
         try await site.run(commands.joined(separator: "\n"))
         lastChanges[site.voter.name] = try await head()
@@ -67,18 +79,65 @@ private struct RecoveryModel {
 
     mutating func take(_ step: Step) async throws {
         switch step {
-        case .saveBackup: try await site.run("timer save")
-        case .export: try await site.run("timer export")
+        case .saveBackup, .export:
+            try await site.run(step == .export ? "timer export" : "timer save")
+            savedRevocations.formUnion(unsavedRevocations)
         case .restore, .restoreUntil, .restoreAfterLosingDisks:
-            try await site.stopMembers(keepingDisks: step != .restoreAfterLosingDisks)
+            try await stopMembers(keepingDisks: step != .restoreAfterLosingDisks)
             var source = try await anyHistory()
             if step == .restoreUntil { source += " --until \(try await earlierIndex(in: source))" }
-            try await site.restore(source, atReplica: Bool.random(using: &random))
+            try await restore(source)
+        case .restoreTruncated: try await restore(after: "truncate --size=$(($(stat -c %s $file) * 2 / 3)) $file")
+        case .restoreMisplaced: try await restore(after: "mkdir -p backups/from/m1; mv $file backups/from/m1")
+        case .restoreCompressed: try await restore(after: "gzip $file")
         case .recover:
-            try await site.stopMembers(keepingDisks: Bool.random(using: &random))
+            try await stopMembers(keepingDisks: Bool.random(using: &random))
             try await site.recoverReplica()
         case .testCopy: try await runTestCopy()
         }
+    }
+
+    private mutating func stopMembers(keepingDisks keepsDisks: Bool) async throws {
+        try await site.stopMembers(keepingDisks: keepsDisks)
+        if keepsDisks { savedRevocations.formUnion(unsavedRevocations) }
+    }
+
+    /// Damages the only export that has the newest revocation. The restore must use that file, or refuse to go on.
+    private mutating func restore(after mishap: String) async throws {
+        try await stopMembers(keepingDisks: true)
+        try await site.run("file=$(ls -t backups/*.audit | head -n 1); rm -rf intact; cp -r backups intact; \(mishap)")
+        let repair = "rm -r backups; mv intact backups"
+        let check = try await site.attempt("credence snapshot inspect \(try await anyHistory())")
+        if check.exitCode == 0 {
+            try await restore(anyHistory())
+            try await site.run(repair)
+            return
+        }
+        let refusal = try await site.attempt("restore \(try await anyHistory()) --data refused --advertise 127.0.0.1:1")
+        for command in [check, refusal] where command.exitCode != 1 || !command.errorOutput.contains("--accept-loss") {
+            throw TestFailure("a loss is not refused with advice: \(command.transcript)")
+        }
+        try await site.run(repair)
+        try await restore(anyHistory())
+    }
+
+    /// Checks that each revocation in the files is in effect afterwards, or is named as undone.
+    private mutating func restore(_ source: String) async throws {
+        let keepsRevocations = Bool.random(using: &random)
+        let output = try await site.restore(
+            source + (keepsRevocations ? " --keep-revocations" : ""), atReplica: Bool.random(using: &random))
+        unsavedRevocations = []
+        let undone = output.firstRange(of: "UNDONE").map { output[$0.upperBound...] } ?? ""
+        let revived = savedRevocations.intersection(try await site.acceptedKeys(on: site.voter))
+        for key in revived where !undone.contains("(\(key)) of \(key) was revoked") {
+            throw TestFailure("the key \(key) works again, and the restore has not said so: \(output)")
+        }
+        let newlyRevived = revived.subtracting(droppedRevocations)
+        let hasMistake = source.contains("--until")
+        guard !keepsRevocations || newlyRevived.count <= (hasMistake ? 1 : 0) else {
+            throw TestFailure("the revocations of \(newlyRevived) were not kept: \(output)")
+        }
+        if hasMistake { droppedRevocations.formUnion(revived) }
     }
 
     /// The ephemeral verifier always follows. The operator releases a permanent one that waits, or leaves it waiting.
@@ -146,7 +205,8 @@ private struct RecoveryModel {
 
     private mutating func anyHistory() async throws -> String {
         let histories = try await site.histories()
-        return try #require(histories.randomElement(using: &random)).file
+        let file = try #require(histories.randomElement(using: &random)).file
+        return histories.count == 1 ? file : "backups --replay \(file)"
     }
 
     private mutating func earlierIndex(in source: String) async throws -> Int64 {

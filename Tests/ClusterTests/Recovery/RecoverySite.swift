@@ -102,7 +102,7 @@ struct RecoverySite {
 
     /// The last file of each history, or only the directory if it has one history.
     func histories(in directory: String = "backups") async throws -> [(file: String, line: String)] {
-        let inspection = try await attempt("credence snapshot inspect \(directory)")
+        let inspection = try await attempt("credence snapshot inspect \(directory) --accept-loss")
         if inspection.exitCode == 0 { return [(directory, "")] }
         let listed = inspection.errorOutput.matches(of: /(?m)^  (\S+)  \(.*/).map { (String($0.1), String($0.0)) }
         try #require(listed.count > 1, "\(inspection.transcript)")

@@ -116,13 +116,15 @@ extension ClusterTests {
                     restore; grep "Chose the backup ${backups[0]}" said; grep "replayed, up to entry $last\\." said
                     [ "$(grep -c 'WARNING: skipped the backup' said)" = 2 ]
                     sed -i '$d' "${backups[2]%snapshot}audit"
-                    restore; grep "usable only up to entry $last" said; grep "replayed, up to entry $last\\." said
+                    restore && exit 1; grep "usable only up to entry $last" said
+                    restore --accept-loss; grep "usable only up to entry $last" said; grep "replayed, up to entry $last\\." said
                     cp "$(command -v credence)" nobody; chmod -R a+rX . ; chmod 600 "${backups[2]%snapshot}audit"
                     if [ "$(id -u)" = 0 ]; then
                         setpriv --reuid 65534 ./nobody snapshot inspect b 2> said && exit 1; grep 'permission denied for b/' said
                     fi
                     rm "${backups[0]%snapshot}audit"
-                    restore; grep 'no sound backup leads to' said
+                    restore && exit 1; grep 'no sound backup leads to' said
+                    restore --accept-loss; grep 'no sound backup leads to' said
                     rm "${backups[0]}"
                     restore && exit 1; grep 'has no sound backup' said
                     """)

@@ -1,0 +1,115 @@
+import TestTraits
+import Testing
+
+extension ClusterTests {
+    @Suite("A restore keeps the revocations of other histories")
+    struct KeptRevocationTests {
+        private static let head = "credence audit head --format json | jq .index"
+
+        @Test("the mistake stays dropped through further restores, and the verifiers follow without an operator", .ci)
+        func mistakeAndSecondRestore() async throws {
+            try await RecoverySite.with { site in
+                try await site.run(
+                    """
+                    for name in a b c d; do key $name; done; \(Self.head) > until
+                    credence revoke - < a.key; credence revoke - < b.key
+                    """)
+                try await site.awaitFollowing(site.verifiers)
+                try await site.stopMembers(keepingDisks: true)
+                let first = try await site.restore("backups --until $(cat until) --keep-revocations")
+                #expect(first.contains(/(?s)applied again:.*\(b\) of b.*UNDONE.*\(a\) of a/), "\(first)")
+                try await site.expectEverywhere(accepted: ["a", "c", "d"])
+
+                // This history has a backup, but no export of its first entries.
+                try await site.run("credence token edit c --disable; credence snapshot save backups/m3/ --key-in-clear")
+                try await site.awaitFollowing(site.verifiers)
+                try await site.stopMembers(keepingDisks: false)
+                let histories = try await site.histories().map(\.file)
+                try #require(histories.count == 2 && histories[1].hasPrefix("backups/m3/"), "\(histories)")
+                try await site.restore("backups --replay \(histories[1]) --keep-revocations")
+                try await site.expectEverywhere(accepted: ["a", "d"])
+
+                // The second history has later entries, but not those that it left out.
+                let check = try await site.attempt(
+                    "cp -r backups cut; truncate --size=300 cut/m1-*.audit; credence snapshot inspect cut")
+                #expect(check.exitCode == 1 && check.errorOutput.contains("--accept-loss"), "\(check.transcript)")
+
+                try await site.run("credence revoke - < d.key")
+                try await site.awaitFollowing(site.verifiers)
+                try await site.stopMembers(keepingDisks: false)
+                try await site.run("credence audit export backups/m3 --from-directory \(site.voter.data)")
+                // The first restore has copied the revocation of b, which now turns out to be part of the mistake.
+                try await site.restore(
+                    "backups --replay \(histories[0]) --until $(cat until) --drop-through 999 --keep-revocations")
+                try await site.expectEverywhere(accepted: ["a", "b"])
+            }
+        }
+
+        @Test("a damaged, compressed or misplaced export is used, named or refused")
+        func damagedFiles() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
+                try await shell.run(
+                    """
+                    credence snapshot save good/ --key-in-clear; credence revoke subject one; credence audit export good
+                    credence revoke subject two; \(Self.head) > last
+                    """)
+                try await cluster.kill(cluster[0])
+                try await shell.run(
+                    """
+                    credence audit export good --from-directory \(await cluster[0].data)
+                    reset() { rm -rf b; cp -r good b; disk=$(ls b/m1-*.audit); timer=$(ls b/credence-*.audit); }
+                    passes() { credence snapshot inspect b 2> said; grep "Chose the export.*up to entry $(cat last)" said; }
+                    fails() { credence snapshot inspect b 2> said && exit 1; grep "$1" said; $(tail -n 1 said); }
+
+                    reset; truncate --size=-200 $timer; passes; grep "WARNING: the export $timer" said
+                    reset; truncate --size=0 $timer; passes; grep "WARNING: the export $timer" said
+                    reset; gzip $timer; passes; grep "WARNING: skipped $timer.gz" said
+                    reset; sed -i '$d' $disk; passes
+                    reset; gzip --keep $disk; echo > b/notes; passes; grep 'neither backups nor exports: b/notes' said
+                    reset; mkdir -p b/1/2/3/4; mv $disk b/1/2/3/4; passes
+                    mkdir b/1/2/3/4/5; passes; grep 'skipped the directory b/1/2/3/4/5' said
+
+                    # The other export goes on from the damage, but the name shows that it ends too early.
+                    reset; truncate --size=200 $disk; fails $disk
+                    reset; gzip $disk; fails 'compressed with gzip'
+                    reset; gzip -c $disk > b/copy.audit.gz; rm $disk; fails copy.audit.gz
+                    reset; rm $disk; truncate --size=-200 $timer; fails $timer
+                    reset; mv $disk b/copy.audit; sed -i '4s/"term"/"torn"/' b/copy.audit; fails copy.audit
+                    reset; echo > b/credence-29990101T000000Z.snapshot; fails 29990101
+                    """)
+            }
+        }
+
+        @Test("an export and a restore read only what follows the newest backup")
+        func recentChanges() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
+                try await shell.run(
+                    """
+                    for n in 1 2 3; do
+                        credence revoke subject $n; credence snapshot save b/ --key-in-clear; credence audit export b
+                    done
+                    credence revoke subject last
+                    """)
+                try await cluster.kill(cluster[0])
+                try await shell.run(
+                    """
+                    export=(credence audit export --from-directory \(await cluster[0].data))
+                    newest=$(ls -t b/*.snapshot | head -n 1); index=$(credence snapshot inspect $newest --format json | jq .index)
+                    "${export[@]}" b; ls b/m1-$index-*.audit
+                    "${export[@]}" piped/ --since-backup - < $newest; cmp b/m1-*.audit piped/m1-*.audit
+                    "${export[@]}" whole/ 2> said; grep 'whole log' said; ls whole/m1-1-*.audit
+
+                    # Reading this entry would cause a warning.
+                    sed -i '4s/"term"/"torn"/' $(ls -tr b/credence-*.audit | head -n 1)
+                    mkdir etc; echo a-long-passphrase > etc/passphrase
+                    printf 'data: restored\\nname: m5\\nadvertise: ["127.0.0.1:1"]\\n' > etc/credence.yaml
+                    env -u CREDENCE_KEYSTORE_PASSPHRASE credence snapshot restore b --config etc/credence.yaml --yes 2> said
+                    grep 'single member m5' said; grep 'failed verification' said && exit 1
+                    credence member rekey --data restored --keystore-passphrase-file etc/passphrase --encrypt-keystore false
+                    """)
+            }
+        }
+    }
+}
