@@ -23,13 +23,15 @@ struct ChartProcedure {
         let commands = lines.drop { $0 != "### \(heading)" }.dropFirst().prefix { !$0.hasPrefix("#") }
             .filter { $0.hasPrefix("    ") }
         try #require(!commands.isEmpty, "the manual has no commands under “\(heading)”")
-        // A loop over the pods has one line, whose commands are joined with &&.
-        let isLoop = commands[0].hasPrefix("    for pod in credence-0 credence-1 credence-2; do")
         var expanded = commands.map(String.init)
-        if isLoop {
-            expanded = reachable.flatMap { number in
-                commands[1].replacing("$pod", with: "credence-\(number)").split(separator: "&&").map(String.init)
-            }
+        // A loop over the pods comes last, and its commands are joined with &&.
+        if let loop = commands.firstIndex(of: "    for pod in credence-0 credence-1 credence-2; do") {
+            let body = commands[loop...].dropFirst().dropLast().joined().replacing("exec -i", with: "exec")
+                .replacing(#"- < "$(ls backups/*.snapshot | tail -n 1)""#, with: "\(backups)/BACKUP.snapshot")
+            expanded[loop...] =
+                reachable.flatMap { number in
+                    body.replacing("$pod", with: "credence-\(number)").split(separator: "&&").map(String.init)
+                }[...]
         }
         for command in expanded { try await run(command.split(separator: " ").map(String.init)) }
     }
@@ -82,6 +84,7 @@ struct ChartProcedure {
 
     /// Each pod has its own /tmp.
     private func local(_ word: String, in number: Int) -> String {
-        word.hasPrefix("/tmp/") ? "\(pods.folder)/\(number)/\(word.dropFirst(5))" : pods.local(word, in: number)
+        if word.hasPrefix(backups) { return word }
+        return word.hasPrefix("/tmp/") ? "\(pods.folder)/\(number)/\(word.dropFirst(5))" : pods.local(word, in: number)
     }
 }

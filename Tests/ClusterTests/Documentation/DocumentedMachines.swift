@@ -14,7 +14,7 @@ struct DocumentedMachines {
     ///
     /// The blocks of `setup` run first. Of their working files, the page gets only the CA certificate.
     func script(of page: DocumentationPage, after setup: DocumentationPage? = nil) -> String {
-        var parts: [String] = [Self.preamble.replacing("@folder@", with: folder).replacing("@loopback@", with: placed("8451", on: "m1")).replacing("@port@", with: placed("8443", on: "m1"))]
+        var parts: [String] = [Self.preamble.replacing("@folder@", with: folder).replacing("@loopback@", with: placed("8451", on: "m1")).replacing("@root@", with: DocumentationPage.root).replacing("@port@", with: placed("8443", on: "m1"))]
         if let setup { parts += steps(of: setup) + ["find \"$FOLDER/work\" -type f ! -name ca.crt -delete"] }
         return (parts + steps(of: page)).joined(separator: "\n") + "\n"
     }
@@ -22,7 +22,7 @@ struct DocumentedMachines {
     private func steps(of page: DocumentationPage) -> [String] {
         var parts: [String] = []
         var isSkipped: Bool = false
-        for box in page.boxes {
+        for box in page.boxes.filter({ $0.words.contains("first") }) + page.boxes.filter({ !$0.words.contains("first") }) {
             if let name = box.value("file") { parts.append(saving(box.text, as: name)) }
             if box.words == ["text", "output"], !isSkipped { parts.append("printed <<'END_OF_BOX'\n\(box.text)\nEND_OF_BOX") }
             guard let machine = box.machine else { continue }
@@ -41,6 +41,7 @@ struct DocumentedMachines {
             if let path = box.value("uses"), let name = path.split(separator: "/").last {
                 parts.append(saving(Files.text("\(DocumentationPage.root)/\(path)"), as: String(name)))
             }
+            if let directory = box.value("collects") { parts.append("collect \(directory)") }
             let text: String = placed(box.text, on: machine)
             if let code = box.value("exit") {
                 parts.append("set +e\n\(text)\n[ $? = \(code) ] || { echo 'the exit code is not \(code)' >&2; exit 1; }\nset -e")
@@ -48,6 +49,7 @@ struct DocumentedMachines {
                 parts.append(text)
             }
             if box.text.contains("credence serve") { parts.append("served") }
+            for other in box.value("also")?.split(separator: ",") ?? [] { parts.append("on \(other)\n\(placed(box.text, on: String(other)))") }
         }
         return parts
     }
@@ -83,7 +85,14 @@ struct DocumentedMachines {
         #!/usr/bin/env bash
         set -euo pipefail
         home=$FOLDER/$MACHINE
-        [ "${!#}" = credence ] || exit 5
+        case "$*" in
+            "start credence-backup")
+                mkdir -p "$home/data-backups"
+                BACKUP_DIRECTORY=$home/data-backups KEEP_DAYS=7 CREDENTIALS_DIRECTORY=$home/etc exec @root@/cluster/systemd/backup save ;;
+            "enable --now credence-backup.timer") exit 0 ;;
+            "enable --now credence credence-backup.timer" | *" credence") ;;
+            *) exit 5 ;;
+        esac
         stop() {
             [ -s "$home.pid" ] || return 0
             kill -TERM "$(cat "$home.pid")" 2>/dev/null || true
@@ -93,7 +102,7 @@ struct DocumentedMachines {
         start() {
             [ ! -s "$home.pid" ] || return 0
             # A restored member has only the package's configuration, and gets its passphrase from the unit.
-            [ -e "$home/etc/credence.yaml" ] || printf 'data: %s\nlisten: 127.0.0.%s:@port@\n' "$home/data" "${MACHINE#m}" >"$home/etc/credence.yaml"
+            grep -q '^listen:' "$home/etc/credence.yaml" || echo "listen: 127.0.0.${MACHINE#m}:@port@" >>"$home/etc/credence.yaml"
             [ ! -e "$home/etc/passphrase" ] || install -D -m 600 "$home/etc/passphrase" "$home/credentials/credence.passphrase"
             [ ! -d "$home/credentials" ] || export CREDENTIALS_DIRECTORY=$home/credentials
             setsid "$CREDENCE_UNDER_TEST" serve --config "$home/etc/credence.yaml" >>"$home.log" 2>&1 </dev/null &
@@ -123,10 +132,17 @@ struct DocumentedMachines {
             unset CREDENCE_ADDRESS CREDENCE_TOKEN CREDENCE_REMOTE
             export MACHINE=$1 CREDENCE_DATA=$FOLDER/$1/data CREDENCE_CONFIG_DIR=$FOLDER/$1/config
             mkdir -p "$FOLDER/$1/etc"
+            [[ $1 != m* || -e $FOLDER/$1/etc/credence.yaml ]] || echo "data: $CREDENCE_DATA" >"$FOLDER/$1/etc/credence.yaml"
             [ "$1" = dev ] || return 0
             TMPDIR=$FOLDER credence serve --dev --listen 127.0.0.1:0 --listen-loopback @loopback@ &
             until grep -qs export "$FOLDER/dev.log"; do sleep 0.05; done
             eval "$(grep export "$FOLDER/dev.log")"
+        }
+        collect() {
+            local source
+            rm -rf "$1" && mkdir "$1"
+            for source in "$FOLDER"/m*/data-backups; do cp -r "$source" "$1/$(basename "${source%/*}")"; done
+            cp "$FOLDER/m1/etc/backup.passphrase" "$FOLDER/$MACHINE/etc/"
         }
         sudo() { [ "$1 $2" = "-u credence" ] && "${@:3}"; }
         printed() {
