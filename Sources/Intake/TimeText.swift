@@ -19,6 +19,10 @@ package enum TimeText {
     private static let day: Int64 = 86_400
     /// As seconds, this value is in the year 5138. As milliseconds, it is in 1973.
     private static let secondsMax: Int64 = 99_999_999_999
+    /// 9999-12-31, which databases use for "never". As milliseconds, these values are in 1978.
+    private static let lastDay: ClosedRange<Int64> = (RFC3339.secondsMax - day + 1)...RFC3339.secondsMax
+    /// The number of digits of a Unix time since 2001.
+    private static let unixDigitsMin: Int = 10
     /// The length of `2026-01-31`.
     private static let dateLength: Int = 10
 
@@ -68,12 +72,22 @@ package enum TimeText {
     /// Returns the start of a UTC date such as `2026-01-31`, or nil if the text is not a date.
     private static func midnight(of date: String) -> Int64? { RFC3339.seconds(date + "T00:00:00Z") }
 
-    /// Returns nil unless the text consists of digits.
-    private static func unixSeconds(_ text: String) throws(Flaw) -> Int64? {
-        guard !text.isEmpty, text.utf8.allSatisfy({ (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }) else {
-            return nil
-        }
-        guard let seconds = Int64(text), seconds <= secondsMax else {
+    private static func isNumber(_ text: Substring) -> Bool {
+        !text.isEmpty && text.utf8.allSatisfy((UInt8(ascii: "0")...UInt8(ascii: "9")).contains)
+    }
+
+    /// PostgreSQL and `date +%s.%N` write Unix seconds with a fraction. A short number such as `1.5` is left unchanged.
+    private static func withoutFraction(_ text: String) -> Substring {
+        let parts: [Substring] = text.split(separator: ".", omittingEmptySubsequences: false)
+        guard parts.count == 2, parts[0].utf8.count >= unixDigitsMin, isNumber(parts[1]) else { return text[...] }
+        return parts[0]
+    }
+
+    /// Returns nil unless the text is a number. A fraction of a second is dropped.
+    private static func unixSeconds(_ given: String) throws(Flaw) -> Int64? {
+        let text: Substring = withoutFraction(given)
+        guard isNumber(text) else { return nil }
+        guard let seconds = Int64(text), seconds <= secondsMax || lastDay.contains(seconds) else {
             throw .ambiguous(
                 "this Unix time is after the year 5000; use seconds, not milliseconds")
         }

@@ -28,6 +28,8 @@ struct TimestampTextTests {
             "2027-01-31T12:00:00,000000000+00:00",
             // A plus sign that was not escaped in a URL.
             "2027-01-31T13:00:00 01:00", "2027-01-31t12:00:00z", "1801396800",
+            // PostgreSQL's extract(epoch from ...), and date +%s.%N.
+            "1801396800.000000", "1801396800.999999999",
         ])
     func accepted(text: String) throws {
         #expect(try TimeText.absoluteSeconds(.string(text)) == Self.noon)
@@ -44,9 +46,15 @@ struct TimestampTextTests {
             "2027-02-30T12:00:00Z", "2027-01-31T12:00:00.Z", "Sun, 31 Foo 2027 12:00:00 GMT",
             "1970-01-01T00:00:00+01:00",
             "1801396800000", "3600", "30d", "tomorrow", "in 3000 days", "",
+            "1801396800000.000000", "3600.000000", "1801396800.", "1801396800.0.0", "1801396800.5h", "253402300800",
         ])
     func rejected(text: String) {
         #expect(throws: TimeText.Flaw.self) { try TimeText.absoluteSeconds(.string(text)) }
+    }
+
+    @Test("the Unix time of the last day of 9999 is not taken for milliseconds")
+    func lastDay() throws {
+        #expect(try TimeText.absoluteSeconds("253402214400.000000") == TimeText.absoluteSeconds("9999-12-31"))
     }
 
     @Test("a JSON number is Unix seconds, also with the fraction that Python's timestamp() has")
@@ -67,6 +75,8 @@ struct TimestampTextTests {
             let offset = RFC3339.text(abs(minutes) * 60).dropFirst(11).prefix(5)
             var text = Array("\(local)\(minutes < 0 ? "-" : "+")\(offset)")
             #expect(try TimeText.absoluteSeconds(.string(String(text))) == instant, "\(String(text))")
+            let epoch = 1_000_000_000 + instant
+            #expect(try TimeText.absoluteSeconds(.string("\(epoch).\(abs(minutes))")) == epoch)
             text[Int.random(in: text.indices, using: &random)] =
                 Array(" +-:.,[(Z9é٣").randomElement(using: &random) ?? " "
             _ = try? TimeText.absoluteSeconds(.string(String(text)))
