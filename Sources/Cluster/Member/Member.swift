@@ -135,9 +135,9 @@ package final class Member: Sendable {
         return result
     }
 
-    package func explain(_ token: [UInt8], in view: MemberView, expecting: Expectation = Expectation()) -> Explanation {
+    package func explain(_ token: [UInt8], in view: MemberView, expecting: Expectation = Expectation(), namingDeletions: Bool = true) -> Explanation {
         let now = time.seconds
-        var explanation = TokenExplainer.explain(token, in: view.tokens, now: now ?? time.roughSeconds, expecting: expecting)
+        var explanation = TokenExplainer.explain(token, in: view.tokens, now: now ?? time.roughSeconds, expecting: expecting, namingDeletions: namingDeletions)
         if now == nil { explanation = explanation.judgedWithoutTime() }
         let freshness = freshness(of: view)
         let isFinal: Bool = freshness.isFresh || verify(token.span, in: view, expecting: expecting, cache: nil, isUse: false).reason != .memberStale

@@ -35,9 +35,10 @@ extension ExplainerWalk {
                 "a rotation replaced this secret of the key \(Self.shown(record.name)) (ID \(record.id))",
                 hint: "use the key's new secret")
         case .unknown, .wrongChecksum:
+            if failDeletedKey(at: .key, .unknownKey) { return nil }
             fail(
                 .key, .unknownKey, "no stored API key has this secret",
-                hint: "the key is incomplete, was deleted or rotated, or belongs to another cluster")
+                hint: "the key is incomplete, was rotated, was deleted after it expired, or belongs to another cluster")
         }
         return nil
     }

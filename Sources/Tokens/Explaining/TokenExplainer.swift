@@ -7,10 +7,12 @@ internal import TrustStore
 /// shows there; the verdict is that of the first step that failed.
 package enum TokenExplainer {
     package static func explain(
-        _ token: [UInt8], in view: TokenView, now: Int64, expecting expectation: Expectation = Expectation()
+        _ token: [UInt8], in view: TokenView, now: Int64, expecting expectation: Expectation = Expectation(),
+        namingDeletions: Bool = true
     ) -> Explanation {
         let clock = TokenClock.now(wallClock: now, appliedAtMilliseconds: view.state.appliedAtMilliseconds)
         var walk = ExplainerWalk(token: token, view: view, wallClock: now, now: clock, expectation: expectation)
+        walk.namesDeletions = namingDeletions
         walk.run()
         if clock != now {
             var own = ExplainerWalk(token: token, view: view, wallClock: now, now: now, expectation: expectation)
@@ -36,6 +38,8 @@ struct ExplainerWalk {
     let now: Int64
     let expectation: Expectation
     var explanation = Explanation()
+    /// Whether the caller may learn who deleted an API key, when and why.
+    var namesDeletions = true
 
     mutating func run() {
         guard checkSize() else { return skipRest() }
@@ -43,6 +47,8 @@ struct ExplainerWalk {
             guard let key: VerifiedToken = checkAPIKey(lookup) else { return skipRest() }
             return applyRules(to: key, fault: nil)
         }
+        // A cluster without API keys reads an imported key as a malformed JWT.
+        if failDeletedKey(at: .form, .malformed) { return skipRest() }
         guard let jws = checkForm() else { return skipRest() }
         guard let signer = checkSigner(jws) else { return skipRest() }
         let claims: JWTClaims

@@ -46,6 +46,10 @@ extension Resolver {
 
     /// What to do when the text matches nothing.
     package func advice(forUnmatched text: String) -> String {
+        if view.revocation(ofDeletedSecret: PlainText.trimmed(text)) != nil {
+            return
+                "This secret belonged to an API key, and is revoked already. `credence token explain` has the details."
+        }
         let identifier = Identifier(text)
         if identifier.fingerprint != nil {
             return

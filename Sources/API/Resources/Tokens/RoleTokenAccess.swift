@@ -58,7 +58,20 @@ struct RoleTokenAccess {
                 isRejectionFinal: found.reason == .tokenRevoked && exchange.state.revokedTokens.contains(id))
         }
         try requireMayExplain(text)
-        return exchange.member.explain(Array(text.utf8), in: exchange.view, expecting: expectation)
+        return exchange.member.explain(
+            Array(text.utf8), in: exchange.view, expecting: expectation, namingDeletions: maySeeDeletion(of: text))
+    }
+
+    /// A deleted key has no subject any more. A role sees the details if the revocation is its own, or the caller made it.
+    private func maySeeDeletion(of secret: String) -> Bool {
+        guard !exchange.request.connection.isUnix,
+            let roles: [RoleRecord] = RoleAccess(exchange: exchange).limitingRoles(Self.explaining)
+        else { return true }
+        guard let record: RevocationRecord = exchange.view.tokens.revocation(ofDeletedSecret: secret) else {
+            return false
+        }
+        let owner: String? = exchange.state.roleID(ofRevokedToken: record.tokenID)
+        return record.createdBy == exchange.caller.id || roles.contains { $0.id == owner }
     }
 
     /// The ID of the stored or revoked token that the text identifies, if the caller may see it. An identifier proves
