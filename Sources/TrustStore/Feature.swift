@@ -119,6 +119,8 @@ package enum Feature: Sendable {
     case revocationListAmendments
     /// A change names its certificate or CA for the audit log, if it otherwise has only an ID.
     case certificateLabels
+    /// The log notes that a request with an idempotency key is complete, if no single change shows that.
+    case requestNotes
 
     package var level: Int64 {
         switch self {
@@ -139,7 +141,7 @@ package enum Feature: Sendable {
             6
         case .sharedRevocationLists, .requiredRevocationLists, .revocationListFetchFailures, .alternativeChains,
             .standardChains, .secureRevocationListURLs, .deltaRevocationLists, .revocationListAmendments,
-            .certificateLabels, .partialRevocationLists:
+            .certificateLabels, .partialRevocationLists, .requestNotes:
             7
         }
     }

@@ -60,7 +60,7 @@ enum Registry {
         Thing(SupersededCertificateRecord.self, changes: RenewCertificate.self, NoteRenewalConflict.self),
         Thing(ClusterListRecord.self, changes: ClusterListRecord.self),
         Thing(ClusterListEntry.self, changes: ReviseClusterList.self),
-        Thing(RequestRecord.self),
+        Thing(RequestRecord.self, changes: NoteRequest.self),
     ]
 
     /// Keyed by the name of the kind.

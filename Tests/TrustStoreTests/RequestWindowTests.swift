@@ -141,4 +141,16 @@ struct RequestWindowTests {
             #expect(try log.reloaded() == log.state)
         }
     }
+
+    @Test("a note keeps a limited number of values, and a rejected request has no result")
+    func notes() throws {
+        var log = Log.founded()
+        let noted = log.nextRequest()
+        let rejected = log.nextRequest()
+        let values = (0...NoteRequest.valuesMax).map(String.init)
+        log.apply(NoteRequest(values), request: noted)
+        log.apply(RemoveJoinToken(id: "unknown"), request: rejected)
+        #expect(try log.reloaded().result(of: noted).map(NoteRequest.values) == values.dropLast())
+        #expect(log.state.result(of: rejected) == nil)
+    }
 }

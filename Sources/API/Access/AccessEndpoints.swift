@@ -32,27 +32,32 @@ enum AccessEndpoints {
         let revocation = AccessRevocation(
             of: .holder(request.of), extent: extent, since: since, reason: request.reason,
             groupID: RevocationRun.newGroupID(in: view.state))
-        let run = try await RevocationRun(revocation, exchange)
+        let earlierUndoIDs: [String]? = try await RevocationRun.earlierUndoIDs(exchange)
+        let isRetry: Bool = earlierUndoIDs != nil
+        let run = try await RevocationRun(revocation, mode: isRetry ? .retry : .whole, exchange)
+        let undoIDs: [String] = earlierUndoIDs ?? run.undoIDs
 
         let after: MemberView = exchange.member.view
         let remaining: [AccessItem] = run.after.graph.items.filter { !$0.standing.hasEnded }
         let revoked = revokedItems(of: run, remaining: remaining)
+        let isComplete: Bool = isRetry || !remaining.contains(where: run.revocation.includes)
+        if isComplete, !isRetry, !run.hasIdempotencyKey { await exchange.noteCompletion(undoIDs) }
 
         var result = Body<AccessRevocationResultFields>()
         result.effect = await RevocationEffect.report(
-            id: run.revocationID ?? String(after.index.rawValue), index: after.index,
+            id: run.revocationID ?? earlierUndoIDs?.first ?? String(after.index.rawValue), index: after.index,
             wait: exchange.wait(inBody: request.wait, default: .committed), at: exchange.member)
         result.of = request.of
-        result.complete = !remaining.contains(where: run.revocation.includes)
+        result.complete = isComplete
         result.revoked = AccessReport.list(revoked.map(\.afterRevocation), in: after.state)
         // `total` can exceed the number of items, because one item can stand for many similar API keys.
         result.revokedCount = revoked.total
         result.remaining = AccessReport.list(remaining, in: after.state)
         result.remainingCount = remaining.total
 
-        var warnings: [String] = []
+        var warnings: [String] = isRetry ? [Notice.repeatedRequest] : []
         // `isMade` marks a descendant, so this means that the owner has no stored credential of its own.
-        if extent != .descendants, run.before.graph.items.allSatisfy(\.isMade) {
+        if extent != .descendants, !isRetry, run.before.graph.items.allSatisfy(\.isMade) {
             warnings.append(AccessReport.unknownHolderWarning(request.of))
         }
         if extent != .own {
@@ -63,8 +68,11 @@ enum AccessEndpoints {
         }
         result.warnings = warnings + advice + run.after.warnings
         result.remainder = PlanReport.remainder(run.after.stillWorks)
-        result.undoIDs = run.undoIDs.unlessEmpty
-        result.ends = Body(CredentialLoss(of: [run.before]))
+        result.undoIDs = undoIDs.unlessEmpty
+        if !isRetry { result.ends = Body(CredentialLoss(of: [run.before])) }
+        if extent != .own, !undoIDs.isEmpty {
+            result.descendantUndoIDs = RevocationRun.descendantUndoIDs(among: undoIDs, in: after.state)
+        }
         return result
     }
 

@@ -49,5 +49,5 @@ enum BootstrapEndpoint {
         summary:
             "Report this member's cluster, or create a join token (used internally by members with --cluster-secret-file)",
         body: BootstrapRequestFields.requestProperties, unknownMembers: .ignored, statuses: [200, 403, 429],
-        exceptions: [.effect: "It takes no access away."])
+        exceptions: [.effect: "It takes no access away.", .retry: "It is internal, and is safe to repeat."])
 }

@@ -23,5 +23,5 @@ enum SuccessorEndpoint {
         result: SuccessorResultFields.schema,
         summary: "Report whether this cluster has replaced the caller's cluster (used internally by members)",
         body: SuccessorRequestFields.requestProperties, unknownMembers: .ignored, statuses: [200, 403, 429],
-        exceptions: [.effect: "It changes no credential."])
+        exceptions: [.effect: "It changes no credential.", .retry: "It is internal, and is safe to repeat."])
 }

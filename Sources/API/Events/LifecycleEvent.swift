@@ -10,6 +10,8 @@ enum LifecycleEvent {
     ///
     /// - Parameter outcome: Nil if the outcome is no longer known.
     static func event(_ index: LogIndex, _ command: Command, _ outcome: CommandOutcome?, location: String) -> Event? {
+        // The changes of a request have their own events.
+        if command.change is NoteRequest { return nil }
         var result: CommandResult?
         switch outcome {
         case .refused: return nil

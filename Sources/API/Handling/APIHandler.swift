@@ -219,7 +219,7 @@ extension APIHandler {
         switch call.route.endpoint.work {
         case .forwardAuth: throw .notFound()
         case .plain(let work): try work(exchange)
-        case .waiting(let work): await call.addingEffect(to: try await work(exchange), exchange)
+        case .waiting(let work): await call.addingEffect(to: try await call.run(work, exchange), exchange)
         case .streaming(let work):
             try await work(exchange, Endpoint.Later(
                 refusal: { self.refusal(of: call, needing: $0) }, eventAccess: { self.eventAccess(of: call) },

@@ -12,6 +12,9 @@ enum Convention: String, CaseIterable, Sendable {
     case ifMatch = "if_match"
     /// A change reports `effective_everywhere`, and takes `wait`.
     case effect
+    /// A retry of a successful change with the same `Idempotency-Key` changes nothing, and succeeds too. If the response
+    /// had a new secret, the retry gets 409 instead.
+    case retry
 }
 
 /// Who adds `effective_everywhere` to the response of a change.

@@ -29,6 +29,11 @@ struct Exchange: Sendable {
     /// What the request loop keeps; touched on that loop only.
     let workspace: LoopBound<Workspace>
     let settings: APISettings
+    /// True if an earlier attempt of this request has passed its `If-Match`.
+    var hasMetCondition = false
+
+    /// The value of `If-Match`, if it remains to be checked.
+    var ifMatch: String? { hasMetCondition ? nil : request.head.value(of: .ifMatch) }
 
     var state: TrustState { view.tokens.state }
     /// The view that contains the changes which this request has made so far, also in a rehearsal.
@@ -90,7 +95,7 @@ struct Exchange: Sendable {
 
     /// The version that `If-Match` demands, which the entry of the log compares again; nil without one.
     func expectedVersion(of version: LogIndex) throws(Problem) -> LogIndex? {
-        guard let text = request.head.value(of: .ifMatch) else { return nil }
+        guard let text = ifMatch else { return nil }
         let tags = text.split(separator: ",").map { $0.trimmingSpaces.filter { $0 != "\"" } }
         if tags.contains("*") { return nil }
         if tags.contains(String(version.rawValue)) { return version }
@@ -111,7 +116,11 @@ struct Exchange: Sendable {
 
     /// Of the `Idempotency-Key`, when the caller sent one.
     var requestID: RequestID? {
-        get throws(Problem) { try IdempotencyKey.requestID(request, callerID: caller.id + (caller.actingRole.map { "\0" + $0.id } ?? "")) }
+        get throws(Problem) { try requestID(actingAs: caller.actingRole) }
+    }
+
+    func requestID(actingAs role: RoleRecord?) throws(Problem) -> RequestID? {
+        try IdempotencyKey.requestID(request, callerID: caller.id + (role.map { "\0" + $0.id } ?? ""))
     }
 
     func propose(_ body: any Change) async throws(Problem) -> Committed {
@@ -132,8 +141,9 @@ struct Exchange: Sendable {
         }
     }
 
-    /// What was asked for is the last one; the others make way for it, and are proposed anew with a repeated request.
+    /// What was asked for is the last one; the others make way for it, and a retry repeats them only if the last one is missing.
     func propose(inOrder commands: [any Change]) async throws(Problem) {
+        if commands.count > 1, try await earlierResult() != nil { return }
         for command in commands.dropLast() { _ = try await proposeNext(command) }
         if let last = commands.last { _ = try await propose(last) }
     }

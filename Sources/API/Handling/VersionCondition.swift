@@ -34,7 +34,7 @@ extension Exchange {
     ///
     /// - Returns: Whether the request is conditional.
     @discardableResult func requireMatch(of tag: @autoclosure () -> String) throws(Problem) -> Bool {
-        guard let condition: String = request.head.value(of: .ifMatch), condition != "*" else { return false }
+        guard let condition: String = ifMatch, condition != "*" else { return false }
         let current: String = tag()
         // Incus clients omit the quotes.
         guard EntityTag.matches(condition, current) || "\"\(condition)\"" == current else { throw .resourceChanged }

@@ -12,12 +12,28 @@ struct RevocationRun {
         "There is no room to revoke the subject. Its API keys and stored tokens will be revoked by their IDs instead, "
         + "which cannot be undone. JWTs that are not stored will keep working."
 
+    enum Mode {
+        /// Only plans, and commits nothing.
+        case dryRun
+        /// Commits the only revocation of a request, or one of several.
+        case whole, part
+        /// Only checks what still works, because an earlier attempt of the request has committed the revocation.
+        case retry
+    }
+
     /// One planning step. A change can uncover more to revoke, so a run plans again after each round of actions.
     private struct Round: Sendable {
         let plan: RevocationPlan
         let actions: [AccessRevocation.Action]
         /// The revocation with which to plan the next round.
         let next: AccessRevocation
+
+        /// Whether one change ends everything in the plan, so that a further round finds only newer credentials.
+        var isCompleteWithOneChange: Bool {
+            guard next.extent == .own, actions.count == 1 else { return false }
+            let working: [AccessItem] = plan.graph.items.filter { next.includes($0) && !$0.standing.hasEnded }
+            return working.allSatisfy { $0.subject == next.holder.id || actions[0].items.contains($0) }
+        }
     }
 
     private let exchange: Exchange
@@ -33,12 +49,14 @@ struct RevocationRun {
     private(set) var revocationID: String?
     /// What a dry run has found besides the warnings of its plan.
     private(set) var warnings: [String] = []
+    /// Whether a change of this run has the request's `Idempotency-Key`. Otherwise, the request needs a note in the log.
+    private(set) var hasIdempotencyKey: Bool = false
     private var itemChangesCount: Int = 0
     /// The refusal of a subject's revocation for lack of room. Later rounds then revoke its stored tokens by their IDs.
     private var capacityProblem: Problem?
 
-    /// Performs the whole run. A dry run only plans, and commits nothing.
-    init(_ revocation: AccessRevocation, isDryRun: Bool = false, _ exchange: Exchange) async throws(Problem) {
+    /// Performs the whole run.
+    init(_ revocation: AccessRevocation, mode: Mode, _ exchange: Exchange) async throws(Problem) {
         guard revocation.since <= exchange.member.time.roughSeconds else {
             throw .field("since", "is in the future, so nothing was revoked")
         }
@@ -49,22 +67,25 @@ struct RevocationRun {
         if revocation.holder.kind == .certificate {
             try Self.requireRevocable(revocation.holder.id, in: exchange.state)
         }
-        var round: Round = try await Self.round(of: revocation, isApplied: false, exchange)
+        var round: Round = try await Self.round(of: revocation, isApplied: mode == .retry, exchange)
         self.revocation = revocation
         self.exchange = exchange
         before = round.plan
         after = round.plan
-        guard !isDryRun else {
+        guard mode != .retry else { return }
+        guard mode != .dryRun else {
             for action in round.actions where Self.revokesSubject(action) {
                 if await lacksRoom(for: action) { warnings = [Self.noRoomWarning] }
             }
             return
         }
+        // The usual offboarding is one change. A retry then finds it even if its outcome was unknown.
+        var isOnlyChange: Bool = mode == .whole && round.isCompleteWithOneChange
         for _ in 0..<Self.roundsMax {
             // The limit applies only to the changes of stored items.
             for action in round.actions where action.items.isEmpty || hasRoomForItemChange {
                 do throws(Problem) {
-                    try await apply(action)
+                    try await apply(action, withIdempotencyKey: isOnlyChange && action.hasUndoID)
                 } catch {
                     guard error.isAboutCapacity, Self.revokesSubject(action) else {
                         throw error
@@ -72,6 +93,7 @@ struct RevocationRun {
                     capacityProblem = error
                 }
             }
+            isOnlyChange = false
             round = try await Self.round(of: round.next, isApplied: true, exchange)
             after = round.plan
             if round.actions.isEmpty || !hasRoomForItemChange { break }
@@ -86,6 +108,26 @@ struct RevocationRun {
             "there is no room to revoke the subject, so \(count) of its API keys and stored tokens were revoked permanently by their IDs. "
             + "\(rest)JWTs that are not stored still work. \(advice) Do not undo other revocations to make room"
         throw problem
+    }
+
+    /// The IDs for an undo, if an earlier attempt has completed this request. Throws if one of them has been undone.
+    static func earlierUndoIDs(_ exchange: Exchange) async throws(Problem) -> [String]? {
+        guard let ids: [String] = try await exchange.earlierResult() else { return nil }
+        let state: TrustState = exchange.member.view.state
+        let undone: String? = ids.first {
+            state.broadRevocation(id: $0) == nil && state.descendantRevocation(id: $0) == nil
+        }
+        guard let undone else { return ids }
+        throw Problem(
+            CommandRefusal(
+                .requestReused,
+                "this Idempotency-Key created the revocation \(undone), which has since been undone or replaced; to revoke again, retry with a new Idempotency-Key"
+            ))
+    }
+
+    /// The IDs among these that belong to revocations of descendants.
+    static func descendantUndoIDs(among ids: [String], in state: TrustState) -> [String] {
+        ids.filter { state.descendantRevocation(id: $0) != nil }
     }
 
     /// Throws if revoking the certificate with this fingerprint would have no effect.
@@ -131,11 +173,14 @@ struct RevocationRun {
         }
     }
 
-    private mutating func apply(_ action: AccessRevocation.Action) async throws(Problem) {
+    private mutating func apply(_ action: AccessRevocation.Action, withIdempotencyKey: Bool) async throws(Problem) {
         if !action.items.isEmpty { itemChangesCount += 1 }
         let acting: Exchange = try await RoleAccess(exchange: exchange).acting(.revoke, making: [action.change])
+        let requestID: RequestID? = if withIdempotencyKey { try acting.requestID } else { nil }
         do throws(ProposeError) {
-            let committed: Committed = try await exchange.member.propose(action.change, by: acting.actor)
+            let committed: Committed = try await exchange.member.propose(
+                action.change, by: acting.actor, requestID: requestID)
+            if requestID != nil { hasIdempotencyKey = true }
             if action.items.isEmpty, revocationID == nil { revocationID = committed.result.id }
             revoked += action.items
             if action.hasUndoID { undoIDs.append(committed.result.id) }

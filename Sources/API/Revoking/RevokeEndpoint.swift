@@ -35,23 +35,75 @@ enum RevokeEndpoint {
         guard hasOneInput else {
             throw request.problem(\.text, "is required, unless secrets is given instead")
         }
-        let view: TokenView = try await exchange.latestView()
-        let roles: [RoleRecord]? = roles(of: exchange)
-        let resolution = try await exchange.offLoop {
-            try RevokeResolution(of: request, in: view, at: exchange.member.time.roughSeconds, roles: roles)
+        if let undoIDs: [String] = try await RevocationRun.earlierUndoIDs(exchange) {
+            return await respondToRetry(of: request, undoIDs: undoIDs, exchange)
         }
+        let resolution: RevokeResolution = try await resolve(request, exchange)
         guard !resolution.targets.isEmpty else { return resolution.response }
 
+        var mode: RevocationRun.Mode = resolution.targets.count == 1 ? .whole : .part
+        if request.dryRun { mode = .dryRun }
+        let runs: [RevocationRun] = try await run(request, on: resolution.targets, mode: mode, exchange)
+        // After an incomplete run, a retry must continue.
+        if !request.dryRun, runs.allSatisfy({ $0.after.isEnforced && !$0.hasIdempotencyKey }) {
+            await exchange.noteCompletion(runs.flatMap(\.undoIDs))
+        }
+        return await report(runs, of: request, continuing: resolution, exchange)
+    }
+
+    private static func resolve(_ request: Body<RevokeRequestFields>, _ exchange: Exchange) async throws(Problem)
+        -> RevokeResolution
+    {
+        let view: TokenView = try await exchange.latestView()
+        let roles: [RoleRecord]? = roles(of: exchange)
+        return try await exchange.offLoop {
+            try RevokeResolution(of: request, in: view, at: exchange.member.time.roughSeconds, roles: roles)
+        }
+    }
+
+    private static func run(
+        _ request: Body<RevokeRequestFields>, on targets: [Match], mode: RevocationRun.Mode, _ exchange: Exchange
+    ) async throws(Problem) -> [RevocationRun] {
         let extent: AccessRevocation.Extent = request.withDescendants ? .ownAndDescendants : .own
+        let roles: [RoleRecord]? = roles(of: exchange)
         var runs: [RevocationRun] = []
-        for match in resolution.targets {
+        for match in targets {
             // Without `since`, the time is zero, so that descendants of any age are covered.
             let revocation = AccessRevocation(
                 of: match, extent: extent, since: request.since ?? 0, reason: request.reason, roles: roles,
-                groupID: RevocationRun.newGroupID(in: view.state))
-            runs.append(try await RevocationRun(revocation, isDryRun: request.dryRun, exchange))
+                groupID: RevocationRun.newGroupID(in: exchange.member.view.state))
+            runs.append(try await RevocationRun(revocation, mode: mode, exchange))
         }
-        return await report(runs, of: request, continuing: resolution, exchange)
+        return runs
+    }
+
+    /// Reports the earlier revocation, and what works now. That includes credentials which were issued since.
+    private static func respondToRetry(of request: Body<RevokeRequestFields>, undoIDs: [String], _ exchange: Exchange)
+        async -> Body<RevokeResultFields>
+    {
+        var response = Body<RevokeResultFields>()
+        response.outcome = .revoked
+        response.matches = []
+        response.warnings = [Notice.repeatedRequest]
+        // The text no longer matches anything if the revocation has removed its credential.
+        if let resolution: RevokeResolution = try? await resolve(request, exchange),
+            let runs: [RevocationRun] = try? await run(request, on: resolution.targets, mode: .retry, exchange)
+        {
+            response.matches = resolution.response.matches
+            response.remainder = PlanReport.remainder(runs.flatMap(\.after.stillWorks).distinct)
+        }
+        response.index = Int64(clamping: exchange.member.view.index.rawValue)
+        response.undoIDs = undoIDs.unlessEmpty
+        response.effect = await exchange.effect(wait: request.wait, default: .everywhere)
+        labelUndoIDs(in: &response, of: request, exchange)
+        return response
+    }
+
+    private static func labelUndoIDs(
+        in response: inout Body<RevokeResultFields>, of request: Body<RevokeRequestFields>, _ exchange: Exchange
+    ) {
+        guard request.withDescendants, let ids: [String] = response.undoIDs else { return }
+        response.descendantUndoIDs = RevocationRun.descendantUndoIDs(among: ids, in: exchange.member.view.state)
     }
 
     /// Adds what stops working, the outcome, and what still works.
@@ -79,6 +131,7 @@ enum RevokeEndpoint {
         }
         response.remainder = PlanReport.remainder(stillWorks)
         response.ends = Body(CredentialLoss(of: runs.map(\.before)))
+        labelUndoIDs(in: &response, of: request, exchange)
         return response
     }
 

@@ -27,6 +27,12 @@ enum SecretRotationEndpoint {
     private static let diskWarning: String =
         "A member's disk can also decrypt the new keys while that member is in the cluster. If one was copied, run `credence cluster remove NAME` and then rotate the secrets."
 
+    private static let alreadyRotated = Problem(
+        CommandRefusal(
+            .requestReused,
+            "the secrets were already replaced for this Idempotency-Key, and the admin token cannot be shown again; create one through a member's Unix socket, or retry with a new Idempotency-Key"
+        ))
+
     private static func respond(to request: Body<SecretRotationRequestFields>, _ exchange: Exchange)
         async throws -> Body<SecretRotationResultFields>
     {
@@ -34,6 +40,7 @@ enum SecretRotationEndpoint {
         guard request.since <= member.time.roughSeconds else {
             throw Problem.field("since", "is in the future, so nothing was changed")
         }
+        guard try await exchange.earlierResult() == nil else { throw alreadyRotated }
         try await member.readBarrier()
         try await requireReachableKeyHolders(member)
         let before: TrustState = member.view.state
@@ -55,6 +62,7 @@ enum SecretRotationEndpoint {
             let after: TrustState = member.view.state
             response.caCertificate = after.cluster.map { PEM.encode(label: "CERTIFICATE", $0.caCertificate) }
             response.outcome = isComplete(replacing: replaced, from: before, to: after) ? .rotated : .incomplete
+            if response.outcome == .rotated { await exchange.noteCompletion() }
         }
         let recent: [PlanEntry] = try await exchange.offLoop {
             TrustChangeReview(in: member.view.tokens, at: member.time.roughSeconds, since: request.since).everything

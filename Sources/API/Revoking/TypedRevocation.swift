@@ -18,6 +18,12 @@ struct TypedRevocation: Sendable {
 
     private typealias Response = Body<RevocationResultFields>
 
+    private struct ListResult {
+        /// The number of tokens that the list has newly revoked.
+        let count: Int64
+        let index: LogIndex
+    }
+
     private let exchange: Exchange
     private let request: RevocationRequest
     /// The roles that limit the caller. Nil for an administrator.
@@ -79,7 +85,7 @@ struct TypedRevocation: Sendable {
         let acting = try await RoleAccess(exchange: exchange).acting(.revoke, making: pending.changes)
         switch pending.target {
         case .tokenList(let tokens):
-            return await answer(forList: try await commitBatches(tokenCount: tokens.ids.count, as: acting))
+            return await answer(forList: try await commitList(tokenCount: tokens.ids.count, as: acting))
         case .token(let match, _), .credential(let match):
             return await answer(for: try await commitInOrder(as: acting), match: match)
         case .everything:
@@ -87,7 +93,19 @@ struct TypedRevocation: Sendable {
         }
     }
 
-    /// A list needs no idempotency key. If it has several batches, they give way to heartbeats and to other changes.
+    /// A list can contain names, so a retry must not revoke the tokens that have received these names since.
+    private func commitList(tokenCount: Int, as acting: Exchange) async throws(Problem) -> ListResult {
+        if let earlier: [String] = try await exchange.earlierResult() {
+            return ListResult(count: earlier.first.flatMap { Int64($0) } ?? 0, index: exchange.member.view.index)
+        }
+        let results: [Committed] = try await commitBatches(tokenCount: tokenCount, as: acting)
+        // The result of a batch has a count in place of an ID.
+        let count: Int64 = results.reduce(0) { $0 + (Int64($1.result.id) ?? 0) }
+        if results.count > 1 { await exchange.noteCompletion([String(count)]) }
+        return ListResult(count: count, index: Self.lastIndex(of: results))
+    }
+
+    /// If a list has several batches, they give way to heartbeats and to other changes.
     private func commitBatches(tokenCount: Int, as acting: Exchange) async throws(Problem) -> [Committed] {
         var results: [Committed] = []
         for batch in pending.changes {
@@ -95,7 +113,7 @@ struct TypedRevocation: Sendable {
                 if pending.changes.count > 1 {
                     results.append(try await acting.propose(part: batch))
                 } else {
-                    results.append(try await acting.proposeNext(batch))
+                    results.append(try await acting.propose(batch))
                 }
             } catch {
                 let revokedCount = min(tokenCount, results.count * RevokeTokens.countMax)
@@ -108,7 +126,9 @@ struct TypedRevocation: Sendable {
     /// The idempotency key goes with the last change, so a retry repeats an unfinished request.
     private func commitInOrder(as acting: Exchange) async throws(Problem) -> [Committed] {
         var results: [Committed] = []
-        for change in pending.changes.dropLast() {
+        var preparations: [any Change] = pending.changes.dropLast()
+        if !preparations.isEmpty, try await exchange.earlierResult() != nil { preparations = [] }
+        for change in preparations {
             results.append(try await acting.propose(part: change))
         }
         if let last = pending.changes.last {
@@ -119,11 +139,9 @@ struct TypedRevocation: Sendable {
 
     // MARK: Responding
 
-    private func answer(forList results: [Committed]) async -> Answer {
-        let index = Self.lastIndex(of: results)
-        var response = await responseWithEffect(id: String(index.rawValue), index: index)
-        // The result of a batch has a count in place of an ID.
-        response.count = results.reduce(0) { $0 + (Int64($1.result.id) ?? 0) }
+    private func answer(forList result: ListResult) async -> Answer {
+        var response = await responseWithEffect(id: String(result.index.rawValue), index: result.index)
+        response.count = result.count
         return .created(await checkedOffLoop(response).json, location: "/1.0/revocations")
     }
 

@@ -65,6 +65,8 @@ package struct AccessRevocationResultFields: Fields {
     package let remainder = Included<StillWorksFields>()
     package let undoIDs = OptionalField("undo_ids", .strings, "The IDs of the new revocations that can be undone.")
     package let ends = OptionalField("ends", .object(CredentialLossFields.self))
+    package let descendantUndoIDs = OptionalField(
+        "descendant_undo_ids", .strings, RevokeResultFields.descendantUndoSummary)
 
     package init() {}
 }

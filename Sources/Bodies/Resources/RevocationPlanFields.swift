@@ -61,6 +61,10 @@ package struct RevokeResultFields: Fields {
     package let undoIDs = OptionalField("undo_ids", .strings, "The IDs of the new revocations that can be undone.")
     package let effect = Included<ChangeEffectFields>()
     package let ends = OptionalField("ends", .object(CredentialLossFields.self))
+    package let descendantUndoIDs = OptionalField("descendant_undo_ids", .strings, Self.descendantUndoSummary)
+
+    static let descendantUndoSummary: String =
+        "The IDs in undo_ids that bring back only descendants. The others bring back the owner's own credentials, including a leaked one."
 
     package init() {}
 }

@@ -162,15 +162,15 @@ function confirm(body, found, options) {
     confirmation: () => (match.kind === 'key' ? match.id : null),
     command: ({ reason }) => (isLeak ? cli('revoke', { ...options, reason }, 'TEXT') : command(match, { ...options, reason })),
     button: 'Revoke access', isDestructive: true,
-    submit: ({ reason }) => revokeUntilComplete({ ...(isLeak ? body : exactly(body, match)), reason: optional(reason) }),
+    submit: ({ reason }, key) => revokeUntilComplete({ ...(isLeak ? body : exactly(body, match)), reason: optional(reason) }, key),
     then: result => presentResult(`Revoked ${name}`, remainder(result), propagation(result)),
   });
 }
 
-/** The request is safe to repeat, so it needs no idempotency key. */
-async function revokeUntilComplete(body) {
+/** The member continues an incomplete request that has the same idempotency key. */
+async function revokeUntilComplete(body, key) {
   for (let round = 0; round < roundsMax; round++) {
-    const result = await post('/revoke', body);
+    const result = await post('/revoke', body, key);
     if (result.outcome === 'revoked') return result;
   }
   throw new Error('Some credentials still work. Select “Revoke access” again to continue.');

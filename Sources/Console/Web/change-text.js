@@ -16,6 +16,7 @@ const sentences = {
   review_history: 'reviewed the entries of another history up to {through}',
   record_backup: 'downloaded a backup',
   record_key_export: 'exported the hashes of API keys',
+  note_request: 'completed a request that has an idempotency key',
   leader_began: 'A new leader was elected',
   disk_probe: 'The leader tested the disks of the voters',
   voters_changed: 'The voters are now {voters}',
@@ -113,7 +114,7 @@ const revocationSentences = {
 const routineKinds = new Set([
   'leader_began', 'disk_probe', 'voters_changed', 'note_issued_token', 'note_use', 'forget_revocations', 'forget_broad_revocations', 'forget_issued_certificates',
   'publish_cluster_list', 'revise_cluster_list', 'begin_revocation_list', 'add_revoked_serials', 'revise_revoked_serials',
-  'note_issuer_fetch', 'note_revocation_list_fetch', 'ask_for_issuer_keys', 'forget_verifiers', 'forget_api_keys',
+  'note_issuer_fetch', 'note_revocation_list_fetch', 'ask_for_issuer_keys', 'forget_verifiers', 'forget_api_keys', 'note_request',
 ]);
 
 /** The entries that precede `commit_revocation_list` in the import of a CRL. */

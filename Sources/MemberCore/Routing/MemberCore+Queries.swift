@@ -14,6 +14,9 @@ extension MemberCore {
     package var state: TrustState { context.state }
     package var applied: AppliedPosition { machine.applied }
 
+    /// The result of a request that this member has applied, if it succeeded and is still remembered.
+    package func result(of requestID: RequestID) -> CommandResult? { machine.state.result(of: requestID) }
+
     package func name(of member: MemberID) -> String { context.name(of: member) }
 
     package func freshness(at clocks: ClockReading) -> Freshness {

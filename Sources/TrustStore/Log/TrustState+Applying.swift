@@ -34,6 +34,12 @@ extension TrustState {
         requests[requestID].map { Self.answer(to: kind, from: $0) }
     }
 
+    /// The result of the request with this ID. Nil if the request was rejected, or is not remembered.
+    package func result(of requestID: RequestID) -> CommandResult? {
+        guard case .done(let result)? = requests[requestID]?.outcome else { return nil }
+        return result
+    }
+
     private static func answer(to kind: ChangeKind, from earlier: RequestRecord) -> CommandOutcome {
         guard earlier.kind == kind.name else {
             return .refused(

@@ -1,4 +1,6 @@
+import Cluster
 import JOSE
+import Raft
 import Testing
 
 /// Walks the route table, and checks each convention of docs/reference/api.md with real requests. A new change needs a
@@ -20,6 +22,16 @@ struct ConventionTests {
         "renameMember",
         "renewCertificate", "previewRoleChange", "exportAPIKeys", "explainCertificate",
     ]
+    /// Repeated here for the same reason.
+    private static let withoutRetry: Set<String> = [
+        "joinCluster", "bootstrapCluster", "findSuccessor", "transferLeadership", "healMember", "renewCertificate",
+        "explainCertificate", "exportAPIKeys", "downloadBackupWithPassphrase", "fetchCRL", "deleteRole",
+        "deletePreviousClusterAuthority",
+    ]
+    /// Their responses have a secret that the cluster does not store, so a retry gets 409.
+    private static let withSecret: Set<String> = [
+        "createToken", "rotateAPIKey", "createClient", "rotateClientSecret", "createJoinToken", "rotateSecrets",
+    ]
     private static let incusQuery = "project=default&filter=&target=&all-projects=false"
     private static let operations = PublishedOperation.all.filter(\.isUnderAPI)
 
@@ -39,6 +51,44 @@ struct ConventionTests {
                 if operation.isChange { try await checkChange(operation, samples) }
             }
         }
+    }
+
+    @Test("a retry of any change writes nothing and succeeds, unless its route declares an exception")
+    func retries() async throws {
+        #expect(Set(Self.operations.filter { $0.exception("retry") != nil }.map(\.id)) == Self.withoutRetry)
+        try await ServedMember.with { served async throws in
+            for operation in Self.operations where operation.isChange && operation.exception("retry") == nil {
+                try await checkRetry(operation, SampleRequests(served: served))
+            }
+        }
+    }
+
+    // MARK: - Retries
+
+    private func checkRetry(_ operation: PublishedOperation, _ samples: SampleRequests) async throws {
+        guard let sample = try await samples.sample(of: operation.id) else {
+            Issue.record("\(operation.id) has neither a sample nor an exception")
+            return
+        }
+        guard sample.canSucceed else { return }
+        var fields = ["Idempotency-Key: \(operation.id)"]
+        if operation.declares(header: "If-Match") {
+            let record = try await samples.served.send("GET", try #require(sample.record), over: ServedMember.root)
+            fields.append("If-Match: \(try #require(record.fields["etag"]))")
+        }
+        let first = try await samples.send(operation.method, sample, fields: fields)
+        #expect((200...202).contains(first.status), "\(operation.id): \(first)")
+        let index = samples.served.member.view.index.rawValue
+        let retry = try await samples.send(operation.method, sample, fields: fields)
+        let expected = Self.withSecret.contains(operation.id) ? 409 : first.status
+        #expect(retry.status == expected, "\(operation.id): \(retry)")
+        #expect(try await changes(after: index, samples.served) == [], "\(operation.id) repeats its change")
+    }
+
+    /// The kinds of the log entries that users have caused. The leader's duties can add others at any time.
+    private func changes(after index: UInt64, _ served: ServedMember) async throws -> [JSON?] {
+        let page = try await served.operate("GET", "/1.0/audit?after=\(index)")
+        return try #require(page["entries"]?.arrayValue).filter { $0["actor"]?["method"] == "unix" }.map { $0["kind"] }
     }
 
     // MARK: - Lists

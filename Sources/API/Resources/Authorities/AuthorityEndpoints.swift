@@ -109,7 +109,7 @@ enum AuthorityEndpoints {
         id: "fetchCRL", tag: .authorities, access: .admin, result: .nullable(CRLFields.schema),
         summary: "Fetch the CA's CRL from its crl_url now and activate it. The member that handles the request does the fetch. A failed fetch returns 502 with the reason",
         query: [AuthorityChange.dryRun], body: [], statuses: [200, 409, 502],
-        exceptions: [.ifMatch: "The number and the dates of a CRL decide whether it replaces the current one."])
+        exceptions: [.ifMatch: "The number and the dates of a CRL decide whether it replaces the current one.", .retry: "Each attempt fetches the current CRL."])
 
     private static let listImport = EndpointDocument(
         id: "importCRL", tag: .authorities, access: .admin, result: .nullable(CRLFields.schema),

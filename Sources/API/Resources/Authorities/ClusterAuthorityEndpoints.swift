@@ -33,7 +33,8 @@ enum ClusterAuthorityEndpoints {
 
     private static let end = EndpointDocument(
         id: "deletePreviousClusterAuthority", tag: .cluster, access: .admin, result: ClusterAuthorityFields.schema,
-        summary: "End the CA overlap now. Members serve a certificate from the new CA, and the previous CA is deleted", statuses: [200, 404])
+        summary: "End the CA overlap now. Members serve a certificate from the new CA, and the previous CA is deleted", statuses: [200, 404],
+        exceptions: [.retry: "A retry gets 404, because no overlap is in progress."])
 
     private static func describe(_ state: TrustState) throws(Problem) -> JSON {
         guard let cluster = state.cluster else { throw .unavailable(withoutCode: "this member has not received the cluster's state yet; try again, or try another member") }

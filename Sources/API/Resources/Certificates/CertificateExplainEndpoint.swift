@@ -35,7 +35,7 @@ enum CertificateExplainEndpoint {
         id: "explainCertificate", tag: .certificates, access: .scopeOrUnixSocket(.admin),
         result: ExplanationFields.schema,
         summary: "Explain why a client certificate is accepted or rejected: each check in order, and the likely cause",
-        exceptions: [.effect: "It changes nothing."])
+        exceptions: [.effect: "It changes nothing.", .retry: "It changes nothing."])
 
     /// The certificates in the text, leaf first. A fingerprint yields the certificate of its trust store entry.
     private static func certificates(_ text: String, in state: TrustState) throws(Problem) -> [Certificate] {

@@ -34,7 +34,10 @@ struct RenewalEndpoint {
         summary:
             "Renew the client certificate of this TLS connection. The body may also be the request itself (\(requestType)). With Accept: \(chainType), the response is the certificate in PEM",
         body: CertificateRenewalRequestFields.requestProperties, statuses: [200, 409, 429], alternativeType: chainType,
-        exceptions: [.effect: "The caller replaces its own certificate, and the response can be PEM."])
+        exceptions: [
+            .effect: "The caller replaces its own certificate, and the response can be PEM.",
+            .retry: "The key in the certificate request identifies a retry.",
+        ])
 
     private static let scheduleDocument = EndpointDocument(
         id: "getCertificateRenewal", tag: .certificates, access: .proof(.renewableCertificate),

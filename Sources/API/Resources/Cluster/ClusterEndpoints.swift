@@ -59,19 +59,19 @@ enum ClusterEndpoints {
         id: "transferLeadership", tag: .cluster, access: .admin, result: LeaderFields.schema,
         summary: "Transfer leadership, and respond once the new leader is known",
         statuses: [200, 404, 409, 503],
-        exceptions: [.effect: "It changes no credential."])
+        exceptions: [.effect: "It changes no credential.", .retry: "It is not a change in the log. Name the new leader to make a retry safe."])
 
     private static let healDocument = EndpointDocument(
         id: "healMember", tag: .cluster, access: .admin, availability: [.whileJoining, .onVerifierSocket], result: .empty,
         summary: "Replace this member's Raft log and state with a snapshot from the leader",
         body: [], statuses: [200, 409, 503],
-        exceptions: [.effect: "It changes no credential."])
+        exceptions: [.effect: "It changes no credential.", .retry: "It is not a change in the log, and is safe to repeat."])
 
     private static let joinDocument = EndpointDocument(
         id: "joinCluster", tag: .cluster, access: .proof(.joinToken), result: JoinResultFields.schema,
         summary: "Redeem a join token (used internally by joining members). The token's secret in the body authenticates the request",
         body: [], statuses: [200, 403, 429],
-        exceptions: [.effect: "It takes no access away."])
+        exceptions: [.effect: "It takes no access away.", .retry: "The key of the joining member identifies a retry."])
 }
 
 extension EndpointDocument.Parameter {

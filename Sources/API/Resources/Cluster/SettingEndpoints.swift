@@ -47,7 +47,7 @@ enum SettingEndpoints {
     /// Checks `If-Match`. The settings are compared again when the log entry is applied, so only one of two concurrent
     /// updates with the same ETag succeeds.
     private static func expected(_ exchange: Exchange) throws(Problem) -> ExpectedSettings? {
-        guard let ifMatch = exchange.request.head.value(of: .ifMatch), ifMatch != "*" else { return nil }
+        guard let ifMatch = exchange.ifMatch, ifMatch != "*" else { return nil }
         let tag = EntityTag.of(json(exchange.state))
         // Incus clients omit the quotes.
         guard EntityTag.matches(ifMatch, tag) || EntityTag.matches("\"\(ifMatch)\"", tag) else {

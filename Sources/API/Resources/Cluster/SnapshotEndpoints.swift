@@ -35,7 +35,7 @@ enum SnapshotEndpoints {
     private static let sealed = EndpointDocument(
         id: "downloadBackupWithPassphrase", tag: .cluster, access: .admin, result: .noJSON,
         summary: "Download a backup whose encryption key is protected by a passphrase that you supply", plainType: contentType,
-        exceptions: [.effect: "It changes no credential."])
+        exceptions: [.effect: "It changes no credential.", .retry: "Each attempt is recorded in the audit log."])
 }
 
 /// Streams a backup to the caller.

@@ -59,15 +59,15 @@ enum KeyEndpoints {
             }
             guard let key = exchange.state.signingKeys[exchange.parameter("id")] else { throw .notFound("no such key") }
             guard key.state == .retired || isForced else { throw .conflict(consequences(of: key, in: exchange.state)) }
-            if key.state != .retired { _ = try await exchange.propose(RetireSigningKey(kid: key.kid, retiringSeconds: 0)) }
-            _ = try await exchange.proposeNext(RemoveSigningKey(kid: key.kid))
+            let retirement: [any Change] = key.state == .retired ? [] : [RetireSigningKey(kid: key.kid, retiringSeconds: 0)]
+            try await exchange.propose(inOrder: retirement + [RemoveSigningKey(kid: key.kid)])
             return .sync(.object([:]))
         },
     ]
 
     /// Checks `If-Match` against the newest state. The log does not compare again, because a key is never edited.
     private static func requireUnchanged(_ exchange: Exchange) async throws(Problem) {
-        guard exchange.request.head.value(of: .ifMatch) != nil else { return }
+        guard exchange.ifMatch != nil else { return }
         let state: TrustState = try await exchange.latestView().state
         let id: String = exchange.parameter("id")
         guard let key: JSON = state.importedKeys[id].map(json) ?? state.signingKeys[id].map(json) else { return }

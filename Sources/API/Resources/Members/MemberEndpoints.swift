@@ -111,7 +111,7 @@ struct MemberResource {
     }
 
     fileprivate func expectedVersion(of record: MemberRecord) async throws(Problem) -> LogIndex? {
-        guard let given = exchange.request.head.value(of: .ifMatch), given != "*" else { return nil }
+        guard let given = exchange.ifMatch, given != "*" else { return nil }
         let now = entityTag(of: record, isVoter: await isVoter(record))
         func bare(_ tag: String) -> String { tag.filter { $0 != "\"" } }
         guard bare(given) == bare(now) else {

@@ -36,12 +36,13 @@ enum PreviousMemberEndpoint {
         }
         let hasNames: Bool = request.names != nil
         let stopped: [MemberID] = members.filter { $0.mayBeRunning && (hasNames || !$0.mayServeAlone) }.map(\.id)
-        if !stopped.isEmpty { _ = try await exchange.propose(SettlePreviousMembers(stopped, haveStopped: true)) }
+        var changes: [any Change] = []
+        if !stopped.isEmpty { changes.append(SettlePreviousMembers(stopped, haveStopped: true)) }
         if request.discardRevocations, !members.isEmpty {
             // Revocations cannot be discarded alone. The operator agrees to lose every entry that only these members have.
-            _ = try await exchange.propose(
-                SettlePreviousMembers(members.map(\.id), discardThrough: SettlePreviousMembers.allEntries))
+            changes.append(SettlePreviousMembers(members.map(\.id), discardThrough: SettlePreviousMembers.allEntries))
         }
+        try await exchange.propose(inOrder: changes)
         let remaining: Set<String> = hasNames ? [] : await verifiersThatDoNotReport(to: exchange.member)
         return Body {
             $0.names = names.subtracting(remaining).sorted()

@@ -223,5 +223,5 @@ enum RoleEndpoints {
         id: "deleteRole", tag: .roles, access: .admin, canBeRehearsed: true, result: RemovedRoleFields.schema,
         summary:
             "Delete a role. The tokens that it issued are rejected from then on, and its certificates stay trusted",
-        statuses: [200, 412])
+        statuses: [200, 412], exceptions: [.retry: "A retry gets 404, because the result describes the deleted role."])
 }

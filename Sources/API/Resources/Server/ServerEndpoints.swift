@@ -137,7 +137,7 @@ private struct ServerConfigUpdate {
     func changeServerConfig(_ config: JSONObject, isWhole: Bool) async throws -> Answer {
         let change: SettingsChange = try ServerConfig.change(config, isWhole: isWhole)
         var expected: ExpectedSettings?
-        if let given = exchange.request.head.value(of: .ifMatch) {
+        if let given = exchange.ifMatch {
             _ = try await exchange.member.readBarrier(timeout: exchange.conditions.timeout)
             let state = exchange.member.view.state
             let now = EntityTag.of(ServerConfig.json(state.settings))

@@ -14,7 +14,7 @@ enum APIKeyExportEndpoint {
         id: "exportAPIKeys", tag: .tokens, access: .admin, result: APIKeyExportFields.schema,
         summary:
             "Export the hashes of the working API keys among the next \(APIKeyExport.tokensMax) stored tokens. Each page is recorded in the audit log",
-        exceptions: [.effect: "It changes no credential."])
+        exceptions: [.effect: "It changes no credential.", .retry: "Each attempt is recorded in the audit log."])
 
     private static func respond(_ exchange: Exchange, _ body: Body<APIKeyExportRequestFields>) async throws -> Answer {
         let cursor: APIKeyExport.Cursor? = try body.after.map { text in

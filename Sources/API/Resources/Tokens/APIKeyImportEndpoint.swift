@@ -18,6 +18,9 @@ enum APIKeyImportEndpoint {
         effect: .inHandler)
 
     private static func respond(_ exchange: Exchange) async throws(Problem) -> Answer {
+        if let earlier: [String] = try await exchange.earlierResult() {
+            return try await respondToRetry(counts: earlier.compactMap { Int64($0) }, exchange)
+        }
         let view: TokenView = try await exchange.latestView()
         var plan: ImportPlan = try await exchange.offLoop {
             try ImportPlan(
@@ -38,10 +41,26 @@ enum APIKeyImportEndpoint {
             throw problem
         }
         var result: Body<APIKeyImportResultFields> = plan.result
-        // Every import waits as `plan.wait` requests, but only an update reports the result
+        let counts: [Int64?] = [result.imported, result.alreadyStored, result.revoked, result.expired, result.updated]
+        await exchange.noteCompletion(counts.compactMap(\.self).map(String.init))
+        // Every import waits as `plan.wait` requests, but only one that can take access away reports the result
         // unless the query asks for it. Released clients fail on a report that is false.
         let effect: Body<ChangeEffectFields> = await exchange.effect(wait: plan.wait, default: .everywhere)
         if plan.updates || exchange.query.wait != nil { result.effect = effect }
         return Answer.sync(result.json).noting(Notice.roleCanReverseEdit, if: plan.isReversibleByRole)
+    }
+
+    /// - Parameter counts: What `respond` has noted, in the same order.
+    private static func respondToRetry(counts: [Int64], _ exchange: Exchange) async throws(Problem) -> Answer {
+        let wait: String? = try await exchange.offLoop { try exchange.body(APIKeyImportFields.self).wait }
+        var remaining: ArraySlice<Int64> = counts[...]
+        var result = Body<APIKeyImportResultFields>()
+        result.imported = remaining.popFirst() ?? 0
+        result.alreadyStored = remaining.popFirst() ?? 0
+        result.revoked = remaining.popFirst() ?? 0
+        result.expired = remaining.popFirst() ?? 0
+        if let updated: Int64 = remaining.popFirst() { result.updated = updated }
+        result.effect = await exchange.effect(wait: wait, default: .everywhere)
+        return Answer.sync(result.json).noting(Notice.repeatedRequest)
     }
 }

@@ -68,7 +68,11 @@ enum SuspensionEndpoints {
         } else {
             needsChange = !holds.isEmpty
         }
-        if needsChange { _ = try await acting.propose(change) }
+        let isRetry: Bool = try await exchange.earlierResult() != nil
+        if !isRetry {
+            // Without the note, a retry would reverse what another caller has done since.
+            if needsChange { _ = try await acting.propose(change) } else { await exchange.noteCompletion() }
+        }
         try require(subject, isSuspended: isSuspended, in: exchange.member.view.state)
         var result = Body<SuspensionResultFields> {
             $0.subject = subject
