@@ -18,7 +18,7 @@ extension ClusterTests {
                     as credence client create portal --scope read
                     credence snapshot save backup --key-in-clear
                     works() { credence token verify - --audience api < key; }
-                    undo() { bash -ec "$(sed -n 's/^To undo this as an administrator: //p' said)" 2> undone; }
+                    undo() { bash -ec "$(sed -n 's/^To [^:]* as an administrator: //p' said)" 2> undone; }
 
                     echo "$backend" > leaked
                     echo no | script -qec 'credence revoke - --with-descendants < leaked' /dev/null > declined && exit 1
@@ -35,6 +35,9 @@ extension ClusterTests {
                     grep 'permanently ended 1 OAuth client' undone
                     works
                     credence trust explain deputy.crt
+                    credence token verify - < leaked && exit 1
+                    bash -ec "$(sed -n 's/^To bring back the owner.*LEAKED: //p' said)"
+                    credence token verify - < leaked
 
                     credence revoke everything --before now 2> said
                     works && exit 1

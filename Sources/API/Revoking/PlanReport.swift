@@ -19,6 +19,8 @@ enum PlanReport {
             $0.administrators = list(gain.administrators)
             $0.administratorsCount = Int64(gain.administratorCount)
             $0.impact = Body<AuthorityImpactFields> { $0.warnings = gain.warnings.unlessEmpty }
+            $0.issuing = list(gain.issuing)
+            $0.issuingCount = Int64(gain.issuingCount)
         }
     }
 

@@ -9,6 +9,11 @@ package struct CredentialGainFields: Fields {
         "administrators", .objects(PlanEntryFields.self), "The first of those that have the admin scope.")
     package let administratorsCount = Field("administrators_count", .integer)
     package let impact = Included<AuthorityImpactFields>()
+    package let issuing = OptionalField(
+        "issuing", .objects(PlanEntryFields.self),
+        "The first of the others that can issue credentials: trusted CAs, and tokens whose role allows tokens or certificates."
+    )
+    package let issuingCount = OptionalField("issuing_count", .integer)
 
     package init() {}
 }

@@ -50,6 +50,7 @@ struct AccessRemoval {
         async throws(CommandFailure) -> Body<AccessRevocationResultFields>
     {
         var undoIDs: [String] = earlierUndoIDs
+        var descendantUndoIDs: [String]?
         var loss: Body<CredentialLossFields>?
         var body = request
         body.reason = options.reason
@@ -60,11 +61,14 @@ struct AccessRemoval {
                 as: AccessRevocationResultFields.self)
             show(response.revoked, count: response.revokedCount, prefix: "revoked: ")
             undoIDs += response.undoIDs ?? []
+            descendantUndoIDs = descendantUndoIDs.joining(response.descendantUndoIDs)
             loss = loss ?? response.ends
             guard response.complete else { continue }
             if !undoIDs.isEmpty { response.undoIDs = undoIDs }
+            if let descendantUndoIDs { response.descendantUndoIDs = descendantUndoIDs }
             options.showReversal(
-                of: loss, undoIDs: undoIDs, withDescendants: request.withDescendants || request.onlyDescendants)
+                of: loss, undo: UndoCommands(ids: undoIDs, descendantIDs: descendantUndoIDs),
+                withDescendants: request.withDescendants || request.onlyDescendants)
             return response
         }
         throw .refused("new credentials appear as fast as they are revoked; run this command again")
@@ -83,7 +87,7 @@ struct AccessRemoval {
         if withDescendants || target.subject != nil { try await confirm(holder, withDescendants: withDescendants) }
         let first = try await options.revokeAndShow(target)
         guard withDescendants else {
-            options.showReversal(of: nil, undoIDs: [first.effect.id])
+            options.showReversal(of: nil, undo: UndoCommands(ids: [first.effect.id]))
             try await check(target, of: holder, after: first)
             return try options.checkEffect(first.effect)
         }

@@ -184,7 +184,7 @@ struct RevocationOptions: ParsableArguments {
     func revoke(_ what: Body<RevocationRequestFields>, of token: JSON? = nil) async throws(CommandFailure) {
         let revocation = try await revokeAndShow(what, of: token)
         if revocation.canBeUndone == true, connection.format == .table {
-            showReversal(of: nil, undoIDs: [revocation.effect.id])
+            showReversal(of: nil, undo: UndoCommands(ids: [revocation.effect.id]))
             Terminal.error("Run that through the Unix socket, with a client certificate, or with a token that is newer than the cutoff.")
         }
         for line in PlanText.remainder(revocation.remainder, warnings: revocation.warnings) { Terminal.error(line) }
@@ -203,9 +203,9 @@ struct RevocationOptions: ParsableArguments {
         return revocation
     }
 
-    func showReversal(of loss: Body<CredentialLossFields>?, undoIDs: [String], withDescendants: Bool = false) {
+    func showReversal(of loss: Body<CredentialLossFields>?, undo: UndoCommands, withDescendants: Bool = false) {
         guard connection.format == .table else { return }
-        for line in PlanText.reversal(of: loss, undoIDs: undoIDs, withDescendants: withDescendants) { Terminal.error(line) }
+        for line in PlanText.reversal(of: loss, undo: undo, withDescendants: withDescendants) { Terminal.error(line) }
     }
 
     func show(_ response: JSON, effect: Body<RevocationEffectFields>, of target: String? = nil, isUnstored: Bool = false) {

@@ -4,8 +4,6 @@ import Bodies
 enum PlanText {
     /// A revocation can stop very many credentials. What still works needs action, so all of it is shown.
     private static let stopsShownMax: Int = 20
-    /// More revocations than this are undone in a loop.
-    private static let undoCommandsMax: Int = 5
 
     /// - Parameter count: The total number, which can be larger than the number of `entries`.
     static func stops(_ entries: [Body<PlanEntryFields>]?, count: Int64?) -> [String] {
@@ -18,30 +16,19 @@ enum PlanText {
             + (warnings ?? []).map { "WARNING: \(Table.printable($0))" }
     }
 
-    /// One command line that undoes all of the revocations. Nil if there are none.
-    static func undoing(_ ids: [String]) -> String? {
-        guard !ids.isEmpty else { return nil }
-        // The descendants are revoked last. Their undo comes first, so that its preview can stop the others.
-        let words: [String] = ids.reversed().map(Table.printable)
-        guard ids.count <= undoCommandsMax else {
-            return
-                "To undo this as an administrator: for id in \(words.joined(separator: " ")); do credence revoke undo $id; done"
-        }
-        return "To undo this as an administrator: "
-            + words.map { "credence revoke undo \($0)" }.joined(separator: " && ")
-    }
-
     /// What to print after a revocation: which part of it is permanent, and how to undo the rest.
     ///
     /// - Parameter loss: Nil if the member runs a version before 0.6.0.
-    static func reversal(of loss: Body<CredentialLossFields>?, undoIDs: [String], withDescendants: Bool) -> [String] {
+    static func reversal(of loss: Body<CredentialLossFields>?, undo: UndoCommands, withDescendants: Bool) -> [String] {
         var permanence: String? = LossPreview(loss).permanence
         if loss == nil, withDescendants { permanence = "The revocation of the descendants CANNOT be undone." }
-        return [permanence, undoing(undoIDs)].compactMap(\.self)
+        return [permanence].compactMap(\.self) + undo.lines(withDescendants: withDescendants)
     }
 
-    static func administrators(in gain: Body<CredentialGainFields>) -> [String] {
+    /// The credentials that an undo brings back, and that can issue others.
+    static func issuers(in gain: Body<CredentialGainFields>) -> [String] {
         section("Administrators among them:", gain.administrators, count: gain.administratorsCount, max: .max)
+            + section("These can issue other credentials:", gain.issuing, count: gain.issuingCount, max: .max)
     }
 
     /// For example: `2 API keys, 1 stored token and 0 certificates`.

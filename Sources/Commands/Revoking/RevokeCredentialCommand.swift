@@ -141,17 +141,20 @@ struct RevokeCredentialCommand: Verb {
         guard first.outcome == .incomplete else { return first }
         var last: Plan = first
         var undoIDs: [String] = first.undoIDs ?? []
+        var descendantUndoIDs: [String]? = first.descendantUndoIDs
         for match in first.matches {
             let next = Self.narrowed(request, to: match)
             for _ in 0..<AccessRemoval.requestsMax {
                 last = try await remote.revoke(next)
                 undoIDs += last.undoIDs ?? []
+                descendantUndoIDs = descendantUndoIDs.joining(last.descendantUndoIDs)
                 if last.outcome == .revoked { break }
             }
             if last.outcome != .revoked { break }
         }
         if !undoIDs.isEmpty { last.undoIDs = undoIDs }
         last.ends = first.ends
+        if let descendantUndoIDs { last.descendantUndoIDs = descendantUndoIDs }
         return last
     }
 
@@ -173,8 +176,8 @@ struct RevokeCredentialCommand: Verb {
     private func conclude(_ result: Plan) throws(CommandFailure) {
         var conclusion: String?
         defer { finish(result, conclusion) }
-        let reversal: [String] = PlanText.reversal(
-            of: result.ends, undoIDs: result.undoIDs ?? [], withDescendants: withDescendants)
+        let undo = UndoCommands(ids: result.undoIDs ?? [], descendantIDs: result.descendantUndoIDs)
+        let reversal: [String] = PlanText.reversal(of: result.ends, undo: undo, withDescendants: withDescendants)
         for line in reversal where connection.format == .table { Terminal.error(line) }
         guard result.outcome == .revoked else {
             throw .refused("some credentials in the plan still work; run this command again")

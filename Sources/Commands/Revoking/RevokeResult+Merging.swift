@@ -14,6 +14,7 @@ extension Body<RevokeResultFields> {
         merged.stopsCount = (self.stopsCount ?? 0) + (later.stopsCount ?? 0) - Int64(stops.count - distinctStops.count)
         let undoIDs: [String] = (self.undoIDs ?? []) + (later.undoIDs ?? [])
         if !undoIDs.isEmpty { merged.undoIDs = undoIDs }
+        if let ids = self.descendantUndoIDs.joining(later.descendantUndoIDs) { merged.descendantUndoIDs = ids }
         merged.remainder = Body<StillWorksFields> {
             $0.stillWorks = Self.distinct((self.remainder.stillWorks ?? []) + (later.remainder.stillWorks ?? []))
             $0.stillWorksCount = (self.remainder.stillWorksCount ?? 0) + (later.remainder.stillWorksCount ?? 0)

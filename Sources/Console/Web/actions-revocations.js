@@ -62,6 +62,7 @@ export async function undoRevocation(revocation) {
     description: [
       gain ? `This brings back ${credentialCounts(gain)}. Unnamed tokens are not counted.` : 'The member could not count the credentials that work again.',
       gain && entryList('Administrators among them', gain.administrators, gain.administrators_count),
+      gain && entryList('These can issue other credentials', gain.issuing, gain.issuing_count),
       ...(gain ? warnings(gain) : []),
       'What another revocation covers stays revoked.',
     ],

@@ -51,7 +51,7 @@ extension TokenView {
         }
     }
 
-    private var authorityItems: [StoredItem] {
+    var authorityItems: [StoredItem] {
         state.authorities.values.map { record in
             StoredItem(
                 kind: .authority, id: record.fingerprint, name: record.name, createdAt: record.createdAt,

@@ -1,0 +1,29 @@
+import Testing
+
+@testable import Commands
+
+@Suite("The printed commands for an undo")
+struct UndoCommandsTests {
+    @Test("the descendants and the owner have separate lines")
+    func labels() {
+        #expect(
+            UndoCommands(ids: ["7", "8", "9"], descendantIDs: ["9"]).lines(withDescendants: true) == [
+                "To bring back the descendants, as an administrator: credence revoke undo 9",
+                "To bring back the owner's own credentials, INCLUDING ANY THAT LEAKED: credence revoke undo 8 && credence revoke undo 7",
+            ])
+    }
+
+    @Test("if an older member does not tell them apart, each ID has its own line")
+    func olderMember() {
+        let lines = UndoCommands(ids: ["7", "8"]).lines(withDescendants: true)
+        #expect(lines.map { $0.suffix(24) } == [": credence revoke undo 8", ": credence revoke undo 7"])
+    }
+
+    @Test("without descendants, one line undoes everything, in a loop if it is long")
+    func withoutDescendants() {
+        #expect(
+            UndoCommands(ids: (1...6).map(String.init)).lines(withDescendants: false) == [
+                "To undo this as an administrator: for id in 6 5 4 3 2 1; do credence revoke undo $id; done"
+            ])
+    }
+}
