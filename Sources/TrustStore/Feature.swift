@@ -119,6 +119,8 @@ package enum Feature: Sendable {
     case revocationListAmendments
     /// A change names its certificate or CA for the audit log, if it otherwise has only an ID.
     case certificateLabels
+    /// An import keeps the ID and the replaced secrets of a rotated API key, and applies later rotations.
+    case importedRotations
     /// The log notes that a request with an idempotency key is complete, if no single change shows that.
     case requestNotes
 
@@ -141,7 +143,7 @@ package enum Feature: Sendable {
             6
         case .sharedRevocationLists, .requiredRevocationLists, .revocationListFetchFailures, .alternativeChains,
             .standardChains, .secureRevocationListURLs, .deltaRevocationLists, .revocationListAmendments,
-            .certificateLabels, .partialRevocationLists, .requestNotes:
+            .certificateLabels, .partialRevocationLists, .importedRotations, .requestNotes:
             7
         }
     }

@@ -39,6 +39,7 @@ enum Registry {
         Thing(UseTrackingRecord.self, changes: NoteUse.self),
         Thing(NamedTokenRecord.self, changes: RecordToken.self, RemoveNamedToken.self),
         Thing(changes: RotateAPIKey.self, ImportAPIKeys.self, EditAPIKeys.self, RecordKeyExport.self),
+        Thing(changes: ImportKeyRotations.self),
         Thing(KeyDeletionRecord.self, changes: ForgetAPIKeys.self),
         Thing(SuspensionRecord.self, changes: SuspendSubject.self, ResumeSubject.self),
         Thing(

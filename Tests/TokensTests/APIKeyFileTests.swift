@@ -24,11 +24,19 @@ struct APIKeyFileTests {
         return try entries.map { try APIKeyEntry.key($0, secondsMax: secondsMax, now: now) }
     }
 
+    private static func batches(_ text: String, secondsMax: Int64 = 0) throws -> APIKeyBatches {
+        var file = APIKeyFile(defaults: ["audience": ["api"]], secondsMax: secondsMax, now: now)
+        try file.read(Array(text.utf8))
+        return try file.finish()
+    }
+
     private static let exports = [
         #"{"sha256":"\#(hex)","subject":"Zoë","scopes":["a","b"],"expires_at":"2030-01-01T00:00:00Z","metadata":{"p":1}}"#,
         #"\#r\#n{"sha256":"\#(Base64.encode(digest))","subject":"Zoë","name":null,"audience":null,"scopes":["a","b"],"expires_at":1893456000,"metadata":{"p":1}}\#r\#n"#,
         // PostgreSQL's COPY in CSV format.
         #"sha256,subject,scopes,expires_at,metadata\#n\x\#(hex),Zoë,"{a,b}",2030-01-01 01:00:00.5+01,"{""p"": 1}"\#n"#,
+        // psql --csv, with extract(epoch from expires_at).
+        #"sha256,subject,scopes,expires_at,metadata\#n\#(hex),Zoë,a b,1893456000.000000,"{""p"": 1}"\#n"#,
         // sqlite3 -json, after jq -c '.[]'.
         #"{"sha256":"\#(hex)","subject":"Zoë","scopes":"[\"a\",\"b\"]","expires_at":1893456000,"metadata":"{\"p\":1}"}"#,
         // PostgreSQL's COPY in text format.
@@ -159,7 +167,41 @@ struct APIKeyFileTests {
             try Self.keys(Array("sha256,subject\n\(Self.hex),a".utf8), secondsMax: 60).map(\.expiresAt) == [
                 Self.now + 60
             ])
-        #expect(throws: APIKeyFile.Flaw.self) { try Self.keys(Array(Self.exports[0].utf8), secondsMax: 60) }
+        let flaw = try Self.batches(Self.exports[0], secondsMax: 60).excessiveLifetime
+        #expect(flaw?.line == 1 && flaw?.message.contains("api_key_seconds_max") == true)
+        #expect(try Self.batches(Self.exports[0]).excessiveLifetime == nil)
+    }
+
+    @Test("PostgreSQL's infinity means no expiry", arguments: ["infinity", "Infinity"])
+    func infinity(text: String) throws {
+        let keys = try Self.keys(Array("sha256,subject,expires_at\n\(Self.hex),a,\(text)".utf8))
+        #expect(keys.map(\.expiresAt) == [StoredAPIKey.neverExpiresAt])
+    }
+
+    @Test("a replacement character is accepted in a name, and in a subject only in JSON and with a warning")
+    func damagedText() throws {
+        #expect(try Self.batches("sha256,subject,name\n\(Self.hex),a,caf\u{FFFD}").possiblyDamagedLine == nil)
+        let line = "{\"sha256\":\"\(Self.hex)\",\"subject\":\"caf\u{FFFD}\"}"
+        #expect(try Self.batches(line).possiblyDamagedLine == 1)
+        #expect(throws: APIKeyFile.Flaw.self) { try Self.batches("sha256,subject\n\(Self.hex),caf\u{FFFD}") }
+    }
+
+    @Test("the secrets of one key are in the same batch, wherever their lines are")
+    func rotatedKeys() throws {
+        func hash(_ text: String) -> APIKeyHash { APIKeyHash(ofKey: text.utf8.span) }
+        var text = "sha256,subject,rotated_from\n"
+        for generation in 0..<3 {
+            for number in 0..<20 {
+                let id = generation == 0 ? "" : hash("key \(number), 0").tokenID
+                text += "\(hash("key \(number), \(generation)").text),\(number),\(id)\n"
+            }
+        }
+        var batches = try Self.batches(text)
+        #expect(batches.hasRotatedKeys)
+        for _ in 0..<20 {
+            let subjects = batches.next(countMax: 2, bytesMax: 1_000).map { $0["subject"]?.stringValue }
+            #expect(subjects.count == 3 && Set(subjects).count == 1)
+        }
     }
 
     @Test("a damaged file gives an error, or keys that the log accepts", arguments: 0..<UInt64(10))

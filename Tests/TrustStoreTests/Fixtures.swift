@@ -270,6 +270,7 @@ enum Fixtures {
     ] + renewals + ClientAudiencesTests.changes + RenewalSerialTests.changes + APIKeyCommandTests.changes + RestoredStateTests.changes + APIKeyCommandTests.edits + AdmissionTests.changes + RevocationListDifferenceTests.changes + ClientTokenFormatTests.changes
         + APIKeyCommandTests.conditions + ReversibleRevocationTests.changes + KeyReclamationTests.changes + SharedRevocationListTests.changes
         + RevocationListDifferenceTests.amendingChanges + RevocationListDifferenceTests.partialChanges + RestoredStateTests.reviews
+        + ImportedRotationTests.changes
 
     /// Each of these is granted, if they are applied in order and 20 seconds apart.
     static var renewals: [any Change] {

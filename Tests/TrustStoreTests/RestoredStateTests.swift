@@ -38,6 +38,7 @@ struct RestoredStateTests {
                     + APIKeyCommandTests.changes + APIKeyCommandTests.edits + AdmissionTests.changes + [
                         Fixtures.rotation(signing: ["k0"])
                     ]
+                changes += ImportedRotationTests.changes
                 changes += PreviousVerifierTests.rareChanges + RestoredStateTests.reviews + random[1..<10]
                 changes += RevocationListDifferenceTests.refreshes(afterEntry: changes.count)
             }

@@ -4,7 +4,7 @@ import TrustStore
 /// The fields that only the record of an API key has.
 package struct StoredAPIKeyFields: Fields {
     package let apiKey = OptionalField("api_key", .boolean, "True if the token is an API key.")
-    package let prefix = OptionalField("prefix", .string, "The prefix of the key. An imported key has none.")
+    package let prefix = OptionalField("prefix", .string, "The prefix of the key. An imported secret has none.")
     package let lastFour = OptionalField(
         "last_four", .string, "The last four characters of the key, if they are known.")
     package let metadata = OptionalField("metadata", .anyObject)
@@ -111,17 +111,18 @@ package struct ImportedAPIKeyFields: Fields {
     package let metadata = OptionalField("metadata", .anyObject)
     package let replaced = OptionalField(
         "replaced", .boolean,
-        "True for a secret in the overlap of a rotation. Such an entry never corrects a stored key.")
+        "True for a secret in the overlap of a rotation. The same request must have the entry of the key's current secret."
+    )
     package let rotatedFrom = OptionalField(
         "rotated_from", .string,
-        "In an export, the ID of the key whose rotation created this secret. An import skips the secret if that key has been revoked or rotated again."
+        "In an export, the ID of the key whose rotation created this secret. The imported key keeps that ID. An import skips the secret if this cluster has revoked the key or rotated it again."
     )
 
     package init() {}
 }
 
 package struct APIKeyImportResultFields: Fields {
-    package static let summary: String = "The number of keys with each outcome."
+    package static let summary: String = "The number of entries with each outcome."
 
     package let imported = Field("imported", .integer)
     package let alreadyStored = Field("already_stored", .integer, "These keys were left unchanged.")

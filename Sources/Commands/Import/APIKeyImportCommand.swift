@@ -58,11 +58,14 @@ struct APIKeyImportCommand: Verb {
         if dryRun || dependsOnState { try await remote.requireVersion(minor: 5, alternative: "upgrade this one") }
         let keys: APIKeyBatches = try read(secondsMax: secondsMax, now: await Moment.now(for: "now", at: connection))
         guard keys.count > 0 else { throw .usage("\(fileName) contains no keys") }
+        try await checkLifetimes(of: keys, at: remote)
         if dryRun { show(keys.preview) }
         if sample { try checkSample(among: keys) }
         warnAboutLikelyMistakes(in: keys)
         // The member may reject a later batch because of what it stores, so all batches are rehearsed first.
-        if dependsOnState, !dryRun { _ = try await send(keys, isDryRun: true, to: remote) }
+        var needsRehearsal: Bool = dependsOnState
+        if keys.hasRotatedKeys, try await remote.olderVersion(than: 7) == nil { needsRehearsal = true }
+        if needsRehearsal, !dryRun { _ = try await send(keys, isDryRun: true, to: remote) }
         try report(try await send(keys, isDryRun: dryRun, to: remote))
     }
 
@@ -83,7 +86,27 @@ struct APIKeyImportCommand: Verb {
         return seconds
     }
 
+    /// Only the member knows whether a key that exceeds the limit is stored already.
+    private func checkLifetimes(of keys: APIKeyBatches, at remote: Remote) async throws(CommandFailure) {
+        guard let flaw: APIKeyFile.Flaw = keys.excessiveLifetime else { return }
+        guard try await remote.olderVersion(than: 7) == nil else { throw failure(flaw) }
+        do throws(CommandFailure) {
+            _ = try await send(keys, isDryRun: true, to: remote)
+        } catch {
+            throw error.message.contains(flaw.message) ? failure(flaw) : error
+        }
+    }
+
+    private func failure(_ flaw: APIKeyFile.Flaw) -> CommandFailure {
+        .usage("line \(flaw.line) of \(fileName): \(flaw.message); nothing was imported")
+    }
+
     private func warnAboutLikelyMistakes(in keys: APIKeyBatches) {
+        if let line = keys.possiblyDamagedLine {
+            Terminal.error(
+                "WARNING: line \(line) of \(fileName) has a replacement character (U+FFFD) in its subject or audience. If the export damaged the text, export it in UTF-8, and import again with --update."
+            )
+        }
         if let line = keys.possiblyEscapedLine {
             Terminal.error(
                 "WARNING: line \(line) of \(fileName) has a backslash, which is imported literally. If the database added it as an escape, export with `psql --csv` or `mysql --raw`, and import again with --update."
@@ -124,9 +147,6 @@ struct APIKeyImportCommand: Verb {
     }
 
     private func read(secondsMax: Int64, now: Int64) throws(CommandFailure) -> APIKeyBatches {
-        func failure(_ flaw: APIKeyFile.Flaw) -> CommandFailure {
-            .usage("line \(flaw.line) of \(fileName): \(flaw.message); nothing was imported")
-        }
         var defaults = JSONObject()
         if !scopes.isEmpty { defaults["scopes"] = .strings(ClientCommand.names(scopes)) }
         if !audience.isEmpty { defaults["audience"] = .strings(audience) }

@@ -16,6 +16,7 @@ const sentences = {
   review_history: 'reviewed the entries of another history up to {through}',
   record_backup: 'downloaded a backup',
   record_key_export: 'exported the hashes of API keys',
+  import_key_rotations: 'imported new secrets for {count} API keys',
   note_request: 'completed a request that has an idempotency key',
   leader_began: 'A new leader was elected',
   disk_probe: 'The leader tested the disks of the voters',

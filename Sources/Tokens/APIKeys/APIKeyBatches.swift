@@ -4,9 +4,10 @@ package import TrustStore
 /// The checked entries of an import, which are sent in the order of their IDs.
 ///
 /// Members store tokens by ID. In any other order, almost every key would make them rewrite a database page.
+/// The entries of one key are always in the same batch, because the member stores them as one record.
 package struct APIKeyBatches: Sendable {
     private struct Entry {
-        /// The first eight bytes of the key's ID as a number, so that most comparisons need no string.
+        /// The first eight bytes of the key's ID as a number.
         let order: UInt64
         let hash: APIKeyHash
         /// The line of the file.
@@ -16,10 +17,7 @@ package struct APIKeyBatches: Sendable {
         /// The position of the JSON within that block.
         let range: Range<Int32>
 
-        func isSentBefore(_ other: Entry) -> Bool {
-            guard order == other.order else { return order < other.order }
-            return (hash.text, line) < (other.hash.text, other.line)
-        }
+        func isSentBefore(_ other: Entry) -> Bool { (order, line) < (other.order, other.line) }
     }
 
     private static let previewCount: Int = 5
@@ -36,10 +34,16 @@ package struct APIKeyBatches: Sendable {
     package private(set) var countWithoutScopes: Int = 0
     /// The first line with a backslash that the exporting program may have added.
     package internal(set) var possiblyEscapedLine: Int?
+    /// The first line with a replacement character in its subject or audience.
+    package internal(set) var possiblyDamagedLine: Int?
+    /// The first line whose expiry exceeds the limit. That is an error unless the cluster already stores the key.
+    package internal(set) var excessiveLifetime: APIKeyFile.Flaw?
+    /// Whether an entry belongs to a rotated key. The member can reject those because of other entries.
+    package private(set) var hasRotatedKeys: Bool = false
 
     package var count: Int { entries.count }
 
-    mutating func add(_ key: ImportAPIKeys.Key, encoded: [UInt8], line: Int) {
+    mutating func add(_ key: ImportAPIKeys.Key, keyID: String, encoded: [UInt8], line: Int) {
         // Before the first block exists, there are no free bytes.
         let freeByteCount: Int = Self.blockBytes - (blocks.last?.count ?? Self.blockBytes)
         if encoded.count > freeByteCount {
@@ -49,22 +53,25 @@ package struct APIKeyBatches: Sendable {
         let block: Int = blocks.count - 1
         let start = Int32(blocks[block].count)
         blocks[block] += encoded
-        let order: UInt64 = key.hash.tokenID.utf8.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
+        let order: UInt64 = keyID.utf8.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
         entries.append(
             Entry(
                 order: order, hash: key.hash, line: UInt32(clamping: line), block: UInt32(block),
                 range: start..<start + Int32(encoded.count)))
         if preview.count < Self.previewCount { preview.append(key) }
         hasWildcard = hasWildcard || key.scopes.contains { $0.utf8.contains(UInt8(ascii: "*")) }
+        if keyID != key.id { hasRotatedKeys = true }
         if key.scopes.isEmpty { countWithoutScopes += 1 }
     }
 
     /// Puts the entries in the order in which they are sent. Throws if two of them have the same hash.
     mutating func sort() throws(APIKeyFile.Flaw) {
-        entries.sort { $0.isSentBefore($1) }
-        for (earlier, later) in zip(entries, entries.dropFirst()) where earlier.hash == later.hash {
-            throw APIKeyFile.Flaw(line: Int(later.line), message: "the hash is the same as on line \(earlier.line)")
+        var lines: [APIKeyHash: UInt32] = Dictionary(minimumCapacity: entries.count)
+        for entry in entries {
+            guard let earlier: UInt32 = lines.updateValue(entry.line, forKey: entry.hash) else { continue }
+            throw APIKeyFile.Flaw(line: Int(entry.line), message: "the hash is the same as on line \(earlier)")
         }
+        entries.sort { $0.isSentBefore($1) }
     }
 
     /// The line of the file that has the hash of this key.
@@ -74,12 +81,16 @@ package struct APIKeyBatches: Sendable {
         return entries.first { $0.hash == sha256 || $0.hash == sha512 }.map { Int($0.line) }
     }
 
-    /// Takes the entries for the next request. The result is empty when all have been taken. The last entry of a batch
-    /// can take it beyond `bytesMax`.
+    /// Takes the entries for the next request. The result is empty when all have been taken. The last key of a batch
+    /// can take it beyond both limits.
     package mutating func next(countMax: Int, bytesMax: Int) -> [JSON] {
         var batch: [JSON] = []
         var byteCount: Int = 0
-        for entry in entries[sentCount...].prefix(countMax) where byteCount < bytesMax {
+        var lastOrder: UInt64?
+        for entry in entries[sentCount...] {
+            let hasRoom: Bool = batch.count < countMax && byteCount < bytesMax
+            guard hasRoom || entry.order == lastOrder else { break }
+            lastOrder = entry.order
             batch.append(json(of: entry))
             // One more byte counts for the comma between entries.
             byteCount += entry.range.count + 1

@@ -15,7 +15,7 @@ package enum APIKeyEntry {
     private static let checkedKeyBytesMin: Int = 16
 
     /// - Parameter secondsMax: the longest lifetime that the setting `api_key_seconds_max` and the role allow. Zero
-    ///   means no limit.
+    ///   means no limit. It is the default here, and `checkLifetime` enforces it.
     package static func key(_ json: JSON, secondsMax: Int64, now: Int64) throws(JSONFieldError) -> ImportAPIKeys.Key {
         var reader = try JSONObjectReader(json)
         guard json.objectValue?.members.allSatisfy({ fieldNames.contains($0.name) }) == true else {
@@ -42,6 +42,23 @@ package enum APIKeyEntry {
             expiresAt: try expiry(reader.optionalValue("expires_at"), secondsMax: secondsMax, now: now))
     }
 
+    /// Throws if the key would outlive `secondsMax`. A stored key is exempt, because it may be older than the limit.
+    package static func checkLifetime(of key: ImportAPIKeys.Key, secondsMax: Int64, now: Int64) throws(JSONFieldError) {
+        guard secondsMax > 0, key.expiresAt > now + secondsMax else { return }
+        throw JSONFieldError(field: "expires_at", "is later than the role or the setting api_key_seconds_max allows")
+    }
+
+    /// The ID of the key to which the entry's secret belongs.
+    ///
+    /// - Parameter key: the result of reading `entry`.
+    package static func keyID(of entry: JSON, _ key: ImportAPIKeys.Key) -> String {
+        // Another system's file can have a column of the same name. A rotation never creates a SHA-512 hash.
+        guard let id: String = entry["rotated_from"]?.stringValue, !key.secret.isSHA512,
+            id.utf8.count == key.id.utf8.count, TokenIDText.isStandard(id)
+        else { return key.id }
+        return id
+    }
+
     /// Whether an exported entry, whose secret is not stored, belongs to a key that has since been revoked or rotated
     /// again. The cluster forgets the secrets between a key's first and its current ones.
     package static func isOutdated(_ entry: JSON, in state: TrustState) -> Bool {
@@ -56,12 +73,10 @@ package enum APIKeyEntry {
     /// resets it.
     ///
     /// - Parameter key: the result of reading `entry`.
-    package static func correction(of record: NamedTokenRecord, to key: ImportAPIKeys.Key, from entry: JSON)
-        -> APIKeyEdit
-    {
+    package static func correction(
+        of record: NamedTokenRecord, to key: ImportAPIKeys.Key, from entry: JSON, at now: Int64
+    ) -> APIKeyEdit {
         var edit = APIKeyEdit(of: record)
-        // The entry of a replaced secret has the end of the overlap as its expiry, which must not end the key.
-        guard entry["replaced"] != true else { return edit }
         if !key.subject.hasSameBytes(as: record.subject) { edit.newSubject = key.subject }
         // A name that equals the subject is the default, so it follows the subject.
         let setsName = entry["name"] != nil || record.name == record.subject
@@ -77,9 +92,16 @@ package enum APIKeyEntry {
         if record.apiKey?.hash == key.hash, key.secret.lastFour != record.apiKey?.lastFour {
             edit.lastFour = key.secret.lastFour
         }
-        if let expiry: JSON = entry["expires_at"], key.expiresAt != record.expiresAt {
+        // An export lists every valid secret of a rotated key. The overlap of a rotation in this cluster stays.
+        let isImportedSecret: Bool = record.apiKey?.hash == key.hash && record.apiKey?.prefix == nil
+        let listsNoOverlap: Bool = key.isRotated && key.secret.previousSecrets.isEmpty
+        if isImportedSecret, listsNoOverlap, !record.previousSecrets(at: now).isEmpty { edit.endsOverlap = true }
+        // An export omits the expiry of a key that has none. Its new secret must not get the expiry of an earlier one.
+        let hasNewSecret: Bool = key.isRotated && record.apiKey?.hashes.contains(key.hash) == false
+        let omittedExpiry: JSON? = hasNewSecret ? JSON.null : nil
+        if let expiry: JSON = entry["expires_at"] ?? omittedExpiry, key.expiresAt != record.expiresAt {
             // A default lifetime would give another time in each run.
-            let namesNoTime = expiry == .null || expiry == "infinity"
+            let namesNoTime = expiry == .null || isInfinity(expiry)
             let hasDefaultLifetime = namesNoTime && key.expiresAt != StoredAPIKey.neverExpiresAt
             if !hasDefaultLifetime { edit.expiresAt = key.expiresAt }
         }
@@ -116,10 +138,12 @@ package enum APIKeyEntry {
         return hash
     }
 
-    private static func isKey(_ text: String, of secret: StoredAPIKey) -> Bool {
+    /// Whether the text is one of the key's secrets.
+    static func isKey(_ text: String, of secret: StoredAPIKey) -> Bool {
         guard text.utf8.count >= checkedKeyBytesMin else { return false }
-        if secret.isSHA512 { return APIKeyHash(sha512Of: text.utf8.span) == secret.hash }
-        return APIKeyHash(ofKey: text.utf8.span) == secret.hash
+        let hashes: [APIKeyHash] = secret.hashes
+        if secret.isSHA512, let hash = APIKeyHash(sha512Of: text.utf8.span), hashes.contains(hash) { return true }
+        return hashes.contains(APIKeyHash(ofKey: text.utf8.span))
     }
 
     private static func lastFour(_ reader: inout JSONObjectReader) throws(JSONFieldError) -> String? {
@@ -139,17 +163,16 @@ package enum APIKeyEntry {
         return try APIKeyMetadata.encoded(object)
     }
 
+    /// PostgreSQL writes `infinity` for a timestamp, and `Infinity` for its Unix time.
+    private static func isInfinity(_ value: JSON) -> Bool { value == "infinity" || value == "Infinity" }
+
     /// An entry without an expiry gets the longest lifetime that is allowed. If there is no limit, it never expires.
     private static func expiry(_ value: JSON?, secondsMax: Int64, now: Int64) throws(JSONFieldError) -> Int64 {
-        guard let value, value != "infinity" else {
+        guard let value, !isInfinity(value) else {
             return secondsMax > 0 ? now + secondsMax : StoredAPIKey.neverExpiresAt
         }
         guard let end: Int64 = try? TimeText.absoluteSeconds(value) else {
             throw JSONFieldError(field: "expires_at", TimeText.absoluteRule + "; leave it empty for no expiry")
-        }
-        guard secondsMax == 0 || end <= now + secondsMax else {
-            throw JSONFieldError(
-                field: "expires_at", "is later than the role or the setting api_key_seconds_max allows")
         }
         return end
     }

@@ -68,7 +68,9 @@ package struct APIKeyExport: Sendable {
         var entry = JSONObject()
         entry[isSHA512 ? "sha512_prefix" : "sha256"] = .string(hash.hexadecimal)
         entry["subject"] = .string(token.subject)
-        entry["name"] = .string(token.name)
+        // An edit can make the secret the key's name. An export must not reveal it, and an import would reject it.
+        let isNameSecret: Bool = token.apiKey.map { APIKeyEntry.isKey(token.name, of: $0) } ?? false
+        if !isNameSecret { entry["name"] = .string(token.name) }
         entry["scopes"] = .strings(token.scopes)
         entry["audience"] = .strings(token.audiences ?? [])
         if expiresAt != StoredAPIKey.neverExpiresAt { entry["expires_at"] = .string(RFC3339.text(expiresAt)) }

@@ -82,10 +82,9 @@ package struct APIKeyFile: Sendable {
             }
             let key: ImportAPIKeys.Key = try APIKeyEntry.key(.object(entry), secondsMax: secondsMax, now: now)
             let bytes: [UInt8] = JSON.object(entry).encoded()
-            if bytes.contains(Self.replacementLeadByte), hasDamagedText(entry) {
-                throw JSONFieldError(field: "", "must be valid UTF-8; export the file in that encoding")
-            }
-            batches.add(key, encoded: bytes, line: rows?.line ?? 0)
+            if bytes.contains(Self.replacementLeadByte) { try checkEncoding(of: entry) }
+            noteLifetime(of: key)
+            batches.add(key, keyID: APIKeyEntry.keyID(of: .object(entry), key), encoded: bytes, line: rows?.line ?? 0)
         } catch {
             throw flaw(error.message)
         }
@@ -100,11 +99,24 @@ package struct APIKeyFile: Sendable {
         return member.value.stringValue?.hasPrefix("[") == true
     }
 
-    /// Metadata may already contain replacement characters. In any other field, they would identify something else.
-    private func hasDamagedText(_ entry: JSONObject) -> Bool {
-        guard isJSON || rows?.isRowValidUTF8 == true else { return true }
-        return entry.members.contains {
-            $0.name != "metadata" && $0.value.encodedString.unicodeScalars.contains("\u{FFFD}")
+    /// A replacement character is harmless in a name or in metadata. In any other field, it can identify something else.
+    /// Credence stores such values and exports them as JSON, so in that format the row is only recorded for a warning.
+    private mutating func checkEncoding(of entry: JSONObject) throws(JSONFieldError) {
+        let hasDamagedIdentifier: Bool = entry.members.contains {
+            !["name", "metadata"].contains($0.name) && $0.value.encodedString.unicodeScalars.contains("\u{FFFD}")
+        }
+        let isIntact: Bool = rows?.isRowValidUTF8 == true && !hasDamagedIdentifier
+        guard isJSON || isIntact else {
+            throw JSONFieldError(field: "", "must be valid UTF-8; export the file in that encoding")
+        }
+        if hasDamagedIdentifier { batches.possiblyDamagedLine = batches.possiblyDamagedLine ?? rows?.line }
+    }
+
+    private mutating func noteLifetime(of key: ImportAPIKeys.Key) {
+        do throws(JSONFieldError) {
+            try APIKeyEntry.checkLifetime(of: key, secondsMax: secondsMax, now: now)
+        } catch {
+            batches.excessiveLifetime = batches.excessiveLifetime ?? flaw(error.message)
         }
     }
 

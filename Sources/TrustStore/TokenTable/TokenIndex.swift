@@ -59,9 +59,8 @@ enum TokenIndex: Int, CaseIterable {
         guard let key: StoredAPIKey = record.apiKey else { return add(.statusIndex, record.statusIndex) }
         if key.isSHA512 { add(.sha512, 0) }
         if let text: String = key.lastFour { add(.lastFour, rank(text)) }
-        // Only rotated keys need further entries. A key without a prefix was imported and never rotated, and testing
-        // that first avoids computing the ID from the hash.
-        guard key.prefix != nil, !key.previousSecrets.isEmpty || key.hash.tokenID != record.id else { return }
+        // Only rotated keys need further entries.
+        guard !key.previousSecrets.isEmpty || key.hash.tokenID != record.id else { return }
         for value in Set(key.previousSecrets.map(\.hash.rank) + [key.hash.rank]) { add(.secret, value) }
         for text in Set(key.previousSecrets.compactMap(\.lastFour)) where text != key.lastFour {
             add(.lastFour, rank(text))

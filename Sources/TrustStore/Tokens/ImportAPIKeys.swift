@@ -14,6 +14,8 @@ package struct ImportAPIKeys: AppliedChange {
         package internal(set) var scopes: [String] = []
         package internal(set) var audiences: [String] = []
         package internal(set) var expiresAt: Int64 = 0
+        /// The ID of a rotated key, which does not follow from its current secret.
+        private var rotatedID: String?
 
         init() {}
 
@@ -30,6 +32,21 @@ package struct ImportAPIKeys: AppliedChange {
         }
 
         package var hash: APIKeyHash { secret.hash }
+        package var id: String { rotatedID ?? hash.tokenID }
+        package var isRotated: Bool { rotatedID != nil }
+
+        /// The same key as the result of rotations.
+        ///
+        /// - Parameter replaced: The key with each of its replaced secrets, and with the end of that overlap as the expiry.
+        package func rotated(id: String, replacing replaced: [Key]) -> Key {
+            var key: Key = self
+            key.rotatedID = id
+            key.secret.isSHA512 = replaced.contains(where: \.secret.isSHA512)
+            key.secret.previousSecrets = replaced.map {
+                StoredAPIKey.PreviousSecret(hash: $0.hash, expiresAt: $0.expiresAt, lastFour: $0.secret.lastFour)
+            }
+            return key
+        }
 
         /// Throws if the key exceeds the role's limits. Without a role, every key passes.
         package func check(against role: RoleRecord?, at now: Int64) throws(CommandRefusal) {
@@ -43,20 +60,25 @@ package struct ImportAPIKeys: AppliedChange {
             visit("scopes", &scopes, .scopes)
             visit("audiences", &audiences, max: StateLimits.audiencesMax)
             visit("expires_at", &expiresAt, .time, absent: StoredAPIKey.neverExpiresAt)
+            visit("id", &rotatedID, .key, since: Feature.importedRotations.level)
         }
 
         func checkWhole() throws(CommandRefusal) {
             try StoredAPIKey.checkGrant(scopes: scopes, audiences: audiences)
-            // This rejects a key that is disabled, as well as one that has replaced secrets.
-            guard secret.isNew else { throw .invalid("previous", "must be empty") }
+            // No key is disabled when it is imported, and only a rotated one has replaced secrets.
+            let isImportable: Bool = isRotated ? secret.disabled == nil : secret.isNew
+            guard isImportable else { throw .invalid("previous", "must be empty") }
         }
 
         /// An allowance for the field names, the hash and the other fields of a fixed size.
         private static let fixedBytesMax: Int = 240
+        /// The same for each replaced secret, and for the ID of a rotated key.
+        private static let secretBytesMax: Int = 128
 
         /// An upper estimate of the length of the encoded key.
         fileprivate var encodedBytesMax: Int {
             var total: Int = Self.fixedBytesMax + 2 * (secret.metadata?.count ?? 0)
+            if isRotated { total += Self.secretBytesMax * secret.hashes.count }
             for text in scopes + audiences + [name, subject] {
                 // Escaping can double a string. Two quotes and a comma surround it.
                 total += 2 * text.utf8.count + 3
@@ -67,15 +89,14 @@ package struct ImportAPIKeys: AppliedChange {
         /// The stored form of the key. Its issue time is the time of the import.
         fileprivate func token(importedAt now: Int64) -> RecordToken {
             var token = RecordToken(
-                id: hash.tokenID, name: name, subject: subject, scopes: scopes, keyID: "", issuedAt: now,
-                expiresAt: expiresAt)
+                id: id, name: name, subject: subject, scopes: scopes, keyID: "", issuedAt: now, expiresAt: expiresAt)
             token.audiences = audiences
             token.apiKey = secret
             return token
         }
     }
 
-    /// What an import does with one key.
+    /// What an import does with one secret.
     package enum Outcome: Int, Sendable, CaseIterable {
         case imported, alreadyStored, revoked, expired
     }
@@ -121,23 +142,35 @@ package struct ImportAPIKeys: AppliedChange {
         return batches
     }
 
-    /// The number of keys with each outcome, in the order of `Outcome.allCases`.
+    /// The number of secrets with each outcome, in the order of `Outcome.allCases`.
     package static func counts(in result: CommandResult) -> [Int] {
         result.id.split(separator: " ").compactMap { Int($0) }
     }
 
     /// Decides what an import at `now` does with the key.
     package static func outcome(of key: Key, in state: TrustState, at now: Int64) -> Outcome {
-        let stored: NamedTokenRecord? = state.apiKey(withHash: key.hash) ?? state.namedTokens[key.hash.tokenID]
-        let id: String = stored?.id ?? key.hash.tokenID
+        let stored: NamedTokenRecord? = state.apiKey(withHash: key.hash) ?? state.namedTokens[key.id]
+        let id: String = stored?.id ?? key.id
         if state.revokedTokens.contains(id) { return .revoked }
         if let stored {
             // The outcomes are replicated, and earlier versions count a key under a broader revocation as already stored.
             let isRevoked: Bool = state.supports(.revokedImportOutcomes) && state.isRevoked(apiKey: stored)
             return isRevoked ? .revoked : .alreadyStored
         }
+        if key.isRotated, state.revokedTokens.contains(key.hash.tokenID) { return .revoked }
         if key.expiresAt <= now { return .expired }
         return isBroadlyRevoked(key, in: state, at: now) ? .revoked : .imported
+    }
+
+    /// Decides what an import does with a replaced secret. It is stored only together with the key's current secret.
+    package static func outcome(
+        of secret: StoredAPIKey.PreviousSecret, afterCurrent current: Outcome, in state: TrustState, at now: Int64
+    ) -> Outcome {
+        if current == .revoked || current == .expired { return current }
+        if state.apiKey(withHash: secret.hash) != nil { return .alreadyStored }
+        if state.revokedTokens.contains(secret.hash.tokenID) { return .revoked }
+        if secret.expiresAt <= now { return .expired }
+        return current == .imported ? .imported : .revoked
     }
 
     private static func isBroadlyRevoked(_ key: Key, in state: TrustState, at now: Int64) -> Bool {
@@ -160,17 +193,22 @@ package struct ImportAPIKeys: AppliedChange {
         }
     }
 
-    func summarize(to writer: inout RecordWriter) { writer.putTokenIDs(keys.map(\.hash.tokenID)) }
+    func summarize(to writer: inout RecordWriter) { writer.putTokenIDs(keys.map(\.id)) }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("tokens") }
 
-    /// The result's ID holds the number of keys with each outcome. `counts(in:)` reads it.
+    /// The result's ID holds the number of secrets with each outcome. `counts(in:)` reads it.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         var counts = [Int](repeating: 0, count: Outcome.allCases.count)
         let role: RoleRecord? = try roleID.map(step.state.role(withID:))
-        for key in keys {
+        for var key in keys {
             let outcome: Outcome = Self.outcome(of: key, in: step.state, at: step.now)
             counts[outcome.rawValue] += 1
+            for secret in exchange(&key.secret.previousSecrets, with: []) {
+                let ofSecret: Outcome = Self.outcome(of: secret, afterCurrent: outcome, in: step.state, at: step.now)
+                counts[ofSecret.rawValue] += 1
+                if ofSecret == .imported { key.secret.previousSecrets.append(secret) }
+            }
             guard outcome == .imported else { continue }
             try key.check(against: role, at: step.now)
             try step.checkRoomToRevokeKey()

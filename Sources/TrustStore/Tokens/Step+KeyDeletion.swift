@@ -18,9 +18,20 @@ extension Step {
     /// Revokes each ID that an import would give to a secret of this API key. Does nothing for a JWT.
     mutating func revokeSecrets(of record: NamedTokenRecord) {
         guard state.supports(.keyReclamation), let key: StoredAPIKey = record.apiKey else { return }
-        let ids: [String] = [record.id, key.hash.tokenID] + key.previousSecrets.map(\.hash.tokenID)
+        let ids: [String] = [record.id] + key.hashes.map(\.tokenID)
         for id in ids where !state.revokedTokens.contains(id) {
             putRevocation(ofToken: id, expiresAt: nil, reason: "the record of this API key was deleted")
+        }
+    }
+
+    /// Revokes the secrets that an imported key has lost, so that no other file brings them back.
+    ///
+    /// The first secret is left out, because its ID is that of the key. The key's record identifies that secret.
+    mutating func revokeSecrets(droppedFrom old: NamedTokenRecord, in new: NamedTokenRecord) {
+        let kept: [APIKeyHash] = new.apiKey?.hashes ?? []
+        let dropped: [APIKeyHash] = (old.apiKey?.hashes ?? []).filter { !kept.contains($0) }
+        for id in dropped.map(\.tokenID) where id != old.id && !state.revokedTokens.contains(id) {
+            putRevocation(ofToken: id, expiresAt: nil, reason: "a rotation replaced this secret of the key \(old.id)")
         }
     }
 

@@ -24,7 +24,7 @@ package struct StoredAPIKey: Sendable, Equatable {
     package static let neverExpiresAt: Int64 = RFC3339.secondsMax
 
     package internal(set) var hash = APIKeyHash()
-    /// The visible start of the secret. Nil for an imported key that was never rotated.
+    /// The visible start of the secret. Nil if the current secret was imported.
     package internal(set) var prefix: String?
     /// The last four characters of the secret. Nil for an imported key whose file did not have them.
     package internal(set) var lastFour: String?
@@ -48,8 +48,11 @@ package struct StoredAPIKey: Sendable, Equatable {
 
     /// Who disabled the key. Nil while the key is enabled.
     package var disabled: Hold? { holds.first }
-    /// Whether the key has no replaced secrets and is not disabled. A key must be created or imported in this state.
+    /// Whether the key has no replaced secrets and is not disabled. A key must be created in this state.
     var isNew: Bool { previousSecrets.isEmpty && holds.isEmpty }
+
+    /// The hashes of the current secret and of the replaced ones, including those that have expired.
+    package var hashes: [APIKeyHash] { [hash] + previousSecrets.map(\.hash) }
 
     package func hasSecret(endingIn text: String) -> Bool {
         lastFour == text || previousSecrets.contains { $0.lastFour == text }

@@ -32,6 +32,7 @@ enum APIKeyImportEndpoint {
                 let committed: Committed = try await exchange.propose(part: part)
                 plan.addCounts(of: committed.result)
             }
+            for part in ImportKeyRotations.parts(of: plan.rotations) { _ = try await exchange.propose(part: part) }
             for part in plan.corrections { _ = try await exchange.propose(part: part) }
         } catch {
             var problem: Problem = error
@@ -46,8 +47,9 @@ enum APIKeyImportEndpoint {
         // Every import waits as `plan.wait` requests, but only one that can take access away reports the result
         // unless the query asks for it. Released clients fail on a report that is false.
         let effect: Body<ChangeEffectFields> = await exchange.effect(wait: plan.wait, default: .everywhere)
-        if plan.updates || exchange.query.wait != nil { result.effect = effect }
+        if plan.updates || !plan.rotations.isEmpty || exchange.query.wait != nil { result.effect = effect }
         return Answer.sync(result.json).noting(Notice.roleCanReverseEdit, if: plan.isReversibleByRole)
+            .noting(Notice.splitKeys, if: plan.splitsKeys)
     }
 
     /// - Parameter counts: What `respond` has noted, in the same order.

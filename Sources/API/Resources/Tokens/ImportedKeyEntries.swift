@@ -1,0 +1,70 @@
+import JOSE
+import Tokens
+import TrustStore
+
+/// The entries of an import request that belong to one API key. An export has one for each valid secret.
+struct ImportedKeyEntries: Sendable {
+    struct Entry: Sendable {
+        /// The position in the request, starting at 1.
+        let number: Int
+        let json: JSON
+        var key: ImportAPIKeys.Key
+
+        var isReplaced: Bool { json["replaced"] == true }
+
+        func problem(_ message: String) -> Problem { .badRequest("key \(number): \(message); nothing was imported") }
+    }
+
+    let id: String
+    private(set) var current: Entry?
+    private(set) var replaced: [Entry] = []
+
+    /// Reads the entries of a request, and groups them by key in the order of their first entries.
+    static func all(in values: [JSON], secondsMax: Int64, now: Int64) throws(Problem) -> [ImportedKeyEntries] {
+        var groups: [ImportedKeyEntries] = []
+        var positions: [String: Int] = [:]
+        for (offset, json) in values.enumerated() {
+            let key: ImportAPIKeys.Key
+            do throws(JSONFieldError) { key = try APIKeyEntry.key(json, secondsMax: secondsMax, now: now) } catch {
+                throw .badRequest("key \(offset + 1): \(error.message); nothing was imported")
+            }
+            let id: String = APIKeyEntry.keyID(of: json, key)
+            var position: Int = positions[id] ?? groups.count
+            // An entry that the request repeats is counted again.
+            if position < groups.count, groups[position].hasSecret(key.hash) { position = groups.count }
+            if position == groups.count { groups.append(ImportedKeyEntries(id: id)) }
+            positions[id] = position
+            try groups[position].add(Entry(number: offset + 1, json: json, key: key))
+        }
+        return groups
+    }
+
+    /// The entry of the current secret, whose key has the ID and the replaced secrets. Nil without such an entry.
+    var joined: Entry? {
+        guard var entry: Entry = current else { return nil }
+        if id != entry.key.id { entry.key = entry.key.rotated(id: id, replacing: replaced.map(\.key)) }
+        return entry
+    }
+
+    private func hasSecret(_ hash: APIKeyHash) -> Bool {
+        current?.key.hash == hash || replaced.contains { $0.key.hash == hash }
+    }
+
+    private mutating func add(_ entry: Entry) throws(Problem) {
+        if entry.isReplaced {
+            replaced.append(entry)
+        } else {
+            guard current == nil else { throw mixedExports(at: entry) }
+            current = entry
+        }
+        // The first secret is current only until the first rotation.
+        if current?.key.id == id, !replaced.isEmpty { throw mixedExports(at: entry) }
+        guard replaced.count <= StateLimits.previousSecretsMax else {
+            throw entry.problem("the key \(id) has more than \(StateLimits.previousSecretsMax) replaced secrets")
+        }
+    }
+
+    private func mixedExports(at entry: Entry) -> Problem {
+        entry.problem("the entries of the key \(id) come from different exports; import only the latest export")
+    }
+}

@@ -1,0 +1,136 @@
+import Cluster
+import JOSE
+import Testing
+import TrustStore
+
+@Suite("Importing an export of API keys", .timeLimit(.minutes(10)))
+struct KeyMoveTests {
+    private static let hour: Int64 = 3_600
+
+    @Test("a second import applies a rotation without an update, and keeps the end of its overlap")
+    func secondImport() async throws {
+        try await KeyKit.withTwo { source, target in
+            let first = try await source.create()
+            try await target.importLines(source.export())
+            let second = try await source.rotate(first, overlap: Self.hour)
+            #expect(try await target.importLines(source.export()) == ["imported": 1, "already_stored": 1])
+            let expected = try await source.served.operate("GET", first.path)["previous_secrets"]
+            #expect(try await target.served.operate("GET", first.path)["previous_secrets"] == expected)
+            #expect(try await target.working([first, second]) == [true, true])
+
+            _ = try await target.served.operate("DELETE", first.path)
+            #expect(try await target.importLines(source.export(), update: true) == ["revoked": 2])
+            #expect(try await target.working([first, second]) == [false, false])
+        }
+    }
+
+    @Test("an older export brings back no secret, and one of unknown age needs an update")
+    func olderExports() async throws {
+        try await KeyKit.withTwo { source, target in
+            var keys = [try await source.create()]
+            var exports = [try await source.export()]
+            for _ in 1...3 {
+                keys.append(try await source.rotate(keys[0], overlap: 0))
+                exports.append(try await source.export())
+            }
+            try await target.importLines(exports[1])
+            let unknown = try await target.importLines(exports[3])
+            #expect(unknown == ["already_stored": 1, "different": 1, "gaining_access": 1])
+            #expect(try await target.working(keys) == [false, true, false, false])
+            try await target.importLines(exports[3], update: true)
+
+            try await target.importLines(exports[0], update: true)
+            #expect(try await target.importLines(exports[1], update: true) == ["revoked": 1])
+            try await target.importLines(exports[2])
+            for lines in exports { try await source.importLines(lines, update: true) }
+            for kit in [source, target] { #expect(try await kit.working(keys) == [false, false, false, true]) }
+        }
+    }
+
+    @Test("entries that do not form one key are rejected")
+    func inconsistentEntries() async throws {
+        try await KeyKit.withTwo { source, target in
+            let key = try await source.create()
+            var exports: [[JSON]] = []
+            for _ in 0..<2 {
+                _ = try await source.rotate(key, overlap: Self.hour)
+                exports.append(try await source.export().map { try JSON(parsing: Array($0.utf8)) })
+            }
+            let surplus = (0..<StateLimits.previousSecretsMax).map { number in
+                MockTokenIssuer.merged(
+                    KeyKit.entry("secret \(number)", subject: "a").objectValue ?? [:],
+                    ["replaced": true, "rotated_from": .string(key.id)])
+            }
+            for (entries, hint) in [
+                ([exports[0][0], exports[1][0]], "different exports"), ([exports[0][1]], "same request"),
+                (exports[0] + surplus, "replaced secrets"),
+            ] {
+                let response = try await target.send("POST", "/1.0/tokens/import", ["keys": .array(entries)])
+                #expect(response.status == 400 && response.error.contains(hint), "\(response)")
+            }
+            #expect(try await target.listed("subject=customer/42") == [])
+        }
+    }
+
+    @Test("before the upgrade is complete, an import stores separate keys and says so, and an update ends the old one")
+    func earlierLevel() async throws {
+        try await ServedMember.with { served async throws in
+            try await ServedMember.with(holdsFeatureLevel: true) { mixed async throws in
+                try await mixed.member.propose(RaiseFeatureLevel(6), by: .system)
+                let source = KeyKit(served: served)
+                let target = KeyKit(served: mixed)
+                let first = try await source.create()
+                try await target.importLines(source.export())
+                let second = try await source.rotate(first, overlap: Self.hour)
+                let page = try await served.operate("POST", "/1.0/tokens/export")
+                let response = try await target.send("POST", "/1.0/tokens/import", ["keys": page["keys"] ?? .null])
+                #expect(response.fields["credence-notice"]?.contains("key of its own") == true)
+                #expect(response.metadata["different"] == 1)
+
+                try await mixed.member.propose(RaiseFeatureLevel(7), by: .system)
+                #expect(
+                    try await target.importLines(source.export(), update: true) == ["updated": 1, "already_stored": 1])
+                let overlapEnd = try await served.operate("GET", first.path)["previous_expires_at"]
+                #expect(try await mixed.operate("GET", first.path)["expires_at"] == overlapEnd)
+                #expect(try await target.working([first, second]) == [true, true])
+            }
+        }
+    }
+
+    @Test("a new secret does not silently get the expiry of the stored key")
+    func removedExpiry() async throws {
+        try await KeyKit.withTwo { source, target in
+            let key = try await source.create(["expires_at": "2099-01-01"])
+            try await target.importLines(source.export())
+            _ = try await source.served.operate("PATCH", key.path, ["expires_at": .null])
+            _ = try await source.rotate(key, overlap: 0)
+            #expect(try await target.importLines(source.export(), dryRun: true)["different"] == 1)
+            try await target.importLines(source.export(), update: true)
+            #expect(try await target.export() == source.export())
+        }
+    }
+
+    @Test("a later limit on the lifetime applies only to keys that are not stored")
+    func laterLimit() async throws {
+        try await KeyKit.withTwo { source, target in
+            _ = try await source.create(["expires_at": "2099-01-01"])
+            let page = try await source.served.operate("POST", "/1.0/tokens/export")
+            for (kit, status) in [(source, 200), (target, 400)] {
+                _ = try await kit.served.operate("PATCH", "/1.0/cluster/settings", ["api_key_seconds_max": 86_400])
+                #expect(
+                    try await kit.send("POST", "/1.0/tokens/import", ["keys": page["keys"] ?? .null]).status == status)
+            }
+        }
+    }
+
+    @Test("an export omits a name that is the key itself")
+    func secretAsName() async throws {
+        try await KeyKit.withTwo { source, target in
+            let key = try await source.create()
+            _ = try await source.served.operate("PATCH", key.path, ["name": .string(key.secret)])
+            let lines = try await source.export()
+            #expect(!lines.joined().contains(key.secret))
+            #expect(try await target.importLines(lines) == ["imported": 1])
+        }
+    }
+}
