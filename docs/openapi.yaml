@@ -1624,6 +1624,7 @@ paths:
           bearer: []
       x-credence-exceptions:
         effect: "It changes no credential."
+        retry: "Each attempt is recorded in the audit log."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -3077,6 +3078,7 @@ paths:
           bearer: []
       x-credence-exceptions:
         effect: "It changes no credential."
+        retry: "Each attempt is recorded in the audit log."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -4136,6 +4138,7 @@ paths:
           bearer: []
       x-credence-exceptions:
         effect: "It changes no credential."
+        retry: "It is not a change in the log. Name the new leader to make a retry safe."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -4229,6 +4232,7 @@ paths:
           bearer: []
       x-credence-exceptions:
         effect: "It changes no credential."
+        retry: "It is not a change in the log, and is safe to repeat."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -4375,6 +4379,7 @@ paths:
       x-credence-needs: join-token
       x-credence-exceptions:
         effect: "It takes no access away."
+        retry: "The key of the joining member identifies a retry."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -4455,6 +4460,7 @@ paths:
       x-credence-needs: cluster-secret
       x-credence-exceptions:
         effect: "It takes no access away."
+        retry: "It is internal, and is safe to repeat."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -4552,6 +4558,7 @@ paths:
       x-credence-needs: member-key
       x-credence-exceptions:
         effect: "It changes no credential."
+        retry: "It is internal, and is safe to repeat."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -5962,6 +5969,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        retry: "A retry gets 404, because no overlap is in progress."
       parameters:
         -
           name: wait
@@ -7321,6 +7330,7 @@ paths:
           bearer: []
       x-credence-exceptions:
         effect: "It changes nothing."
+        retry: "It changes nothing."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -8233,6 +8243,7 @@ paths:
           bearer: []
       x-credence-exceptions:
         if_match: "The number and the dates of a CRL decide whether it replaces the current one."
+        retry: "Each attempt fetches the current CRL."
       parameters:
         -
           name: fingerprint
@@ -9658,6 +9669,7 @@ paths:
       x-credence-needs: renewable-certificate
       x-credence-exceptions:
         effect: "The caller replaces its own certificate, and the response can be PEM."
+        retry: "The key in the certificate request identifies a retry."
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
@@ -10855,6 +10867,8 @@ paths:
       security:
         -
           bearer: []
+      x-credence-exceptions:
+        retry: "A retry gets 404, because the result describes the deleted role."
       parameters:
         -
           name: name
@@ -15475,7 +15489,7 @@ components:
           type: integer
           format: int64
           description: "How many of the updated or different keys get a further scope or audience, a later expiry, or another subject, role or metadata. They come first in differences."
-      description: "The number of keys with each outcome."
+      description: "The number of entries with each outcome."
     APIKeyImportResultResponse:
       type: object
       required:
@@ -15650,6 +15664,11 @@ components:
           description: "The IDs of the new revocations that can be undone."
         ends:
           "$ref": "#/components/schemas/CredentialLoss"
+        descendant_undo_ids:
+          type: array
+          items:
+            type: string
+          description: "The IDs in undo_ids that bring back only descendants. The others bring back the owner's own credentials, including a leaked one."
       description: "The result of revoking an owner's access."
     AccessRevocationResultResponse:
       type: object
@@ -17053,6 +17072,14 @@ components:
           items:
             type: string
           description: "After a change to a trusted CA or a CRL: whom it affects."
+        issuing:
+          type: array
+          items:
+            "$ref": "#/components/schemas/PlanEntry"
+          description: "The first of the others that can issue credentials: trusted CAs, and tokens whose role allows tokens or certificates."
+        issuing_count:
+          type: integer
+          format: int64
       description: "The stored credentials that the undo of a revocation would bring back."
     CredentialLoss:
       type: object
@@ -17233,7 +17260,7 @@ components:
           description: "True if the token is an API key."
         prefix:
           type: string
-          description: "The prefix of the key. An imported key has none."
+          description: "The prefix of the key. An imported secret has none."
         last_four:
           type: string
           description: "The last four characters of the key, if they are known."
@@ -17782,10 +17809,10 @@ components:
           additionalProperties: true
         replaced:
           type: boolean
-          description: "True for a secret in the overlap of a rotation. Such an entry never corrects a stored key."
+          description: "True for a secret in the overlap of a rotation. The same request must have the entry of the key's current secret."
         rotated_from:
           type: string
-          description: "In an export, the ID of the key whose rotation created this secret. An import skips the secret if that key has been revoked or rotated again."
+          description: "In an export, the ID of the key whose rotation created this secret. The imported key keeps that ID. An import skips the secret if this cluster has revoked the key or rotated it again."
       description: "An API key that another system issued."
     Introspection:
       type: object
@@ -20372,6 +20399,11 @@ components:
           description: "Present if the response to a change waited for the members."
         ends:
           "$ref": "#/components/schemas/CredentialLoss"
+        descendant_undo_ids:
+          type: array
+          items:
+            type: string
+          description: "The IDs in undo_ids that bring back only descendants. The others bring back the owner's own credentials, including a leaked one."
       description: "The plan or the result of revoking what a text identifies."
     RevokeResultResponse:
       type: object
@@ -21414,7 +21446,7 @@ components:
           description: "True if the token is an API key."
         prefix:
           type: string
-          description: "The prefix of the key. An imported key has none."
+          description: "The prefix of the key. An imported secret has none."
         last_four:
           type: string
           description: "The last four characters of the key, if they are known."
