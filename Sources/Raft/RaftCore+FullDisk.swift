@@ -67,6 +67,12 @@ extension RaftCore {
         beginTransfer(to: writer.id)
     }
 
+    /// Call this after each acknowledgement. Once the others have committed an entry, this leader writes it from its
+    /// reserve. The next tick would rarely find it waiting, and it would lead until the reserve is used up.
+    mutating func handOverIfWaitingForSpace() {
+        if isLeader, waitsForSpace { handOverToWriter() }
+    }
+
     /// Other disks count as better only if they are this many times as fast. Equally slow disks differ by a few syncs.
     private static let outpacingFactor: UInt64 = 8
 

@@ -147,6 +147,7 @@ extension RaftCore {
             }
             reign.peers[slot].accepted(through: through, last: feedEnd(of: slot), now: clock.now)
             advanceCommit()
+            handOverIfWaitingForSpace()
             continueTransfer()
         case .rejected(let previous, let hint):
             guard reign.peers[slot].isCurrentRejection(of: previous) else { return }

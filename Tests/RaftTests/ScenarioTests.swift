@@ -11,7 +11,7 @@ import Testing
         "leadership-transfer-is-refused", "transfer-gives-no-second-vote", "snapshot-for-a-member-behind", "snapshot-resumes",
         "no-campaign-during-an-installation", "recovering-after-loss", "healing-by-snapshot", "snapshot-has-committed-voters", "reads-after-a-transfer-that-failed",
         "full-disks", "leader-with-a-full-disk", "stuck-disk-helps-nobody", "learners-get-what-is-committed", "many-learners-share-a-round",
-        "learner-with-a-full-disk",
+        "learner-with-a-full-disk", "full-leader-keeps-its-reserve",
     ]
 
     @Test("a scenario comes out as written", arguments: names)
