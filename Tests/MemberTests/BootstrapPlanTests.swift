@@ -64,6 +64,13 @@ struct BootstrapPlanTests {
                 == .wait(.missingPeers([])))
     }
 
+    @Test("a test copy is joined only if no member of another cluster responds")
+    func testCopy() {
+        let copy = BootstrapPlan.PeerState.member(cluster: "x", isTestCopy: true)
+        #expect(step(of: "c", ["a:1": copy, "b:1": .member(cluster: "x")]) == .join(through: ["b:1"]))
+        #expect(step(of: "c", ["a:1": copy]) == .join(through: ["a:1"]))
+    }
+
     @Test("conflicts are waited out and named")
     func conflicts() {
         let split = step(of: "a", ["b:1": .member(cluster: "x"), "c:1": .member(cluster: "y")])

@@ -82,7 +82,7 @@ struct ClusterSecretTests {
         let hex = String(repeating: "ab", count: 32)
         let contents: [BootstrapResponse.Content] = [
             .empty(BootstrapPlan.Candidate(instance: "i", addresses: ["a:1"], peers: ["a:1", "b:1"])),
-            .member(cluster: "c"),
+            .member(cluster: "c"), .member(cluster: "c", isTestCopy: true),
             .admitted(
                 JoinToken(serverName: "m", fingerprint: hex, addresses: ["a:1"], secret: hex, expiresAt: 1_800_000_000)),
             .notAdmitted(reason: "r"),

@@ -15,7 +15,8 @@ enum BootstrapEndpoint {
             guard let admission = exchange.settings.bootstrap else { throw refusal }
             let connection = exchange.request.connection
             let proof = try serverProof(answering: request, on: connection, secret: admission.secret)
-            var content = BootstrapResponse.Content.member(cluster: exchange.member.clusterID)
+            var content = BootstrapResponse.Content.member(
+                cluster: exchange.member.clusterID, isTestCopy: exchange.member.isTestCopy)
             if let address = request.address, !exchange.member.isAddressOfCluster(address) {
                 content = .notAdmitted(
                     reason: "the member that responds at \(address) belongs to a cluster without that address; wait if "

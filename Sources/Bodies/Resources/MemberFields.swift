@@ -123,6 +123,7 @@ package struct BootstrapResultFields: Fields {
     package let clusterID = OptionalField("cluster_id", .string)
     package let joinToken = OptionalField("join_token", .string)
     package let reason = OptionalField("reason", .string)
+    package let testCopy = OptionalField("test_copy", .boolean, "True for a member of a test copy.")
 
     package init() {}
 }

@@ -70,7 +70,7 @@ package struct BootstrapClient: Sendable {
         do throws(Failure) {
             return switch try await send(joiningName: nil, to: address, timeout: Self.queryTimeout) {
             case .empty(let peer): .empty(peer)
-            case .member(let cluster): .member(cluster: cluster)
+            case .member(let cluster, let isTestCopy): .member(cluster: cluster, isTestCopy: isTestCopy)
             case .notAdmitted(let reason): .missing(reason: reason)
             case .admitted: .missing(reason: "it did not report its state")
             }

@@ -47,7 +47,7 @@ package struct BootstrapResponse: Equatable, Sendable {
         /// The peer has an empty data directory too.
         case empty(BootstrapPlan.Candidate)
         /// The peer is a member of the cluster with this ID.
-        case member(cluster: String)
+        case member(cluster: String, isTestCopy: Bool = false)
         /// The peer has created a join token for the requested name.
         case admitted(JoinToken)
         case notAdmitted(reason: String)
@@ -72,7 +72,10 @@ package struct BootstrapResponse: Equatable, Sendable {
                     addresses: try reader.strings(
                         "addresses", max: StateLimits.addressesMax, each: MemberAddress.lengthMax),
                     peers: try reader.strings("peers", max: MemberOptions.peersMax, each: MemberAddress.lengthMax)))
-        case "member": content = .member(cluster: try reader.string("cluster_id", min: 1, max: 64))
+        case "member":
+            content = .member(
+                cluster: try reader.string("cluster_id", min: 1, max: 64),
+                isTestCopy: try reader.optionalBool("test_copy") ?? false)
         case "admitted":
             let text = try reader.string("join_token", max: JoinToken.textBytesMax)
             guard let token = try? JoinToken(text: text) else {
@@ -93,10 +96,11 @@ package struct BootstrapResponse: Equatable, Sendable {
                     "state": "empty", "instance": .string(peer.instance), "addresses": .strings(peer.addresses),
                     "peers": .strings(peer.peers),
                 ]
-            case .member(let cluster): ["state": "member", "cluster_id": .string(cluster)]
+            case .member(let cluster, _): ["state": "member", "cluster_id": .string(cluster)]
             case .admitted(let token): ["state": "admitted", "join_token": .string(token.text)]
             case .notAdmitted(let reason): ["state": "not_admitted", "reason": .string(reason)]
             }
+        if case .member(_, isTestCopy: true) = content { object["test_copy"] = true }
         object["proof"] = .string(Base64URL.encode(proof))
         return .object(object)
     }

@@ -23,7 +23,7 @@ package struct BootstrapPlan: Sendable {
     }
 
     package enum PeerState: Equatable, Sendable {
-        case member(cluster: String)
+        case member(cluster: String, isTestCopy: Bool = false)
         case empty(Candidate)
         /// It did not respond, or did not prove that it knows the cluster secret.
         case missing(reason: String)
@@ -59,15 +59,19 @@ package struct BootstrapPlan: Sendable {
 
     package var step: Step {
         var clusters: [String: [String]] = [:]
+        var testCopies: [String: [String]] = [:]
         var missing: [String] = []
         var empty: [EmptyPeer] = []
         for address in own.peers {
             switch states[address] {
-            case .member(let cluster): clusters[cluster, default: []].append(address)
+            case .member(let cluster, isTestCopy: false): clusters[cluster, default: []].append(address)
+            case .member(let cluster, isTestCopy: true): testCopies[cluster, default: []].append(address)
             case .empty(let candidate): empty.append(EmptyPeer(address: address, candidate: candidate))
             case .missing, nil: missing.append(address)
             }
         }
+        // A test copy at a reused address has the original's ID, and may have its secret too.
+        if clusters.isEmpty { clusters = testCopies }
         if clusters.count > 1 { return .wait(.differentClusters(clusters)) }
         if let members = clusters.values.first { return .join(through: members) }
         guard missing.isEmpty, let first = empty.first else { return .wait(.missingPeers(missing)) }

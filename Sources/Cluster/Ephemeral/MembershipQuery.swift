@@ -36,6 +36,12 @@ struct MembershipQuery: Sendable {
         return AuthorityEndorsements(of: token.fingerprint, certificates)
     }
 
+    /// Any certificate is accepted, because a copy has a CA of its own, which the token does not name. A false claim only
+    /// makes the caller try its other addresses.
+    func claimsTestCopy() async -> Bool {
+        await get("", trusting: { _ in true })?["test_copy"]?.stringValue != nil
+    }
+
     /// Nil unless a member of the token's cluster responds. A member confirms its quorum before it reports an ID as
     /// unknown, so one that a restore has left behind does not count.
     func describe() async -> Description? {

@@ -45,20 +45,17 @@ struct Joining {
                 logger.notice("joining: admitted, and the cluster CA matches the token", metadata: ["address": "\(address)", "members": "\(response.peers.count + 1)"])
                 return response
             case .refused(let reason):
-                guard await isTestCopy(address) else { throw .joinRefused(address: address, reason: reason) }
-                failures.append("\(address): it belongs to a test copy: \(reason)")
+                // A test copy at a reused address knows no token of the original.
+                let isTestCopy: Bool = await MembershipQuery(token: token, address: address, loop: loop).claimsTestCopy()
+                guard isTestCopy else { throw .joinRefused(address: address, reason: reason) }
+                logger.warning("joining: a test copy rejected the token; trying the next member", metadata: ["address": "\(address)"])
+                failures.append("\(address): it belongs to a test copy, which rejected the token: \(reason)")
             case .unavailable(let reason):
                 logger.warning("joining: the attempt through this member failed; trying the next", metadata: ["address": "\(address)", "reason": "\(reason)"])
                 failures.append("\(address): \(reason)")
             }
         }
         throw .joinUnreachable(failures)
-    }
-
-    /// A test copy at a reused address knows no token of the original. An ephemeral verifier must keep looking.
-    private func isTestCopy(_ address: String) async -> Bool {
-        guard token.isEphemeral else { return false }
-        return await MembershipQuery(token: token, address: address, loop: loop).describe()?.testCopyID != nil
     }
 
     private enum Attempt {
