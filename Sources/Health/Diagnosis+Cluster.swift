@@ -33,9 +33,11 @@ extension Diagnosis {
         }
         if let reason = status["halted"]?.stringValue {
             if reason.hasPrefix(Self.supersededPrefix) {
-                return failure(
-                    reason, advice: "stop this member, run credence member wipe, and join again",
-                    alarm: "a-member-was-superseded")
+                let advice: String =
+                    reason.contains(Self.supersededVerifierMark)
+                    ? "wait for this verifier to follow automatically; if it has not within a minute, run credence doctor on the successor"
+                    : "stop this member, run credence member wipe, and join again"
+                return failure(reason, advice: advice, alarm: "a-member-was-superseded")
             }
             return failure(
                 reason, advice: "restart the member; its log says whether a restart is enough",

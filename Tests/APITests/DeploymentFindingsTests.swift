@@ -22,6 +22,17 @@ struct DeploymentFindingsTests {
         #expect(RecoveryFindings.previous(PreviousMember(name: "p1", isSuperseded: true)).outcome == .warning)
     }
 
+    @Test("a verifier is to be wiped only if it cannot follow", arguments: [false, true])
+    func previousVerifier(isSuperseded: Bool) {
+        var member = PreviousMember(name: "v1", isSuperseded: isSuperseded)
+        func advisesWipe() -> Bool { RecoveryFindings.previous(member).advice.contains("wipe") }
+        #expect(advisesWipe(), "a voter or a replica")
+        member.isVerifier = true
+        #expect(!advisesWipe())
+        member.needsNewToken = true
+        #expect(advisesWipe() == isSuperseded)
+    }
+
     @Test(
         "the quorum counts only voters that can commit",
         arguments: [

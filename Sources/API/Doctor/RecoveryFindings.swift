@@ -47,15 +47,22 @@ enum RecoveryFindings {
             check: StateCheck.previousMember, outcome: member.isSuperseded ? .warning : .failure,
             detail: "\(member.name) from before the restore or recovery is running, and "
                 + (member.isSuperseded ? "has stopped verifying tokens" : "may accept tokens that are revoked here"),
-            advice: "stop it, run credence member wipe on it, and join it again", alarm: "a-previous-member-is-running")
+            advice: advice(forRunning: member),
+            alarm: member.isVerifier ? "a-verifier-has-not-followed" : "a-previous-member-is-running")
+    }
+
+    private static func advice(forRunning member: PreviousMember) -> String {
+        guard member.isVerifier else { return "stop it, run credence member wipe on it, and join it again" }
+        let fallback: String = member.isSuperseded ? "read its log" : "stop it and read its log"
+        return "wait for this verifier to follow automatically; if it has not within a minute, \(fallback)"
     }
 
     private static func notFollowed(_ name: String) -> Finding {
         Finding(
             check: StateCheck.previousMember, outcome: .warning,
             detail: "the verifier \(name) has not followed the restore or recovery",
-            advice: "start it with an address of this cluster in --peer, or run credence cluster remove "
-                + ShellWord.quoted(name),
+            advice: "wait for it to follow automatically; if it has not within a minute, start it with an address of "
+                + "this cluster in --peer, or run credence cluster remove \(ShellWord.quoted(name))",
             alarm: "a-verifier-has-not-followed")
     }
 

@@ -61,6 +61,7 @@ extension Member {
         var requester = PreviousMember(
             name: request.name, isSuperseded: request.isSuperseded,
             hasLostRevocations: request.hasLostRevocations == true && !needsNewToken)
+        requester.isVerifier = request.verifierIndex != nil
         requester.needsNewToken = needsNewToken
         requester.needsUpgrade = isTooOld(request)
         shared.previousMembers.note(requester, id: request.member, index: view.index, now: .now(), logger: logger)

@@ -12,6 +12,8 @@ package struct PreviousMember: Equatable, Sendable {
     package let isSuperseded: Bool
     /// True for a verifier that has revocations which this cluster lacks.
     package let hasLostRevocations: Bool
+    /// A verifier follows automatically, unless another property says why it cannot.
+    package var isVerifier: Bool = false
     /// True for a verifier that cannot join this cluster without an operator.
     package var needsNewToken: Bool = false
     /// True for a verifier whose version does not support this cluster's feature level.

@@ -124,9 +124,9 @@ final class PeerTransport {
         guard !shared.isTestCopy, let record = view.state.removedMember(publicKey: key), record.isLeftBehind else {
             return
         }
-        shared.previousMembers.note(
-            PreviousMember(name: record.name, isSuperseded: false), id: record.id, index: view.index, now: .now(),
-            logger: shared.logger)
+        var previous = PreviousMember(name: record.name, isSuperseded: false)
+        previous.isVerifier = record.isPermanentVerifier
+        shared.previousMembers.note(previous, id: record.id, index: view.index, now: .now(), logger: shared.logger)
     }
 
     private func listen(to peer: Peer, over stream: TLSStream) {

@@ -105,6 +105,20 @@ extension ClusterTests {
             }
         }
 
+        @Test("the doctor does not advise wiping it before it has followed")
+        func advice() async throws {
+            try await withSite { site in
+                try await site.run("\(ClusterShell.settle); \(Self.save("first"))")
+                try await site.cluster.kill(site.verifier)
+                try await site.restore("first", as: "r1", isReachable: false)
+                // The successor lacks this address, so the verifier is noticed but does not follow.
+                try await site.cluster.launch(site.verifier, arguments: ["--peer", "localhost:\(site.voter.port)"])
+                try await site.awaitDoctor("web from before the restore or recovery is running")
+                let doctor = try await site.voter.operate("doctor")
+                #expect(doctor.exitCode == 1 && !doctor.output.contains("wipe"), "\(doctor.transcript)")
+            }
+        }
+
         @Test("it waits for the operator if a crash left a lost revocation only in its log")
         func crash() async throws {
             try await withSite { site in
@@ -118,6 +132,10 @@ extension ClusterTests {
                 try await site.restore("first", as: "r1")
                 try await site.cluster.launch(site.verifier)
                 try await site.awaitDoctor("declare-gone web --discard-revocations")
+                let ownDoctor = try await site.verifier.operate("doctor")
+                #expect(
+                    ownDoctor.output.contains("superseded") && !ownDoctor.output.contains("wipe"),
+                    "\(ownDoctor.transcript)")
                 #expect(
                     Files.text(site.verifier.log).contains(/\(revoke\w*\) may have taken access away; it was stored/))
 
