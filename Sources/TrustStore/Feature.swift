@@ -123,6 +123,8 @@ package enum Feature: Sendable {
     case importedRotations
     /// The log notes that a request with an idempotency key is complete, if no single change shows that.
     case requestNotes
+    /// A rebuilt cluster knows the addresses of its previous members, and records the members of a second cluster.
+    case secondClusters
 
     package var level: Int64 {
         switch self {
@@ -143,7 +145,7 @@ package enum Feature: Sendable {
             6
         case .sharedRevocationLists, .requiredRevocationLists, .revocationListFetchFailures, .alternativeChains,
             .standardChains, .secureRevocationListURLs, .deltaRevocationLists, .revocationListAmendments,
-            .certificateLabels, .partialRevocationLists, .importedRotations, .requestNotes:
+            .certificateLabels, .partialRevocationLists, .importedRotations, .requestNotes, .secondClusters:
             7
         }
     }

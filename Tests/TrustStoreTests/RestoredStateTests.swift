@@ -11,11 +11,12 @@ import Tokens
 
 @Suite("A restore that replays the log")
 struct RestoredStateTests {
-    static let changes: [any Change] = [
-        SettlePreviousMembers([Fixtures.memberID(2)], haveStopped: true, discardThrough: LogIndex(9)),
-        Revoke(.everything(before: 7), reason: nil, keepsAPIKeys: true),
-        RemovePreviousVerifier(named: "v1"), MarkTestCopy(id: "copy"),
-    ]
+    static let changes: [any Change] =
+        [
+            SettlePreviousMembers([Fixtures.memberID(2)], haveStopped: true, discardThrough: LogIndex(9)),
+            Revoke(.everything(before: 7), reason: nil, keepsAPIKeys: true),
+            RemovePreviousVerifier(named: "v1"), MarkTestCopy(id: "copy"),
+        ] + SecondClusterStateTests.changes
 
     static let reviews: [any Change] = [ReviewHistory("original", through: LogIndex(9))]
 

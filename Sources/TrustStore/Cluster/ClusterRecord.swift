@@ -43,6 +43,8 @@ package struct ClusterRecord: Sendable, Equatable {
     package var rebuild: RebuildRecord?
     /// Nil unless the cluster is a test copy.
     package var testCopyID: String?
+    /// The members that were found running in a second cluster, until they are known to have stopped.
+    package var secondClusterMembers: [SecondClusterMember] = []
 }
 
 extension ClusterRecord {
@@ -81,5 +83,6 @@ extension ClusterRecord: Row {
         visit("endorsements", &endorsements, absent: [], max: 2 * RotateAuthority.endorsementsMax)
         visit("backup_needed_from", &backupNeededFrom)
         visit("test_copy_id", &testCopyID)
+        visit("second_cluster_members", &secondClusterMembers, absent: [], max: SecondClusterMember.countMax)
     }
 }

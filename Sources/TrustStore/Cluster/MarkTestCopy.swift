@@ -19,6 +19,7 @@ package struct MarkTestCopy: AppliedChange {
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         guard var cluster = step.state.cluster else { throw .invalid("id", "needs a cluster") }
         cluster.testCopyID = id
+        cluster.secondClusterMembers = []
         step.put(cluster)
         // The previous members belong to the original, so the copy does not wait for them.
         for var record in step.state.previousMembers {

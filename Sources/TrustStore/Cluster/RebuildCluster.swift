@@ -97,6 +97,7 @@ package struct RebuildCluster: AppliedChange {
         // Only `SettlePreviousMembers` clears this flag, so it is set only if the cluster supports that change.
         record.mayBeRunning = step.state.featureLevel >= SettlePreviousMembers.kind.featureLevel
         if other.isVerifier, step.state.supports(.previousVerifiers) { record.trace = other.trace }
+        if step.state.supports(.secondClusters) { record.addresses = other.addresses }
         step.put(record)
     }
 }

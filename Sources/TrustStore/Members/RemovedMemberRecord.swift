@@ -33,6 +33,8 @@ package struct RemovedMemberRecord: Sendable, Equatable {
     /// For a member that was left behind, the entry that removed it or gave its name to a new member. Its key admits
     /// no verifier after that.
     package var closedIndex: LogIndex = .zero
+    /// For a member that was left behind, the addresses at which a second cluster may be running.
+    package var addresses: [String] = []
 
     init() {}
 
@@ -72,6 +74,7 @@ extension RemovedMemberRecord: TableRow {
         visit("is_ephemeral", &isEphemeral, absent: false)
         visit("trace", &trace, absent: IssuanceTrace())
         visit("closed_index", &closedIndex, absent: .zero)
+        visit("addresses", &addresses, absent: [])
     }
 }
 

@@ -6,7 +6,7 @@ package struct SettlePreviousMembers: AppliedChange {
     static let kind = ChangeKind("settle_previous_members", event: "cluster-previous-members-updated", since: 5)
     var facts: ChangeFacts { .neutral }
 
-    /// Member IDs. Those that are not previous members are ignored.
+    /// Member IDs. Those that are neither previous members nor members of a second cluster are ignored.
     package private(set) var members: [String] = []
     /// True if they have reported that they stopped verifying tokens, or if an operator has declared it.
     var haveStopped: Bool = false
@@ -16,6 +16,8 @@ package struct SettlePreviousMembers: AppliedChange {
     /// True if they may have joined again in entries that a later rebuild has lost. That cancels their reports of having
     /// stopped, and any agreement to lose all of their entries.
     package var mayHaveFollowed: Bool?
+    /// A member that has just proved that it is running in a second cluster.
+    var foundRunning: SecondClusterMember?
 
     /// A value for `discardThrough` that covers every entry, because no log reaches this index.
     package static let allEntries = LogIndex(1 << 52)
@@ -28,6 +30,11 @@ package struct SettlePreviousMembers: AppliedChange {
         self.discardThrough = discardThrough
     }
 
+    package init(foundRunning: SecondClusterMember) {
+        members = [foundRunning.id.description]
+        self.foundRunning = foundRunning
+    }
+
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit(
             "members", &members, .keys(1...StateLimits.removedMembersMax), shown: true,
@@ -35,12 +42,16 @@ package struct SettlePreviousMembers: AppliedChange {
         visit("have_stopped", &haveStopped, shown: true)
         visit("discard_through", &discardThrough, shown: true)
         visit("may_have_followed", &mayHaveFollowed, shown: true, since: 6)
+        visit("found_running", &foundRunning, shown: true, since: Feature.secondClusters.level)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster/members") }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        for id in members.compactMap({ MemberID($0) }) {
+        let ids: [MemberID] = members.compactMap { MemberID($0) }
+        if let foundRunning { step.record(foundRunning) }
+        if haveStopped { step.forgetSecondClusterMembers(ids) }
+        for id in ids {
             guard var record = step.state.removedMembers[id], record.isLeftBehind else { continue }
             if mayHaveFollowed == true {
                 record.mayBeRunning = true
