@@ -67,6 +67,7 @@ package enum StateCheck {
     package static let renewal: String = "client certificates"
     package static let expiry: String = "expiring client certificates"
     package static let previousMember: String = "previous member"
+    package static let secondCluster: String = "second cluster"
     package static let peerList: String = "peer list"
     package static let serviceNames: String = "service names"
     package static let libraries: String = "libraries"
@@ -79,7 +80,7 @@ package enum StateCheck {
     package static let diskSpace: String = "disk space"
     package static let all: [String] = [
         issuerURL, capacity, issuerName, renewal, expiry, previousMember, peerList, serviceNames, libraries, backup,
-        memory, clusterList, administrators, testCopy, keptChanges, diskSpace,
+        memory, clusterList, administrators, testCopy, keptChanges, diskSpace, secondCluster,
     ]
 
     /// The name of a trusted CA follows these prefixes.

@@ -101,6 +101,28 @@ struct SuccessionTests {
         #expect(!accepts(restored, state))
     }
 
+    @Test("a proof in a search for a second cluster cannot be reflected, and cannot stop a member")
+    func secondClusterRoles() throws {
+        let other = try identity(dataKey: founding.dataKey)
+        let sender = try #require(SuccessionProof(other, founded, channelBinding: Self.binding))
+        let receiver = try #require(SuccessionProof(founding.identity, founded, channelBinding: Self.binding))
+        let roles: [SuccessionProof.Role] = [.successor, .secondClusterRequest, .secondClusterResponse]
+        for role in roles {
+            let proofs = sender.ofClusterKeys(as: role)
+            #expect(roles.filter { receiver.provesClusterKey(proofs, of: other.id, as: $0) } == [role])
+        }
+    }
+
+    @Test("the addresses of previous members are queried for a limited time")
+    func previousAddresses() throws {
+        let member = NewMember(
+            id: MemberID(high: 2, low: 1), name: "r", addresses: ["10.0.0.9:8443"], publicKey: [1], certificate: [1])
+        var state = try Self.applying(RaiseFeatureLevel(TrustState.featureLevel), to: founded)
+        state = try Self.applying(RebuildCluster(origin: .backup, member: member), to: state)
+        #expect(state.previousAddresses(at: Self.now + SecondClusterSearch.seconds - 1) == ["10.0.0.1:8443"])
+        #expect(state.previousAddresses(at: Self.now + SecondClusterSearch.seconds).isEmpty)
+    }
+
     @Test("a request needs the key of its certificate")
     func requests() throws {
         let own = try #require(SuccessionProof(founding.identity, founded, channelBinding: Self.binding))
@@ -135,8 +157,13 @@ struct SuccessionTests {
     @Test("a damaged message is rejected or read, and what is read is written unchanged", arguments: UInt64(1)...8)
     func messages(seed: UInt64) throws {
         var random = SplitMix64(seed: seed)
-        let request = request(proof: [1, 2])
-        let response = SuccessorResponse(member: request.member, name: "m2", proofs: [[1], [2, 3]])
+        var request = request(proof: [1, 2])
+        var response = SuccessorResponse(member: request.member, name: "m2", proofs: [[1], [2, 3]])
+        if seed.isMultiple(of: 2) {
+            let history = try #require(RebuildHistory(texts: ["5.7"]))
+            request.claim = SecondClusterClaim(history: history, addresses: ["a:1"], proofs: [[4]])
+            response.claim = request.claim
+        }
         #expect(
             try SuccessorRequest(json: request.json) == request && SuccessorResponse(json: response.json) == response)
         for _ in 0..<500 {

@@ -11,10 +11,39 @@ enum RecoveryFindings {
         let silent: [String] = member.awaitedVerifiers.map(\.name).filter { name in
             !running.contains { $0.name == name }
         }
-        var findings: [Finding] = running.map(previous) + silent.map(notFollowed)
+        // The advice for a previous member would make the operator wipe one side without comparing the two.
+        let separated: [SecondClusterMember] = member.view.state.secondClusterMembers
+        let others: [PreviousMember] = running.filter { previous in
+            previous.isSuperseded || !separated.contains { $0.name == previous.name }
+        }
+        var findings: [Finding] = secondCluster(separated) + others.map(previous) + silent.map(notFollowed)
+        if let copy = member.laterCopy { findings.append(laterCopy(copy)) }
         findings += unconfirmed(in: member.view.state) + kept(member.keptExports)
         if member.isTestCopy { findings.append(testCopy) }
         return findings
+    }
+
+    static func secondCluster(_ members: [SecondClusterMember]) -> [Finding] {
+        guard !members.isEmpty else { return [] }
+        return [
+            Finding(
+                check: StateCheck.secondCluster, outcome: .failure,
+                detail: "a second cluster with the same keys was found running on \(members.listed), "
+                    + "and may accept tokens that are revoked here",
+                advice: "choose the cluster that continues, stop every member of the other one and keep its data, "
+                    + "and run credence cluster declare-gone --all; the other one may have revocations to keep",
+                alarm: "two-clusters-are-running")
+        ]
+    }
+
+    private static func laterCopy(_ member: SecondClusterMember) -> Finding {
+        Finding(
+            check: StateCheck.secondCluster, outcome: .warning,
+            detail: "a restored or recovered copy of this cluster was running on \([member].listed) "
+                + "in the last few minutes, and revocations do not reach it",
+            advice: "if it replaces this cluster, stop every member here; otherwise stop it, and use --test-copy "
+                + "to test a backup",
+            alarm: "two-clusters-are-running")
     }
 
     /// Reports a member from before a restore or a recovery that is still running.
@@ -104,4 +133,9 @@ enum RecoveryFindings {
         check: StateCheck.testCopy, outcome: .warning,
         detail: "this cluster is a test copy, so changes here do not reach the original",
         advice: "do not send production traffic to it", alarm: "the-cluster-is-a-test-copy")
+}
+
+extension [SecondClusterMember] {
+    /// For example: `m1 (10.0.0.1:8443), m2 (10.0.0.2:8443)`.
+    var listed: String { map { "\($0.name) (\($0.addresses.joined(separator: ", ")))" }.joined(separator: ", ") }
 }

@@ -21,6 +21,9 @@ package struct SuccessorRequestFields: Fields {
         "predecessors", .strings, "Signatures that link a verifier's previous keys to its current one.")
     package let keptExport = OptionalField("kept_export", .string, "A file with changes that this cluster lacks.")
     package let keptThrough = OptionalField("kept_through", .integer, "The index of the last change in that file.")
+    package let secondCluster = OptionalField(
+        "second_cluster", .object(SecondClusterClaimFields.self),
+        "Set if the caller looks for a second cluster instead of a successor.")
 
     package init() {}
 }
@@ -39,6 +42,19 @@ package struct SuccessorResultFields: Fields {
     package let testCopy = OptionalField("test_copy", .string, "The ID of this test copy.")
     package let needsNewToken = OptionalField(
         "needs_new_token", .boolean, "True if the verifier cannot join this cluster without an operator.")
+    package let secondCluster = OptionalField(
+        "second_cluster", .object(SecondClusterClaimFields.self),
+        "Set if the caller looks for a second cluster, unless this is a test copy.")
+
+    package init() {}
+}
+
+package struct SecondClusterClaimFields: Fields {
+    package static let summary: String = "What a member says about its cluster to a second one. Internal to Credence."
+
+    package let rebuilds = Field("rebuilds", .strings, "The cluster's recent rebuilds, as SECONDS.INDEX.")
+    package let addresses = Field("addresses", .strings, "The member's addresses.")
+    package let proofs = Field("proofs", .strings, "Proofs of the cluster's keys. Empty unless it accepts tokens.")
 
     package init() {}
 }

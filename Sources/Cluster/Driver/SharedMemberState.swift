@@ -37,6 +37,7 @@ final class SharedMemberState: Sendable {
     let uses = UseRecorder()
     let previousMembers = PreviousMembers()
     let keptExports = KeptExports()
+    let laterCopy = Mutex<LaterCopyContact?>(nil)
     let harmlessEdits = Mutex(HarmlessEdits())
     /// The time from proposing a change on this member until this member has applied it.
     let commits = DurationCounts()

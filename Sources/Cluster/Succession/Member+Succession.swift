@@ -25,6 +25,7 @@ extension Member {
         guard let proof = SuccessionProof(identity, view.state, channelBinding: channelBinding),
             let key = proof.authenticate(request)
         else { return nil }
+        if let claim = request.claim { return await respond(to: request, claiming: claim, proof) }
         if view.state.members[request.member]?.publicKey == key {
             shared.keptExports.note(request.keptExport, of: request.member, now: .now())
         }
@@ -42,8 +43,13 @@ extension Member {
         guard request.isSuperseded else { return response }
 
         // The requester has stopped. If recording that fails, its next request causes another attempt.
-        if let record, record.mayBeRunning {
-            _ = try? await propose(SettlePreviousMembers([record.id], haveStopped: true), by: .system)
+        var stopped: Set<MemberID> = []
+        if let record, record.mayBeRunning { stopped.insert(record.id) }
+        if view.state.secondClusterMembers.contains(where: { $0.id == request.member }) {
+            stopped.insert(request.member)
+        }
+        if !stopped.isEmpty {
+            _ = try? await propose(SettlePreviousMembers(stopped.sorted(), haveStopped: true), by: .system)
         }
         if isAddressed, !needsNewToken, !isTooOld(request) { response.offer = await offer(for: request, from: record) }
         return response

@@ -61,6 +61,11 @@ package struct RebuildHistory: Hashable, Sendable {
         return rebuilds.first { $0.rebuiltAt >= comparedFrom && !other.rebuilds.contains($0) }
     }
 
+    /// Whether this cluster has all rebuilds of the other one, and at least one more.
+    func descends(from other: RebuildHistory) -> Bool {
+        firstRebuild(notIn: other) != nil && other.firstRebuild(notIn: self) == nil
+    }
+
     /// Whether this cluster was rebuilt after the other one.
     package func isLater(than other: RebuildHistory) -> Bool {
         guard let own = rebuilds.max() else { return false }

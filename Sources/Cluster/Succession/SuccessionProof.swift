@@ -9,9 +9,12 @@ import TrustStore
 /// The connection then authenticates the rest of the message.
 struct SuccessionProof {
     /// The side of the exchange that creates a proof.
-    private enum Role: String {
+    enum Role: String {
         case request
         case successor
+        /// The two sides of a search for a second cluster. Neither proof can stop a member.
+        case secondClusterRequest = "second cluster request"
+        case secondClusterResponse = "second cluster response"
     }
 
     static let bytesMax: Int = 128
@@ -39,27 +42,33 @@ struct SuccessionProof {
         return key
     }
 
-    /// One proof for each key that a previous member may recognize, because either cluster may have rotated some keys.
-    var ofSuccessor: [[UInt8]] {
+    var ofSuccessor: [[UInt8]] { ofClusterKeys(as: .successor) }
+
+    /// One proof for each key that the other side may recognize, because either cluster may have rotated some keys.
+    func ofClusterKeys(as role: Role) -> [[UInt8]] {
         let sealedKeys: [[UInt8]?] = [state.cluster?.sealedCAKey, state.cluster?.formerAuthority?.sealedKey]
         let authorityKeys: [PrivateKey] = sealedKeys.compactMap { sealed in
             guard let sealed else { return nil }
             return try? PrivateKey(pkcs8: identity.custody.open(sealed, for: .authorityKey))
         }
-        let signatures: [[UInt8]] = (authorityKeys + [identity.key]).compactMap { sign(as: .successor, with: $0) }
-        let mac: [UInt8] = HMAC(.sha256).authenticate(message(.successor), key: identity.custody.successionKey)
+        let signatures: [[UInt8]] = (authorityKeys + [identity.key]).compactMap { sign(as: role, with: $0) }
+        let mac: [UInt8] = HMAC(.sha256).authenticate(message(role), key: identity.custody.successionKey)
         return signatures + [mac]
     }
 
-    /// Returns true if the responder holds the key of a trusted cluster CA, the current encryption key, or the key of a
-    /// member that has both. The key of a verifier, of a removed member or of a client proves nothing. A test copy has such
-    /// keys too, so both sides must belong to the same copy or to none.
+    /// A test copy has the cluster's keys too, so both sides must belong to the same copy or to none.
     func accepts(_ response: SuccessorResponse) -> Bool {
         guard response.testCopyID == state.cluster?.testCopyID else { return false }
+        return provesClusterKey(response.proofs, of: response.member, as: .successor)
+    }
+
+    /// Returns true if the other side holds the key of a trusted cluster CA, the current encryption key, or the key of a
+    /// member that has both. The key of a verifier, of a removed member or of a client proves nothing.
+    func provesClusterKey(_ proofs: [[UInt8]], of other: MemberID, as role: Role) -> Bool {
         var keys: [[UInt8]] = authorities.map(\.subjectPublicKeyInfo)
-        if let member = state.members[response.member], !member.isVerifier { keys.append(member.publicKey) }
-        return response.proofs.contains { proof in
-            keys.contains { isValid(proof, from: .successor, key: $0) } || provesEncryptionKey(proof)
+        if let member = state.members[other], !member.isVerifier { keys.append(member.publicKey) }
+        return proofs.contains { proof in
+            keys.contains { isValid(proof, from: role, key: $0) } || provesEncryptionKey(proof, as: role)
         }
     }
 
@@ -73,9 +82,9 @@ struct SuccessionProof {
     }
 
     /// A verifier does not have the cluster's encryption key, so it cannot check this kind of proof.
-    private func provesEncryptionKey(_ proof: [UInt8]) -> Bool {
+    private func provesEncryptionKey(_ proof: [UInt8], as role: Role) -> Bool {
         guard !identity.isVerifier else { return false }
-        return HMAC(.sha256).isValid(proof, for: message(.successor), key: identity.custody.successionKey)
+        return HMAC(.sha256).isValid(proof, for: message(role), key: identity.custody.successionKey)
     }
 
     private var authorities: [Certificate] { state.cluster?.authorityCertificates ?? [] }

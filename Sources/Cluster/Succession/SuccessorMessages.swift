@@ -33,6 +33,8 @@ package struct SuccessorRequest: Equatable, Sendable {
     /// The earlier identities of a permanent verifier, with the newest first.
     var predecessors: [Predecessor] = []
     var keptExport: KeptExport?
+    /// Set if the member looks for a second cluster instead of a successor.
+    var claim: SecondClusterClaim?
 }
 
 extension SuccessorRequest {
@@ -55,6 +57,7 @@ extension SuccessorRequest {
         let keptPath: String? = try reader.optionalString("kept_export", max: KeptExport.pathBytesMax)
         let keptThrough: LogIndex = try reader.logIndex("kept_through") ?? .zero
         keptExport = keptPath.map { KeptExport(path: $0, lastChangeIndex: keptThrough) }
+        claim = try SecondClusterClaim.read(from: &reader)
         try reader.finish(unknown: .ignore)
     }
 
@@ -73,6 +76,7 @@ extension SuccessorRequest {
         if !predecessors.isEmpty { object["predecessors"] = .strings(predecessors.map(\.text)) }
         object["kept_export"] = keptExport.map { .string($0.path) }
         object["kept_through"] = keptExport.map { .integer(Int64(clamping: $0.lastChangeIndex.rawValue)) }
+        object[SecondClusterClaim.fieldName] = claim?.json
         return .object(object)
     }
 }
@@ -91,6 +95,8 @@ package struct SuccessorResponse: Equatable, Sendable {
     var testCopyID: String?
     /// True if the requester is a verifier that cannot join the successor without an operator.
     var needsNewToken: Bool = false
+    /// Set if the request has a claim, unless the responder belongs to a test copy.
+    var claim: SecondClusterClaim?
 }
 
 extension SuccessorResponse {
@@ -98,9 +104,7 @@ extension SuccessorResponse {
         var reader = try JSONObjectReader(json)
         member = try reader.memberID()
         name = try reader.memberName()
-        let texts: [String] = try reader.strings("proofs", max: Self.proofsMax, each: 2 * SuccessionProof.bytesMax)
-        proofs = texts.compactMap { Base64URL.decode($0) }
-        guard proofs.count == texts.count else { throw reader.error("proofs", "must be in unpadded base64url") }
+        proofs = try reader.proofs()
         if let index = try reader.logIndex("common_index") {
             offer = FollowOffer(
                 commonIndex: index, commonChain: try reader.optionalBase64URL("common_chain", maxBytes: 64),
@@ -109,6 +113,7 @@ extension SuccessorResponse {
         }
         testCopyID = try reader.optionalString("test_copy", max: SuccessorRequest.idBytesMax)
         needsNewToken = try reader.optionalBool("needs_new_token") ?? false
+        claim = try SecondClusterClaim.read(from: &reader)
         try reader.finish(unknown: .ignore)
     }
 
@@ -119,6 +124,7 @@ extension SuccessorResponse {
         ]
         object["test_copy"] = testCopyID.map(JSON.string)
         if needsNewToken { object["needs_new_token"] = true }
+        object[SecondClusterClaim.fieldName] = claim?.json
         guard let offer else { return .object(object) }
         object["common_index"] = .integer(Int64(clamping: offer.commonIndex.rawValue))
         object["common_chain"] = offer.commonChain.map { .string(Base64URL.encode($0)) }
@@ -129,7 +135,15 @@ extension SuccessorResponse {
 }
 
 extension JSONObjectReader {
-    fileprivate mutating func rebuildHistory() throws(JSONFieldError) -> RebuildHistory? {
+    mutating func proofs() throws(JSONFieldError) -> [[UInt8]] {
+        let texts: [String] = try strings(
+            "proofs", max: SuccessorResponse.proofsMax, each: 2 * SuccessionProof.bytesMax)
+        let proofs: [[UInt8]] = texts.compactMap { Base64URL.decode($0) }
+        guard proofs.count == texts.count else { throw error("proofs", "must be in unpadded base64url") }
+        return proofs
+    }
+
+    mutating func rebuildHistory() throws(JSONFieldError) -> RebuildHistory? {
         guard
             let texts = try optionalStrings("rebuilds", max: RebuildHistory.countMax, each: RebuildHistory.textBytesMax)
         else { return nil }

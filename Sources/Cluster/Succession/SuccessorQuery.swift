@@ -18,13 +18,44 @@ struct SuccessorQuery: Sendable {
         var keptExport: KeptExport?
     }
 
+    /// A response that has not been authenticated yet, with the means to do so.
+    private struct Received {
+        let response: SuccessorResponse
+        let proof: SuccessionProof
+    }
+
     let member: Member
     let loop: EventLoop
 
     /// Returns the response of the member at this address if it proves that it belongs to the successor.
-    ///
-    /// Any certificate is accepted, because the response has its own proof.
     func successor(at address: String, _ facts: VerifierFacts?, timeout: Duration) async -> SuccessorResponse? {
+        let received: Received? = await send(to: address, timeout: timeout) { proof in
+            request(to: address, facts, proof: proof)
+        }
+        guard let received, received.proof.accepts(received.response) else { return nil }
+        return received.response
+    }
+
+    /// Returns the member at this address if it proves that it accepts this cluster's tokens, and belongs to a second
+    /// cluster. Also returns the history of that cluster.
+    func secondCluster(at address: String, timeout: Duration) async -> (SecondClusterMember, RebuildHistory)? {
+        let received: Received? = await send(to: address, timeout: timeout) { proof in
+            var request: SuccessorRequest = request(to: address, nil, proof: proof)
+            request.claim = member.claim(proof, as: .secondClusterRequest)
+            return request
+        }
+        guard let received, let claim = received.response.claim else { return nil }
+        let id: MemberID = received.response.member
+        guard received.proof.provesClusterKey(claim.proofs, of: id, as: .secondClusterResponse),
+            member.view.state.isSeparated(from: id)
+        else { return nil }
+        return (SecondClusterMember(id: id, name: received.response.name, addresses: [address]), claim.history)
+    }
+
+    /// Any certificate is accepted, because the response has its own proof.
+    private func send(
+        to address: String, timeout: Duration, _ request: @escaping @Sendable (SuccessionProof?) -> SuccessorRequest
+    ) async -> Received? {
         guard let target = try? HostPort(parsing: address),
             let context = try? TLSContext.client(identity: nil, alpn: ["http/1.1"], verification: .custom { _ in true })
         else { return nil }
@@ -33,17 +64,24 @@ struct SuccessorQuery: Sendable {
         let response: ClientResponse? = try? await client.send(to: endpoint, timeout: timeout) { channelBinding in
             ClientRequest(
                 method: .post, target: SuccessorRequest.path, fields: [.contentType: "application/json"],
-                body: .bytes(request(to: address, facts, channelBinding: channelBinding).json.encoded()))
+                body: .bytes(request(proof(for: channelBinding)).json.encoded()))
         }
-        return response.flatMap(authenticatedBody)
+        guard let response, response.status == .ok, let metadata = (try? JSON(parsing: response.body))?["metadata"],
+            let body = try? SuccessorResponse(json: metadata), let proof = proof(for: response.channelBinding)
+        else { return nil }
+        return Received(response: body, proof: proof)
     }
 
-    private func request(to address: String, _ facts: VerifierFacts?, channelBinding: [UInt8]?) -> SuccessorRequest {
+    private func proof(for channelBinding: [UInt8]?) -> SuccessionProof? {
+        SuccessionProof(member.identity, member.view.state, channelBinding: channelBinding)
+    }
+
+    private func request(to address: String, _ facts: VerifierFacts?, proof: SuccessionProof?) -> SuccessorRequest {
         let identity: MemberIdentity = member.identity
         let state: TrustState = member.view.state
         var request = SuccessorRequest(
             member: identity.id, name: member.name, certificate: identity.certificate.der,
-            proof: SuccessionProof(identity, state, channelBinding: channelBinding)?.ofRequest ?? [],
+            proof: proof?.ofRequest ?? [],
             address: address, generation: .latestPossible(of: state), isSuperseded: member.isSuperseded)
         request.history = RebuildHistory(of: state)
         request.testCopyID = state.cluster?.testCopyID
@@ -54,15 +92,5 @@ struct SuccessorQuery: Sendable {
         request.keptExport = facts.keptExport
         request.joinTokenID = member.ephemeralToken.map { JoinSecret.tokenID(of: $0.secret) }
         return request
-    }
-
-    private func authenticatedBody(of response: ClientResponse) -> SuccessorResponse? {
-        guard response.status == .ok, let metadata = (try? JSON(parsing: response.body))?["metadata"],
-            let body = try? SuccessorResponse(json: metadata)
-        else { return nil }
-        guard let proof = SuccessionProof(member.identity, member.view.state, channelBinding: response.channelBinding),
-            proof.accepts(body)
-        else { return nil }
-        return body
     }
 }

@@ -8,8 +8,8 @@ import TrustStore
 /// Looks for the successor of this member's cluster, and stops this member if it finds one. A successor is a cluster
 /// that a restore or a recovery has created from this one. A verifier then follows it.
 ///
-/// A member queries only the addresses at which it expects its own cluster. A successor never announces itself, so a copy
-/// that runs elsewhere cannot affect the original.
+/// A member queries only the addresses at which it expects its own cluster. No request can stop the member that
+/// receives it, so a copy that runs elsewhere cannot stop the original.
 ///
 /// The search runs in rounds. In an ordinary round, a voter queries the unreachable voters. In a *sweep*, every member
 /// queries them, as well as the configured addresses and some unreachable replicas. A stale verifier sweeps more often,
@@ -50,8 +50,15 @@ package actor SuccessorSearch {
     /// Call this before the member serves clients, so that an old member accepts no token while its successor is running.
     package func sweepAtStart() async { await search(isSweep: true, timeout: Self.startTimeout) }
 
-    /// Returns when the task is canceled.
+    /// Also runs the search for a second cluster. Returns when the task is canceled.
     package func run() async {
+        await withDiscardingTaskGroup { [query] group in
+            group.addTask { await SecondClusterSearch(for: query.member, on: query.loop).run() }
+            await runRounds()
+        }
+    }
+
+    private func runRounds() async {
         var rounds: Int = 0
         while (try? await Task.sleep(for: Self.voterInterval)) != nil {
             rounds += 1

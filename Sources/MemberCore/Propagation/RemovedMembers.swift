@@ -101,6 +101,10 @@ struct RemovedMembers {
             member?.id = record.id
             return member
         }
+        // Such a member has a quorum of its own, so it never becomes stale. It may have the name of a member here.
+        members += state.secondClusterMembers.map {
+            Propagation.Progress(member: "\($0.name) (second cluster)", index: .zero, refusesWhenStale: false)
+        }
         if mayPreviousVerifiersAcceptTokens(state, now: now) {
             members.append(Propagation.Progress(member: "previous verifiers", index: .zero, refusesWhenStale: true))
         }

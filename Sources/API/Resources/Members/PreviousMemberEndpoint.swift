@@ -1,5 +1,6 @@
 import Bodies
 import Cluster
+import EventLoop
 import JOSE
 import Raft
 import TrustStore
@@ -16,7 +17,7 @@ enum PreviousMemberEndpoint {
     private static let document = EndpointDocument(
         id: "declareMembersGone", tag: .members, access: .admin, result: PreviousMembersFields.schema,
         summary: "Declare that members from before a restore or a recovery no longer accept tokens",
-        statuses: [200, 404],
+        statuses: [200, 404, 409],
         exceptions: [.effect: "It changes no credential."])
 
     /// A stale verifier finds the successor within a few seconds, if it can reach it.
@@ -26,18 +27,25 @@ enum PreviousMemberEndpoint {
         async throws(Problem) -> Body<PreviousMembersFields>
     {
         // A request without names applies to all previous members.
-        let members: [RemovedMemberRecord] = exchange.state.previousMembers.filter {
-            request.names?.contains($0.name) ?? true
-        }
-        let names = Set(members.map(\.name))
+        func isDeclared(_ name: String) -> Bool { request.names?.contains(name) ?? true }
+        let members: [RemovedMemberRecord] = exchange.state.previousMembers.filter { isDeclared($0.name) }
+        let separated: [SecondClusterMember] = exchange.state.secondClusterMembers.filter { isDeclared($0.name) }
+        let names = Set(members.map(\.name) + separated.map(\.name))
         guard request.names?.allSatisfy(names.contains) ?? true else {
             throw .notFound(
                 "not every name belongs to a previous member, so nothing was changed; `credence doctor` lists them")
         }
+        // A verifier has no address at which it could be found.
+        if !separated.isEmpty || !members.allSatisfy(\.isPermanentVerifier) {
+            let search = SecondClusterSearch(for: exchange.member, on: exchange.workspace.loop)
+            try requireNone(running: await search.searchNow().filter { isDeclared($0.name) })
+        }
         let hasNames: Bool = request.names != nil
         let stopped: [MemberID] = members.filter { $0.mayBeRunning && (hasNames || !$0.mayServeAlone) }.map(\.id)
-        var changes: [any Change] = []
-        if !stopped.isEmpty { changes.append(SettlePreviousMembers(stopped, haveStopped: true)) }
+        // Both lists together may exceed the limit of one change.
+        var changes: [any Change] = [stopped, separated.map(\.id)].filter { !$0.isEmpty }.map {
+            SettlePreviousMembers($0, haveStopped: true)
+        }
         if request.discardRevocations, !members.isEmpty {
             // Revocations cannot be discarded alone. The operator agrees to lose every entry that only these members have.
             changes.append(SettlePreviousMembers(members.map(\.id), discardThrough: SettlePreviousMembers.allEntries))
@@ -48,6 +56,14 @@ enum PreviousMemberEndpoint {
             $0.names = names.subtracting(remaining).sorted()
             if !remaining.isEmpty { $0.remaining = remaining.sorted() }
         }
+    }
+
+    private static func requireNone(running members: [SecondClusterMember]) throws(Problem) {
+        guard !members.isEmpty else { return }
+        throw .conflict(
+            "a second cluster with the same keys is accepting tokens on \(members.listed), so no member was declared "
+                + "gone; choose the cluster that continues, stop every member of the other one and keep its data, "
+                + "and try again")
     }
 
     /// Waits for the previous permanent verifiers to report that they have stopped, and returns the names of the others.
