@@ -117,6 +117,9 @@ struct RevocationReviewTests {
         Case("was rotated", Keys.rotation(of: 1, to: 2, overlap: 600)) {
             $0.apiKey(withHash: Keys.hash(2))?.apiKey?.previousSecrets.map(\.hash) == [Keys.hash(1)]
         },
+        Case("was rotated", ImportKeyRotations.parts(of: [importedRotation])[0]) {
+            $0.namedTokens[keyID]?.apiKey?.hash == Keys.hash(2) && $0.namedTokens[keyID]?.apiKey?.previousSecrets == []
+        },
         Case("was disabled", edit { $0.isDisabled = true }) { $0.namedTokens[keyID]?.apiKey?.disabled != nil },
         Case("lost the scopes reports", edit { $0.scopes = ["orders", "new"] }) {
             $0.namedTokens[keyID]?.scopes == ["orders"]
@@ -163,6 +166,11 @@ struct RevocationReviewTests {
             $0.signingKeys["k1"]?.state == .retired
         },
     ]
+
+    private static var importedRotation: ImportKeyRotations.Rotation {
+        let secret = StoredAPIKey(hash: Keys.hash(2), prefix: nil, lastFour: nil, metadata: nil)
+        return ImportKeyRotations.Rotation(of: NamedTokenRecord(token: Keys.created(1)), to: secret)
+    }
 
     private static var narrowedRole: PutRole {
         var change = PutRole(name: "shop")
@@ -248,7 +256,8 @@ struct RevocationReviewTests {
     func kinds() {
         let compared: Set<String> = [
             "revoke", "revoke_token", "revoke_tokens", "revoke_descendants", "remove_named_token", "forget_api_keys",
-            "rotate_api_key", "edit_api_keys", "suspend_subject", "change_oauth_client", "remove_oauth_client",
+            "rotate_api_key", "import_key_rotations", "edit_api_keys", "suspend_subject", "change_oauth_client",
+            "remove_oauth_client",
             "change_certificate", "remove_certificate", "renew_certificate", "note_renewal_conflict",
             "change_authority",
             "remove_authority", "commit_revocation_list", "put_role", "remove_role", "change_issuer", "remove_issuer",
@@ -302,6 +311,7 @@ struct RevocationReviewTests {
         let plain = try review(revocations, until: 3, keeps: false)
         #expect(plain.revoked == ["a"] && plain.review.undone.count == 3)
         #expect(RebuildHistory().lastIndex(reviewedBy: plain.state) == LogIndex(4))
+        #expect(RebuildHistory().lastIndex(readBy: plain.state) == LogIndex(6))
     }
 
     @Test("if the mistake has granted access, the next revocation is kept")

@@ -44,10 +44,17 @@ extension RevocationComparison {
         }
         // An overlap would also keep the earlier secrets.
         let overlap: Int64 = lasting.count == 1 ? newEnds.remainingSeconds(of: keptKey.hash, now: now) : 0
-        let rotation = RotateAPIKey(
-            id: kept.id, hash: newKey.hash, prefix: newKey.prefix ?? "", lastFour: newKey.lastFour ?? "",
-            overlapSeconds: overlap)
-        return [MissingRevocation("\(name(of: kept)) was rotated", .changes([rotation], trace: new.trace))]
+        let rotation: [any Change]
+        if let prefix = newKey.prefix, let lastFour = newKey.lastFour {
+            rotation = [
+                RotateAPIKey(
+                    id: kept.id, hash: newKey.hash, prefix: prefix, lastFour: lastFour, overlapSeconds: overlap)
+            ]
+        } else {
+            // Only an imported secret has no prefix.
+            rotation = ImportKeyRotations.parts(of: [ImportKeyRotations.Rotation(of: kept, to: newKey)])
+        }
+        return [MissingRevocation("\(name(of: kept)) was rotated", .changes(rotation, trace: new.trace))]
     }
 
     private static func edits(old: NamedTokenRecord, new: NamedTokenRecord, kept: NamedTokenRecord)
