@@ -4640,6 +4640,11 @@ paths:
                     - integer
                     - "null"
                   description: "The index of the last change in that file."
+                second_cluster:
+                  type:
+                    - object
+                    - "null"
+                  description: "Set if the caller looks for a second cluster instead of a successor."
               additionalProperties: true
               required:
                 - member_id
@@ -16281,6 +16286,9 @@ components:
           type: string
         reason:
           type: string
+        test_copy:
+          type: boolean
+          description: "True for a member of a test copy."
       description: "The state of a process during bootstrap. Internal to Credence."
     BootstrapResultResponse:
       type: object
@@ -20615,6 +20623,29 @@ components:
         metadata:
           "$ref": "#/components/schemas/Role"
       description: "An envelope whose metadata field holds the result."
+    SecondClusterClaim:
+      type: object
+      required:
+        - rebuilds
+        - addresses
+        - proofs
+      properties:
+        rebuilds:
+          type: array
+          items:
+            type: string
+          description: "The cluster's recent rebuilds, as SECONDS.INDEX."
+        addresses:
+          type: array
+          items:
+            type: string
+          description: "The member's addresses."
+        proofs:
+          type: array
+          items:
+            type: string
+          description: "Proofs of the cluster's keys. Empty unless it accepts tokens."
+      description: "What a member says about its cluster to a second one. Internal to Credence."
     SecretRotationResult:
       type: object
       required:
@@ -21218,6 +21249,9 @@ components:
         needs_new_token:
           type: boolean
           description: "True if the verifier cannot join this cluster without an operator."
+        second_cluster:
+          "$ref": "#/components/schemas/SecondClusterClaim"
+          description: "Set if the caller looks for a second cluster, unless this is a test copy."
       description: "Whether this cluster has replaced the caller's. Internal to Credence."
     SuccessorResultResponse:
       type: object
