@@ -28,6 +28,31 @@ struct FollowingTests {
         #expect(long?.texts.count == RebuildHistory.countMax && long?.texts.first == "2.2")
     }
 
+    @Test("a cluster descends from another only if it has all of its rebuilds and one more")
+    func descent() throws {
+        let first = try history("100.12")
+        #expect(try first.descends(from: RebuildHistory()) && history("100.12", "200.32").descends(from: first))
+        #expect(!first.descends(from: first) && !RebuildHistory().descends(from: first))
+        #expect(try !history("200.12").descends(from: first))
+    }
+
+    @Test("a kept export is reported unless a restore has read all of its changes")
+    func reviewedExports() throws {
+        // The cluster was never rebuilt, and the export continues after a rebuild at index 12.
+        let export = VerifierFile.Export(
+            name: "v.audit", history: try history("100.12"), lastChangeIndex: LogIndex(30), keptAt: 0)
+        func isReported(afterReading histories: [String: UInt64]) -> Bool {
+            var state = TrustState()
+            for (history, last) in histories {
+                ReviewedHistoryRecord(history: history, readThrough: LogIndex(last)).put(into: &state)
+            }
+            return export.hasUnreviewedChanges(for: state)
+        }
+        #expect(isReported(afterReading: [:]) && isReported(afterReading: ["200.12": 99, "original": 99]))
+        #expect(isReported(afterReading: ["100.12": 29]))
+        #expect(!isReported(afterReading: ["200.12": 99, "100.12": 30]))
+    }
+
     @Test("an earlier key counts only if an unbroken chain of signatures leads to the current key")
     func predecessors() throws {
         let keys = try (0..<4).map { _ in try PrivateKey.generate(.p256) }

@@ -123,8 +123,8 @@ enum RecoveryFindings {
         return [
             Finding(
                 check: StateCheck.keptChanges, outcome: .warning, detail: detail,
-                advice:
-                    "add the file to the backup directory and repeat the whole restore procedure, or delete it if the loss is intended",
+                advice: "if the restore left these changes out on purpose, delete the file; otherwise, add it to the "
+                    + "backup directory and restore again",
                 alarm: "a-verifier-kept-changes")
         ]
     }

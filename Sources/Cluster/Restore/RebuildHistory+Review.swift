@@ -36,4 +36,7 @@ extension RebuildHistory {
 
     /// The last entry of the log that the restores of a cluster have reviewed.
     func lastIndex(reviewedBy state: TrustState) -> LogIndex { lastIndex(within: state.reviewedIndex(ofHistory:)) }
+
+    /// The last entry of the log that was in the files of a cluster's restores.
+    func lastIndex(readBy state: TrustState) -> LogIndex { lastIndex(within: state.readIndex(ofHistory:)) }
 }

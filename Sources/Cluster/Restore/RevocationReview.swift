@@ -140,11 +140,11 @@ package struct RevocationReview: Sendable {
         throws(StartError)
     {
         let branch: Branch = subject.branch
-        guard branch.unknownThrough == nil else { return }
-        let reviewed: LogIndex = isComplete ? branch.lastIndex : branch.lastDroppedIndex
-        for (history, last) in subject.rebuilds.lastIndexes(upTo: reviewed).sorted(by: { $0.key < $1.key }) {
-            guard last > max(branch.commonIndex, rebuilding.state.reviewedIndex(ofHistory: history)) else { continue }
-            let review = ReviewHistory(history, through: last)
+        var settled: LogIndex = isComplete ? branch.lastIndex : branch.lastDroppedIndex
+        if branch.unknownThrough != nil { settled = .zero }
+        for (history, last) in subject.rebuilds.lastIndexes(upTo: branch.lastIndex).sorted(by: { $0.key < $1.key }) {
+            guard last > branch.commonIndex else { continue }
+            let review = ReviewHistory(history, through: min(settled, last), readThrough: last)
             if review.isKnown(at: rebuilding.state.featureLevel) {
                 try rebuilding.add(review)
             } else {

@@ -169,10 +169,10 @@ actor Follower {
     /// The newest one. An export is reported until it is deleted, or for as long as verifiers can follow.
     private var exportToReport: KeptExport? {
         guard !file.exports.isEmpty else { return nil }
-        let history = RebuildHistory(of: member.view.state)
+        let state: TrustState = member.view.state
         let reportedFrom: Int64 = member.time.roughSeconds - FollowOffer.seconds
         for export in file.exports.reversed()
-        where export.keptAt > reportedFrom && export.hasChanges(lackingIn: history) {
+        where export.keptAt > reportedFrom && export.hasUnreviewedChanges(for: state) {
             let path: String = "\(member.directory.path)/\(export.name)"
             if PrivateFile.exists(path) { return KeptExport(path: path, lastChangeIndex: export.lastChangeIndex) }
         }

@@ -25,6 +25,12 @@ struct VerifierFile: Equatable, Sendable {
         func hasChanges(lackingIn cluster: RebuildHistory) -> Bool {
             history.commonIndex(with: cluster).map { $0 < lastChangeIndex } ?? false
         }
+
+        /// False if a restore has read all of its changes, so that the operator has already chosen which to keep.
+        func hasUnreviewedChanges(for state: TrustState) -> Bool {
+            guard hasChanges(lackingIn: RebuildHistory(of: state)) else { return false }
+            return history.lastIndex(readBy: state) < lastChangeIndex
+        }
     }
 
     /// Consecutive log entries of which none took access away.

@@ -1,27 +1,31 @@
 import HashTreeCollections
 package import Raft
 
-/// Records that a restore has dealt with the entries of a history that it did not continue. Their revocations were applied
-/// again, or the operator has dropped them. A later restore therefore does not apply them, and no verifier waits for them.
+/// Records what a restore has done with the entries of a history that it did not continue.
 package struct ReviewHistory: AppliedChange {
     static let kind = ChangeKind("review_history", event: "cluster-history-reviewed", since: 7)
     var facts: ChangeFacts { .neutral }
 
     /// Names the restore or the recovery with which the history began.
     var history: String = ""
-    /// The last entry that was reviewed.
+    /// The revocations up to this entry were applied again, or the operator has dropped them. A later restore therefore
+    /// does not apply them, and no verifier waits for them.
     var through: LogIndex = .zero
+    /// The last entry in the files of the restore. The doctor does not advise restoring these entries.
+    var readThrough: LogIndex = .zero
 
     init() {}
 
-    package init(_ history: String, through: LogIndex) {
+    package init(_ history: String, through: LogIndex, readThrough: LogIndex = .zero) {
         self.history = history
         self.through = through
+        self.readThrough = max(through, readThrough)
     }
 
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("history", &history, .key, shown: true)
         visit("through", &through, shown: true)
+        visit("read_through", &readThrough, shown: true)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster") }
@@ -32,8 +36,11 @@ package struct ReviewHistory: AppliedChange {
         if isFull, let oldest = records.values.min(by: { $0.index < $1.index }) {
             step.remove(ReviewedHistoryRecord.self, oldest.key)
         }
-        let last: LogIndex = max(through, step.state.reviewedIndex(ofHistory: history))
-        step.put(ReviewedHistoryRecord(history: history, through: last, index: step.index))
+        var record: ReviewedHistoryRecord = records[history] ?? ReviewedHistoryRecord(history: history)
+        record.through = max(record.through, through)
+        record.readThrough = max(record.readThrough, readThrough)
+        record.index = step.index
+        step.put(record)
         return step.done(history)
     }
 }
@@ -46,6 +53,7 @@ struct ReviewedHistoryRecord: TableRow {
 
     var history: String = ""
     var through: LogIndex = .zero
+    var readThrough: LogIndex = .zero
     /// The entry that stored the record.
     var index: LogIndex = .zero
 
@@ -54,6 +62,7 @@ struct ReviewedHistoryRecord: TableRow {
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("history", &history)
         visit("through", &through)
+        visit("read_through", &readThrough)
         visit("index", &index)
     }
 }
@@ -62,5 +71,10 @@ extension TrustState {
     /// The last entry of another history that a restore has reviewed, or zero.
     package func reviewedIndex(ofHistory history: String) -> LogIndex {
         self[ReviewedHistoryRecord.self][history]?.through ?? .zero
+    }
+
+    /// The last entry of another history that a restore has read, or zero.
+    package func readIndex(ofHistory history: String) -> LogIndex {
+        self[ReviewedHistoryRecord.self][history]?.readThrough ?? .zero
     }
 }
