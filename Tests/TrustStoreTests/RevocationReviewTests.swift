@@ -320,6 +320,58 @@ struct RevocationReviewTests {
         #expect(kept.revoked == ["a", "b", "c", "d"] && kept.review.undone == [] && kept.state.certificates.isEmpty)
     }
 
+    @Test("what a history has added and then taken away is also taken from a restored state that has it too")
+    func addedToBothHistories() throws {
+        let start: [any Change] = [
+            Fixtures.founding(), RaiseFeatureLevel(TrustState.featureLevel), Keys.created(1), Fixtures.client(1),
+        ]
+        func clientRotation(_ secret: UInt8) -> ChangeOAuthClient {
+            ChangeOAuthClient(id: Self.clientID, secret: .init(hash: Fixtures.secretHash(secret), formerSeconds: 0))
+        }
+        let common: [any Change] = [
+            Keys.rotation(of: 1, to: 2, overlap: 0), clientRotation(2), Fixtures.certificate("a"),
+            Fixtures.authority("c"),
+            Fixtures.issuer(), Fixtures.imported("i1"),
+        ]
+        let other = RestoredStateTests.History(
+            start + common + [
+                Keys.rotation(of: 1, to: 3, overlap: 0), clientRotation(3),
+                RemoveCertificate(fingerprint: Fixtures.fingerprint("a"), expectedVersion: nil),
+                RemoveAuthority(fingerprint: Fixtures.fingerprint("c")), RemoveIssuer(name: "github"),
+                RemoveImportedKey(id: "i1"),
+            ])
+        let fork = try other.backup(at: start.count)
+        let empty = Branch(from: fork, commonIndex: fork.applied.index, droppedThrough: .zero)
+        var branch = empty
+        try branch.follow(other.entries[start.count...], after: fork)
+        var rebuilding = try makeRebuilding(of: other.logs[start.count + common.count].state)
+
+        // A backup alone shows only that the secrets differ.
+        var withoutExport = empty
+        withoutExport.skip(to: try other.backup(at: other.entries.count))
+        #expect(withoutExport.whole.missing(in: rebuilding.state, now: 0).map(\.hasRemedy) == [false, false])
+
+        let missing = branch.whole.missing(in: rebuilding.state, now: 0)
+        #expect(missing.count == 6, "\(missing.map(\.text))")
+        rebuilding.remedy(missing)
+        let state = rebuilding.state
+        #expect(state.namedTokens[Self.keyID]?.apiKey?.hash == Keys.hash(3))
+        #expect(state.oauthClients[Self.clientID]?.secretHashes(at: 0) == [Fixtures.secretHash(3)])
+        #expect(
+            state.certificates.isEmpty && state.authorities.isEmpty && state.issuers.isEmpty
+                && state.importedKeys.isEmpty)
+    }
+
+    @Test("the revocation of an owner is one mistake")
+    func ownerRevocation() throws {
+        var subject = Revoke(.subject("ci", before: nil), reason: nil)
+        subject.group = RevocationGroup(id: "g")
+        var certificate = Revoke(.certificate(fingerprint: Fixtures.fingerprint("a")), reason: nil)
+        certificate.group = subject.group?.part
+        let kept = try review([certificate, subject] + revocations, until: 2)
+        #expect(kept.review.mistakeEnd == 4 && kept.state.broadRevocations.isEmpty && kept.revoked.count == 4)
+    }
+
     @Test("the review of one history says nothing about the entries after a rebuild in another")
     func reviewedHistories() throws {
         var log = Log.founded()

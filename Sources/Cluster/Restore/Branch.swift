@@ -23,6 +23,9 @@ struct Branch {
     private var end: Point
     /// The index of each certificate's last forced renewal, by its first fingerprint.
     private var forcedRenewals: [String: LogIndex] = [:]
+    private var interim = InterimRecords()
+    /// The last entry that only a backup has.
+    private var lastSkipped: LogIndex = .zero
 
     init(from start: Replay, commonIndex: LogIndex, droppedThrough: LogIndex) {
         self.commonIndex = commonIndex
@@ -35,11 +38,16 @@ struct Branch {
     mutating func follow(_ entries: some Sequence<Entry>, after start: Replay) throws(StartError) {
         var replay: Replay = start
         for entry in entries {
-            for applied in try replay.apply([entry]).commands {
-                guard let renewal = applied.command.change as? RenewCertificate, renewal.terms.isForced,
-                    case .done(let result) = applied.outcome, let record = replay.state.certificates[result.id]
-                else { continue }
-                forcedRenewals[record.firstFingerprint] = entry.index
+            let previous: TrustState = replay.state.forReaders
+            let batch: StateMachine.Batch = try replay.apply([entry])
+            for applied in batch.commands {
+                guard case .done(let result) = applied.outcome else { continue }
+                if applied.command.mayRemoveAccess { interim.note(batch.changes, at: entry.index, in: previous) }
+                if let renewal = applied.command.change as? RenewCertificate, renewal.terms.isForced,
+                    let record = replay.state.certificates[result.id]
+                {
+                    forcedRenewals[record.firstFingerprint] = entry.index
+                }
             }
             if entry.index <= max(commonIndex, droppedThrough) { resumption = Point(replay) }
             if entry.index <= commonIndex { fork = resumption }
@@ -51,27 +59,28 @@ struct Branch {
     mutating func skip(to later: Replay) {
         if droppedThrough > max(end.index, commonIndex) { resumption = Point(later) }
         end = Point(later)
+        lastSkipped = end.index
     }
 
     /// The index of the earliest state, if the files have none from before the history began.
     var unknownThrough: LogIndex? { fork.index > commonIndex ? fork.index : nil }
     var lastDroppedIndex: LogIndex { droppedThrough > commonIndex ? resumption.index : commonIndex }
     var lastIndex: LogIndex { end.index }
-    var lastState: TrustState { end.state }
 
     /// All revocations of the history.
-    var whole: RevocationComparison { comparison(from: fork, since: commonIndex) }
+    var whole: RevocationComparison { comparison(from: fork, since: commonIndex, to: end) }
     /// Those of the dropped entries. Nil if there are none.
     var dropped: RevocationComparison? {
         guard lastDroppedIndex > commonIndex else { return nil }
-        return RevocationComparison(before: fork.state, after: resumption.state, sinceIndex: commonIndex)
+        return comparison(from: fork, since: commonIndex, to: resumption)
     }
     /// Those after the dropped entries.
-    var remainder: RevocationComparison { comparison(from: resumption, since: lastDroppedIndex) }
+    var remainder: RevocationComparison { comparison(from: resumption, since: lastDroppedIndex, to: end) }
 
-    private func comparison(from start: Point, since index: LogIndex) -> RevocationComparison {
+    private func comparison(from start: Point, since index: LogIndex, to last: Point) -> RevocationComparison {
         RevocationComparison(
-            before: start.state, after: end.state, sinceIndex: index,
-            forcedRenewals: Set(forcedRenewals.filter { $0.value > index }.keys))
+            before: start.state, after: last.state, sinceIndex: index,
+            forcedRenewals: Set(forcedRenewals.filter { $0.value > index }.keys),
+            interim: interim.within(after: index, through: last.index), hasGap: lastSkipped > index)
     }
 }

@@ -24,6 +24,9 @@ package struct RevocationReview: Sendable {
     /// False if the feature level is too low for `ReviewHistory`.
     package private(set) var isRecorded: Bool = true
 
+    /// Two edits of one record can overwrite each other, so the comparison is repeated. What remains is named as undone.
+    private static let passesMax: Int = 4
+
     /// A branch, and what the restore needs to record its review.
     private struct Subject {
         let branch: Branch
@@ -66,12 +69,30 @@ package struct RevocationReview: Sendable {
             guard given > limit.rawValue else { throw .cannotReplay("--drop-through must be an entry after --until") }
             return LogIndex(min(given, SettlePreviousMembers.allEntries.rawValue))
         }
-        if let first: LoggedChange = history.firstLaterChange { return LogIndex(first.index) }
+        if let first: LoggedChange = history.firstLaterChange {
+            return lastEntryOfRequest(beginningAt: LogIndex(first.index), in: history.laterEntries)
+        }
         // The mistake is then among the entries that only a later backup has.
         let rebuilds = RebuildHistory(of: history.latest)
         let last: LogIndex = history.laterEntries.last?.index ?? limit
         let hasLaterBackup: Bool = request.histories.contains { $0.rebuilds == rebuilds && $0.commonIndex >= last }
         return hasLaterBackup ? last.next : nil
+    }
+
+    /// The revocation of an owner has an entry for the subject and for each certificate, which share a group.
+    private static func lastEntryOfRequest(beginningAt first: LogIndex, in entries: ArraySlice<Entry>) -> LogIndex {
+        var last: LogIndex = first
+        var group: String?
+        for entry in entries where entry.index >= first && entry.kind == .command {
+            guard let command = try? Command(decoding: entry.payload),
+                EntrySignificance.of(command, at: entry.index.rawValue).isChange
+            else { continue }
+            let id: String? = ((command.change as? Revoke)?.group ?? (command.change as? RevokeDescendants)?.group)?.id
+            guard let id, group == nil || group == id else { break }
+            group = id
+            last = entry.index
+        }
+        return last
     }
 
     private static func subjects(_ request: Request, _ history: ReplayedHistory, mistakeEnd: LogIndex?, scratch: String)
@@ -108,13 +129,21 @@ package struct RevocationReview: Sendable {
         of branch: Branch, except droppedFacts: Set<String>, in rebuilding: inout Rebuilding
     ) {
         let comparison: RevocationComparison = branch.remainder
-        let missing: [MissingRevocation] = Self.missing(comparison, in: rebuilding.state).filter {
-            $0.isOriginal || !droppedFacts.contains($0.fact)
+        func missing() -> [MissingRevocation] {
+            Self.missing(comparison, in: rebuilding.state).filter {
+                $0.hasRemedy && ($0.isOriginal || !droppedFacts.contains($0.fact))
+            }
         }
-        guard !missing.isEmpty else { return }
-        rebuilding.remedy(missing)
-        let failed = Set(Self.missing(comparison, in: rebuilding.state).map(\.text))
-        repeated += missing.map(\.text).filter { !failed.contains($0) }
+        let first: [MissingRevocation] = missing()
+        var remaining: [MissingRevocation] = first
+        for _ in 0..<Self.passesMax where !remaining.isEmpty {
+            let tried: [String] = remaining.map(\.text)
+            rebuilding.remedy(remaining)
+            remaining = missing()
+            if remaining.map(\.text) == tried { break }
+        }
+        let failed = Set(remaining.map(\.text))
+        repeated += first.map(\.text).filter { !failed.contains($0) }
     }
 
     private static func undone(of subjects: [Subject], in state: TrustState) -> [String] {

@@ -37,6 +37,8 @@ struct MissingRevocation {
         return revocation
     }
 
+    var hasRemedy: Bool { if case .manual = remedy { false } else { true } }
+
     var text: String { origin.map { "\(fact) at \(RFC3339.text($0.time)) by \($0.author)" } ?? fact }
 
     /// False if an earlier restore may only have repeated it.

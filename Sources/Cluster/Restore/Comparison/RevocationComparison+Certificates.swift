@@ -8,7 +8,7 @@ extension RevocationComparison {
         let keptEntries = CertificateRelatives(in: target, of: before)
         let newEntries = CertificateRelatives(in: after, of: before)
         var missing: [MissingRevocation] = []
-        for old in before.certificates.values.sorted(by: { $0.fingerprint < $1.fingerprint }) {
+        for old in before.certificates.values.sorted(by: { $0.fingerprint < $1.fingerprint }) + interim.certificates {
             guard let kept: TrustedCertificateRecord = keptEntries.entry(of: old) else { continue }
             let name: String = Self.name(of: kept)
             let removal: MissingRevocation.Remedy = .certificateRemoval(fingerprint: kept.fingerprint)
@@ -95,7 +95,9 @@ extension RevocationComparison {
     }
 
     private func commonAuthorities(with target: TrustState) -> [(old: AuthorityRecord, kept: AuthorityRecord)] {
-        before.authorities.values.sorted { $0.fingerprint < $1.fingerprint }.compactMap { old in
+        let earlier: [AuthorityRecord] =
+            before.authorities.values.sorted { $0.fingerprint < $1.fingerprint } + interim.authorities
+        return earlier.compactMap { old in
             target.authorities[old.fingerprint].map { (old, $0) }
         }
     }

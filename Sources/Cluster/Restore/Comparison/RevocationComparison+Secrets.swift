@@ -6,13 +6,13 @@ import TrustStore
 extension RevocationComparison {
     func apiKeyRestrictions(in target: TrustState, now: Int64) -> [MissingRevocation] {
         var missing: [MissingRevocation] = []
-        for old in before.namedTokens.values where old.apiKey != nil {
+        for old in [before.namedTokens.values, AnySequence(interim.tokens)].joined() where old.apiKey != nil {
             let new: NamedTokenRecord? = after.namedTokens[old.id]
             guard new != old, let kept = target.namedTokens[old.id], kept.expiresAt > now,
                 !target.isPermanentlyRevoked(apiKey: kept)
             else { continue }
             if let new {
-                missing += Self.endedSecrets(old: old, new: new, kept: kept, now: now)
+                missing += Self.endedSecrets(old: old, new: new, kept: kept, hasGap: hasGap, now: now)
                 missing += Self.edits(old: old, new: new, kept: kept)
             } else if hasExpiredEarly(old) {
                 missing.append(
@@ -29,14 +29,19 @@ extension RevocationComparison {
         old.expiresAt > after.appliedAtMilliseconds / 1_000 && !after.revokedTokens.contains(old.id)
     }
 
-    private static func endedSecrets(old: NamedTokenRecord, new: NamedTokenRecord, kept: NamedTokenRecord, now: Int64)
+    private static func endedSecrets(
+        old: NamedTokenRecord, new: NamedTokenRecord, kept: NamedTokenRecord, hasGap: Bool, now: Int64
+    )
         -> [MissingRevocation]
     {
         guard let oldKey = old.apiKey, let newKey = new.apiKey, let keptKey = kept.apiKey else { return [] }
         let oldEnds = SecretEnds(oldKey)
         let newEnds = SecretEnds(newKey)
         let lasting: [APIKeyHash] = SecretEnds(keptKey).lasting(beyond: newEnds, shortenedFrom: oldEnds, now: now)
-        guard !lasting.isEmpty else { return [] }
+        guard !lasting.isEmpty else {
+            let mayHaveEnded: Bool = hasGap && SecretEnds(keptKey).isRival(of: newEnds, after: oldEnds)
+            return mayHaveEnded ? [MissingRevocation("\(name(of: kept)) was rotated", .manual)] : []
+        }
         guard lasting.contains(keptKey.hash) else {
             var edit = APIKeyEdit(of: kept)
             edit.endsOverlap = true
@@ -104,7 +109,7 @@ extension RevocationComparison {
 
     func clientRestrictions(in target: TrustState, now: Int64) -> [MissingRevocation] {
         var missing: [MissingRevocation] = []
-        for old in before.oauthClients.values.sorted(by: { $0.id < $1.id }) {
+        for old in before.oauthClients.values.sorted(by: { $0.id < $1.id }) + interim.clients {
             guard let kept: OAuthClientRecord = target.oauthClients[old.id] else { continue }
             let name: String = "the OAuth client \(kept.id) (\(kept.name))"
             guard let new: OAuthClientRecord = after.oauthClients[old.id] else {
@@ -116,6 +121,8 @@ extension RevocationComparison {
             if !lasting.isEmpty {
                 let remedy: MissingRevocation.Remedy = Self.rotation(ending: lasting, of: kept, to: new, now: now)
                 missing.append(MissingRevocation("the secret of \(name) was rotated", remedy))
+            } else if hasGap, SecretEnds(kept).isRival(of: SecretEnds(new), after: SecretEnds(old)) {
+                missing.append(MissingRevocation("the secret of \(name) was rotated", .manual))
             }
             let scopes: [String] = Self.withdrawn(from: old.scopes, in: new.scopes, keptIn: kept.scopes)
             if !scopes.isEmpty {

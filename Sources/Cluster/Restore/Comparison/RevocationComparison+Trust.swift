@@ -5,7 +5,8 @@ import TrustStore
 /// Compares roles, issuers, keys, verifiers and the cluster's own record.
 extension RevocationComparison {
     func roleRestrictions(in target: TrustState) -> [MissingRevocation] {
-        before.roles.values.sorted { $0.name < $1.name }.compactMap { old in
+        let earlier: [RoleRecord] = before.roles.values.sorted { $0.name < $1.name } + interim.roles
+        return earlier.compactMap { old in
             guard let kept: RoleRecord = target.roles[old.id] else { return nil }
             guard let new: RoleRecord = after.roles[old.id] else {
                 return MissingRevocation("the role \(kept.name) was removed", change: RemoveRole(name: kept.name))
@@ -19,7 +20,7 @@ extension RevocationComparison {
 
     func issuerRestrictions(in target: TrustState) -> [MissingRevocation] {
         var missing: [MissingRevocation] = []
-        for old in before.issuers.values.sorted(by: { $0.name < $1.name }) {
+        for old in before.issuers.values.sorted(by: { $0.name < $1.name }) + interim.issuers {
             guard var kept: IssuerRecord = target.issuers[old.name] else { continue }
             let name: String = "the issuer \(old.name)"
             guard let new: IssuerRecord = after.issuers[old.name] else {
@@ -50,7 +51,7 @@ extension RevocationComparison {
 
     func keyRemovals(in target: TrustState, now: Int64) -> [MissingRevocation] {
         var missing: [MissingRevocation] = []
-        for id in before.importedKeys.keys.sorted()
+        for id in before.importedKeys.keys.sorted() + interim.importedKeyIDs
         where after.importedKeys[id] == nil && target.importedKeys[id] != nil {
             missing.append(MissingRevocation("the imported key \(id) was removed", change: RemoveImportedKey(id: id)))
         }

@@ -13,6 +13,10 @@ struct RevocationComparison {
     let sinceIndex: LogIndex
     /// The first fingerprints of the certificates whose renewal was forced between the two states.
     var forcedRenewals: Set<String> = []
+    /// They are compared like the records of `before`.
+    var interim = InterimRecords()
+    /// True if some entries between the two states are in no export, so that `interim` is incomplete.
+    var hasGap: Bool = false
 
     /// In the order in which the remedies must be applied. A key is edited before it is revoked, and a CA gets its CRL and
     /// its revocation before it is removed.
@@ -34,7 +38,10 @@ struct RevocationComparison {
         missing += keyRemovals(in: target, now: now)
         missing += verifierRemovals(in: target)
         missing += clusterChanges(in: target)
-        return missing
+        // Several versions of one record can lead to the same finding.
+        let repeatable = Set(missing.filter(\.hasRemedy).map(\.text))
+        var texts: Set<String> = []
+        return missing.filter { ($0.hasRemedy || !repeatable.contains($0.text)) && texts.insert($0.text).inserted }
     }
 
     /// The elements of `kept` that `old` has and `new` lacks.

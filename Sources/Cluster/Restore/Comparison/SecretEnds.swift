@@ -2,9 +2,11 @@ import TrustStore
 
 /// The time from which each secret of a credential is rejected, in Unix seconds. An unknown secret has always been rejected.
 struct SecretEnds<Hash: Hashable> {
+    private let current: Hash
     private let ends: [Hash: Int64]
 
     private init(current: Hash, previous: [(hash: Hash, end: Int64)]) {
+        self.current = current
         ends = Dictionary(previous.map { ($0.hash, $0.end) } + [(current, Int64.max)], uniquingKeysWith: max)
     }
 
@@ -14,6 +16,12 @@ struct SecretEnds<Hash: Hashable> {
             let newEnd: Int64 = new.end(of: hash)
             return newEnd < old.end(of: hash) && RepeatedDeadline.isMissed(newEnd, by: end, now: now)
         }.map(\.key)
+    }
+
+    /// Whether both histories have rotated the secret, with different results. The other one may have had this secret
+    /// in between.
+    func isRival(of new: SecretEnds, after old: SecretEnds) -> Bool {
+        Set([old.current, new.current, current]).count == 3 && new.ends[current] == nil && ends[new.current] == nil
     }
 
     func remainingSeconds(of hash: Hash, now: Int64) -> Int64 { max(0, end(of: hash) - now) }
