@@ -111,7 +111,7 @@ extension SnapshotCommand {
             var chosen = self
             let source = RestoreSource(file, requiring: replay)
             guard source != nil || replay.isEmpty else { throw .usage("--replay requires a directory") }
-            if let source { chosen.file = try source.chooseAndReport(until: nil, acceptsLoss: acceptLoss).backup.path }
+            if let source { chosen.file = try source.chooseAndReport(until: nil, accepting: acceptLoss ? .any : .none).backup.path }
             try BackupSpool.reading(chosen.file, chosen.inspect)
         }
 
@@ -193,13 +193,18 @@ extension SnapshotCommand {
             var settled = try settled(by: sources)
             try Offline.checkOwner(of: directory, "snapshot restore")
             try Passphrase.checkOneReadsStandardInput(file, settled.keystorePassphraseFile, snapshotPassphraseFile)
-            // --until alone gives up everything that follows it.
-            let choice = try catalog?.chooseAndReport(until: limit(), acceptsLoss: acceptLoss || (until != nil && !keepRevocations))
+            let choice = try catalog?.chooseAndReport(until: limit(), accepting: acceptedLoss)
             if let choice {
                 settled.file = choice.backup.path
                 settled.rebuild.replay = choice.parts.map(\.span.path)
             }
             try BackupSpool.reading(settled.file) { (path) throws(CommandFailure) in try settled.restore(path, choice, into: directory, before: before) }
+        }
+
+        /// --until alone gives up everything that follows it.
+        private var acceptedLoss: RestoreSource.AcceptedLoss {
+            if acceptLoss { return .any }
+            return keepRevocations ? .none : .afterLimit
         }
 
         private func checkRevocationOptions(hasLaterFiles: Bool) throws(CommandFailure) {

@@ -77,6 +77,16 @@ extension ClusterTests {
                     reset; rm $disk; truncate --size=-200 $timer; fails $timer
                     reset; mv $disk b/copy.audit; sed -i '4s/"term"/"torn"/' b/copy.audit; fails copy.audit
                     reset; echo > b/credence-29990101T000000Z.snapshot; fails 29990101
+                    reset; tar -cf b/m1.tar $disk; rm $disk; fails 'tar archive'
+                    touch -d '1 hour ago' b/m1.tar; credence snapshot inspect b
+                    reset; gzip -c $disk > $timer.gz; rm $disk; fails $timer.gz
+                    reset; head -n -1 $timer > b/cut.audit; rm $disk; credence snapshot inspect b
+                    printf '{"index":' >> b/cut.audit; fails cut.audit
+
+                    # Only a limit before the damage accepts the loss.
+                    restore() { rm -rf r; credence snapshot restore b --data r --advertise 127.0.0.1:1 --encrypt-keystore false --yes "$@"; }
+                    restore --until now && exit 1
+                    restore --until $(($(cat last) - 1))
                     """)
             }
         }

@@ -1,4 +1,5 @@
 import Cluster
+import EventLoop
 
 /// Finds the files that have later entries, which no restore can use.
 extension BackupCatalog {
@@ -28,6 +29,8 @@ extension BackupCatalog {
 
         func isLater(_ orphan: RestoreRoute) -> Bool {
             let isOfTestCopy: Bool = orphan.events(after: 0).contains { if case .testCopy = $0 { true } else { false } }
+            let clusterID: String = backup.backup.clusterID
+            guard orphan.parts.first?.span.clusterID ?? clusterID == clusterID else { return false }
             let changedAt: Int64 = orphan.parts.last?.span.changedAt ?? 0
             return !isOfTestCopy && (orphan.end.index > newest.end.index || changedAt > backup.backup.madeAt)
         }
@@ -38,6 +41,8 @@ extension BackupCatalog {
         let newestTime: Int64 = BackupFileName(reach.backup.path).time ?? reach.backup.backup.madeAt
         let isOutdated: Bool? = name.time.map { $0 < newestTime }
         switch file.kind {
+        case .archive: return (try? FileFacts(of: file.path))?.modifiedAt ?? .max >= reach.backup.backup.madeAt
+        case .export where file.exceedsCopy: return isOutdated != true
         case .backup: return isOutdated == false && !hasIntactFile(namedLike: name)
         case .export: return losesEntries(ofExport: file, name, isOutdated: isOutdated == true, reach)
         }
@@ -80,7 +85,8 @@ extension BackupCatalog {
         let hasIntactCopy: Bool = spans.contains { span in
             span.end == reached && !damagedFiles.contains { $0.path == span.path }
         }
-        return !hasIntactCopy && !continuations.contains { $0.last > reached.index }
+        if hasIntactCopy, !file.hasPartialEntry { return false }
+        return !continuations.contains { $0.last > reached.index }
     }
 
     /// An export begins with the last entry of its backup, even if that entry cannot be read.

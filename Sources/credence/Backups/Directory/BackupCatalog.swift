@@ -12,6 +12,12 @@ final class BackupCatalog {
         let unusedHistories: [UnusedHistory]
         /// The warnings about files with later entries, which no other file has.
         let losses: [String]
+
+        /// Whether the files have everything up to the limit. A limit beyond their last index is refused later.
+        func reaches(_ limit: ReplayLimit) -> Bool {
+            guard case .time(let time) = limit else { return true }
+            return parts.contains { $0.span.changedAt ?? 0 > time }
+        }
     }
 
     private(set) var files: BackupFiles
@@ -81,7 +87,7 @@ final class BackupCatalog {
         damagedFiles.append(
             DamagedFile(
                 path: path, kind: .export, problem: "the export \(path) \(effect): \(damage)",
-                base: outline.base, reached: last, end: outline.end))
+                base: outline.base, reached: last, end: outline.end, hasPartialEntry: outline.endsWithinEntry))
     }
 
     // MARK: - Choosing

@@ -3,7 +3,11 @@ import Notation
 
 /// What the name of a backup or an export tells about its content. It matters only if the content cannot be read.
 struct BackupFileName {
-    enum Kind { case backup, export }
+    enum Kind {
+        case backup, export
+        /// A packed file that may contain either. No name has this kind.
+        case archive
+    }
 
     /// Also set if another suffix follows, as in `a.audit.gz`.
     let kind: Kind?

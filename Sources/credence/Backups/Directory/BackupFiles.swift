@@ -10,6 +10,7 @@ struct BackupFiles {
     /// A search ends after this many subdirectories.
     static let directoriesMax: Int = 1_000
     private static let unrelatedNamesShownMax: Int = 10
+    private static let tarSuffix: String = ".tar"
     private static let magicBytes: Int = 16
 
     let directory: String
@@ -88,7 +89,9 @@ struct BackupFiles {
             // If it is named like a backup or an export, the next step reports the cause.
         }
         if let compression = BinaryInput.compression(of: start[...]) {
-            addCompressed(path, compression)
+            addPacked(path, compression.description)
+        } else if path.hasSuffix(Self.tarSuffix) {
+            addPacked(path, "a tar archive")
         } else if isNamedAsBackup || Backup.isOne(path) {
             do throws(BackupFault) { backups.append(ListedBackup(path: path, backup: try Backup.describe(path))) } catch
             {
@@ -101,14 +104,30 @@ struct BackupFiles {
         }
     }
 
-    private mutating func addCompressed(_ path: String, _ compression: BinaryInput) {
-        let problem: String = "skipped \(path), which is \(compression.description); unpack it to use it"
-        let name = BackupFileName(path)
-        let unpackedPath: String = path.lastIndex(of: ".").map { String(path[..<$0]) } ?? path
-        guard let kind = name.kind, !PrivateFile.exists(unpackedPath) || SharedDirectory.exists(unpackedPath) else {
-            skipped.append(problem)
+    private mutating func addPacked(_ path: String, _ format: String) {
+        let problem: String = "skipped \(path), which is \(format); unpack it, or move it away"
+        var unpackedPath: String = path.lastIndex(of: ".").map { String(path[..<$0]) } ?? path
+        if unpackedPath.hasSuffix(Self.tarSuffix) { unpackedPath.removeLast(Self.tarSuffix.count) }
+        let unpacked: FileFacts? = try? FileFacts(of: unpackedPath)
+        let kind: BackupFileName.Kind = BackupFileName(path).kind ?? .archive
+        guard let unpacked, unpacked.isDirectory == (kind == .archive) else {
+            unusable.append(DamagedFile(path: path, kind: kind, problem: problem))
             return
         }
-        unusable.append(DamagedFile(path: path, kind: kind, problem: problem))
+        // The timer extends an export every minute, so a file of the same name can be older.
+        if kind == .export, let size = Self.unpackedSize(ofGzip: path), size > unpacked.byteCount {
+            unusable.append(DamagedFile(path: path, kind: kind, problem: problem, exceedsCopy: true))
+        } else {
+            skipped.append("skipped \(path), which is \(format)")
+        }
+    }
+
+    /// A gzip file ends with this size, modulo 2^32 (RFC 1952, section 2.3.1). Nil for another format.
+    private static func unpackedSize(ofGzip path: String) -> UInt64? {
+        let count: Int = MemoryLayout<UInt32>.size
+        guard path.hasSuffix(".gz"), let size = (try? FileFacts(of: path))?.byteCount, size > count,
+            let bytes = try? PrivateFile.read(path, from: size - UInt64(count), countMax: count)
+        else { return nil }
+        return bytes.reversed().reduce(0) { $0 << 8 | UInt64($1) }
     }
 }

@@ -10,4 +10,8 @@ struct DamagedFile {
     var reached: LogPoint?
     /// The position that its end marker states.
     var end: LogPoint?
+    /// True if the file has at least the start of an entry after `reached`.
+    var hasPartialEntry: Bool = false
+    /// True for a compressed export that is longer than the unpacked one of the same name.
+    var exceedsCopy: Bool = false
 }

@@ -33,6 +33,8 @@ struct ExportSpan {
     private(set) var changeIndexes: [UInt64] = []
     /// The encoded command of the last change.
     var lastChange: [UInt8] = []
+    /// Known only if the span has the entry that bootstrapped the cluster.
+    var clusterID: String?
     /// The rebuilds, and the marks of test copies.
     private(set) var events: [(index: UInt64, significance: EntrySignificance)] = []
 
@@ -83,6 +85,9 @@ struct ExportContents {
     /// The mark of a test copy is smaller than this.
     private static let smallEntryBytesMax: Int = 1_024
 
+    /// The command that bootstraps a cluster is among this many first entries.
+    private static let bootstrapIndexMax: UInt64 = 4
+
     private(set) var spans: [ExportSpan] = []
     /// Set if the file cannot be read to its end. The entries before the damage are still usable.
     private(set) var damage: String?
@@ -120,5 +125,8 @@ struct ExportContents {
         }
         span.append(LogPoint(index: index, chain: text.chain), term: UInt64(clamping: text.term), significance)
         if significance.isChange { span.lastChange = text.bytes }
+        if index <= bootstrapIndexMax, let bootstrap = (try? Command(decoding: text.bytes))?.change as? FoundCluster {
+            span.clusterID = bootstrap.id
+        }
     }
 }

@@ -15,12 +15,19 @@ struct ExportOutline {
     let base: LogPoint?
     /// Nil if the file is truncated.
     let end: LogPoint?
+    /// False if the file ends after a whole line, or within its end marker.
+    let endsWithinEntry: Bool
 
     init(reading path: String) {
         self.path = path
         let byteCount: UInt64 = (try? FileFacts(of: path))?.byteCount ?? 0
         base = Self.point("base", in: path, at: 0)
-        end = Self.point("end", in: path, at: byteCount - min(byteCount, UInt64(Self.outerBytes)))
+        let tailOffset: UInt64 = byteCount - min(byteCount, UInt64(Self.outerBytes))
+        end = Self.point("end", in: path, at: tailOffset)
+        let tail: [UInt8] = (try? PrivateFile.read(path, from: tailOffset, countMax: Self.outerBytes)) ?? []
+        let lastLine: ArraySlice<UInt8> =
+            tail.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).last ?? []
+        endsWithinEntry = !zip(lastLine, #"{"end""#.utf8).allSatisfy { $0 == $1 }
     }
 
     static func hasHeader(_ path: String) -> Bool { lines(of: path, at: 0).first?["credence_audit"] != nil }

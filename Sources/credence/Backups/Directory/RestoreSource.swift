@@ -24,12 +24,21 @@ struct RestoreSource {
         requiredPaths = paths + [argument]
     }
 
-    /// Prints the warnings and the choice. Fails if later entries are known but unusable, unless `acceptsLoss` is true.
-    func chooseAndReport(until limit: ReplayLimit?, acceptsLoss: Bool) throws(CommandFailure) -> BackupCatalog.Choice {
+    /// Which unusable entries the operator agrees to lose.
+    enum AcceptedLoss { case none, afterLimit, any }
+
+    /// Prints the warnings and the choice. Fails if later entries are known but unusable, unless their loss is accepted.
+    func chooseAndReport(until limit: ReplayLimit?, accepting loss: AcceptedLoss) throws(CommandFailure)
+        -> BackupCatalog.Choice
+    {
         let files = try BackupFiles(in: directory)
         let catalog: BackupCatalog = try catalog(of: files, until: limit)
         let result = Result { () throws(CommandFailure) in try catalog.choose(until: limit) }
-        let refused: [String] = acceptsLoss ? [] : (try? result.get())?.losses ?? []
+        var refused: [String] = []
+        if let choice = try? result.get(), loss != .any {
+            let isAfterLimit: Bool = limit.map(choice.reaches) ?? false
+            refused = loss == .afterLimit && isAfterLimit ? [] : choice.losses
+        }
         for warning in catalog.warnings where !refused.contains(warning) {
             Terminal.error("WARNING: \(Table.printable(warning))")
         }
