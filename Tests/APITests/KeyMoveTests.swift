@@ -41,6 +41,9 @@ struct KeyMoveTests {
 
             try await target.importLines(exports[0], update: true)
             #expect(try await target.importLines(exports[1], update: true) == ["revoked": 1])
+            let unused = try await target.served.operate(
+                "POST", "/1.0/tokens/import", ["keys": [try JSON(parsing: Array(exports[1][0].utf8))]])
+            #expect(unused["differences"]?.encodedString.contains("the stored one keeps working") == true)
             try await target.importLines(exports[2])
             for lines in exports { try await source.importLines(lines, update: true) }
             for kit in [source, target] { #expect(try await kit.working(keys) == [false, false, false, true]) }
@@ -62,12 +65,15 @@ struct KeyMoveTests {
                     ["replaced": true, "rotated_from": .string(key.id)])
             }
             for (entries, hint) in [
-                ([exports[0][0], exports[1][0]], "different exports"), ([exports[0][1]], "same request"),
+                ([exports[0][0], exports[1][0]], "different exports"),
                 (exports[0] + surplus, "replaced secrets"),
             ] {
                 let response = try await target.send("POST", "/1.0/tokens/import", ["keys": .array(entries)])
                 #expect(response.status == 400 && response.error.contains(hint), "\(response)")
             }
+            // Version 0.6.0 accepted a replaced secret without the current one.
+            #expect(try await target.send("POST", "/1.0/tokens/import", ["keys": [exports[0][1]]]).status == 200)
+            #expect(try await target.working([key]) == [true])
             #expect(try await target.listed("subject=customer/42") == [])
         }
     }

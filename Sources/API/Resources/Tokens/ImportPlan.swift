@@ -22,7 +22,8 @@ struct ImportPlan: Sendable {
     private let secondsMax: Int64
     /// Whether a correction narrows a key in a way that the key's role can reverse.
     private(set) var isReversibleByRole: Bool = false
-    /// Whether a rotated key is stored as one key for each secret, because a member cannot store it otherwise.
+    /// Whether a rotated key is stored as one key for each secret, because a member cannot store it otherwise, or
+    /// because the request has only some of its secrets.
     private(set) var splitsKeys: Bool = false
     /// The keys to store. It stays empty in a dry run.
     private(set) var new: [ImportAPIKeys.Key] = []
@@ -109,11 +110,10 @@ struct ImportPlan: Sendable {
     private mutating func addWithoutCurrent(_ entry: Entry, ofKey id: String) throws(Problem) {
         var outcome: ImportAPIKeys.Outcome = outcome(of: entry)
         if outcome == .imported {
-            guard state.supports(.importedRotations) else { return try add(entry) }
-            guard state.namedTokens[id] != nil else {
-                throw entry.problem(
-                    "a replaced secret needs the entry of its key's current secret in the same request; send all entries of the key \(id) together, as the CLI does from version 0.7.0"
-                )
+            // A client before 0.7.0 can divide the entries of one key among several requests.
+            guard state.supports(.importedRotations), state.namedTokens[id] != nil else {
+                splitsKeys = true
+                return try add(entry)
             }
             outcome = .revoked
         }
@@ -169,7 +169,10 @@ struct ImportPlan: Sendable {
         let found: NamedTokenRecord? = state.apiKey(withHash: key.hash) ?? state.namedTokens[key.id]
         guard let record: NamedTokenRecord = found, record.apiKey != nil else { return count(key, as: .alreadyStored) }
         let secret = ImportedSecret(of: key, comparedWith: record, in: state, at: now)
-        guard secret != .outdated else { return count(key, as: .revoked) }
+        guard secret != .outdated else {
+            noteUnusedSecret(of: record)
+            return count(key, as: .revoked)
+        }
 
         let rotates: Bool = secret == .newer || (secret == .uncertain && updates)
         if rotates { rotations.append(ImportKeyRotations.Rotation(of: record, to: key.secret)) }
@@ -202,6 +205,14 @@ struct ImportPlan: Sendable {
         return edit
     }
 
+    /// The count of revoked keys would otherwise suggest that this key has stopped working.
+    private mutating func noteUnusedSecret(of record: NamedTokenRecord) {
+        guard otherDifferences.count < Self.differencesMax, !state.isRevoked(apiKey: record) else { return }
+        otherDifferences.append(
+            "\(record.id) of \(record.subject): the secret in the file was not applied, and the stored one keeps working; "
+                + "if the file is newer, rotate or delete the key here")
+    }
+
     /// Describes a difference by the key and the fields that differ.
     private mutating func note(_ edit: APIKeyEdit, hasOtherSecret: Bool) {
         let givesAccess: Bool = hasOtherSecret || edit.givesAccess(in: state)
@@ -209,7 +220,7 @@ struct ImportPlan: Sendable {
         guard (givesAccess ? gains : otherDifferences).count < Self.differencesMax else { return }
 
         var fields: [String] = EditAPIKeys([edit]).summary.names.filter { $0 != "token_id" && $0 != "subject" }
-        if hasOtherSecret { fields.append("secret") }
+        if hasOtherSecret { fields.append("secret, which ends the stored one permanently") }
         let description: String = "\(edit.id) of \(edit.subject): \(fields.joined(separator: ", "))"
         guard givesAccess else { return otherDifferences.append(description) }
         let leavesSuspension: Bool =
