@@ -64,11 +64,12 @@ struct BootstrapPlanTests {
                 == .wait(.missingPeers([])))
     }
 
-    @Test("a test copy is joined only if no member of another cluster responds")
+    @Test("a test copy is joined only if every peer responds, and none belongs to another cluster")
     func testCopy() {
         let copy = BootstrapPlan.PeerState.member(cluster: "x", isTestCopy: true)
         #expect(step(of: "c", ["a:1": copy, "b:1": .member(cluster: "x")]) == .join(through: ["b:1"]))
-        #expect(step(of: "c", ["a:1": copy]) == .join(through: ["a:1"]))
+        #expect(step(of: "c", ["a:1": copy, "b:1": .missing(reason: "")]) == .wait(.missingPeers(["b:1"])))
+        #expect(step(of: "c", ["a:1": copy, "b:1": copy]) == .join(through: ["a:1", "b:1"]))
     }
 
     @Test("conflicts are waited out and named")

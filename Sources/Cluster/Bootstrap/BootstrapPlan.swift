@@ -70,8 +70,9 @@ package struct BootstrapPlan: Sendable {
             case .missing, nil: missing.append(address)
             }
         }
-        // A test copy at a reused address has the original's ID, and may have its secret too.
-        if clusters.isEmpty { clusters = testCopies }
+        // A test copy at a reused address has the original's ID, and may have its secret too. A missing peer may
+        // belong to the original.
+        if clusters.isEmpty, missing.isEmpty { clusters = testCopies }
         if clusters.count > 1 { return .wait(.differentClusters(clusters)) }
         if let members = clusters.values.first { return .join(through: members) }
         guard missing.isEmpty, let first = empty.first else { return .wait(.missingPeers(missing)) }
