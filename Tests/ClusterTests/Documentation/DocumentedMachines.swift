@@ -143,6 +143,7 @@ struct DocumentedMachines {
             rm -rf "$1" && mkdir "$1"
             for source in "$FOLDER"/m*/data-backups; do cp -r "$source" "$1/$(basename "${source%/*}")"; done
             cp "$FOLDER/m1/etc/backup.passphrase" "$FOLDER/$MACHINE/etc/"
+            echo "advertise: 127.0.0.${MACHINE#m}:@port@" >>"$FOLDER/$MACHINE/etc/credence.yaml"
         }
         sudo() { [ "$1 $2" = "-u credence" ] && "${@:3}"; }
         printed() {
