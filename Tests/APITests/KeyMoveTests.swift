@@ -71,10 +71,10 @@ struct KeyMoveTests {
                 let response = try await target.send("POST", "/1.0/tokens/import", ["keys": .array(entries)])
                 #expect(response.status == 400 && response.error.contains(hint), "\(response)")
             }
+            #expect(try await target.listed("subject=customer/42") == [])
             // Version 0.6.0 accepted a replaced secret without the current one.
             #expect(try await target.send("POST", "/1.0/tokens/import", ["keys": [exports[0][1]]]).status == 200)
             #expect(try await target.working([key]) == [true])
-            #expect(try await target.listed("subject=customer/42") == [])
         }
     }
 
