@@ -368,8 +368,12 @@ struct RevocationReviewTests {
         subject.group = RevocationGroup(id: "g")
         var certificate = Revoke(.certificate(fingerprint: Fixtures.fingerprint("a")), reason: nil)
         certificate.group = subject.group?.part
-        let kept = try review([certificate, subject] + revocations, until: 2)
-        #expect(kept.review.mistakeEnd == 4 && kept.state.broadRevocations.isEmpty && kept.revoked.count == 4)
+        let descendants = RevokeDescendants(
+            [.init(name: "ci", principal: "AAAAAAAAAAAAAAAA", since: 0)], reason: nil,
+            group: RevocationGroup(id: "g-descendants"))
+        let kept = try review([certificate, subject, descendants] + revocations, until: 2)
+        #expect(kept.state.descendantRevocations.isEmpty)
+        #expect(kept.review.mistakeEnd == 5 && kept.state.broadRevocations.isEmpty && kept.revoked.count == 4)
     }
 
     @Test("the review of one history says nothing about the entries after a rebuild in another")

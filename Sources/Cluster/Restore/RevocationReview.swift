@@ -80,6 +80,7 @@ package struct RevocationReview: Sendable {
     }
 
     /// The revocation of an owner has an entry for the subject and for each certificate, which share a group.
+    /// The group of the owner's descendants extends that ID.
     private static func lastEntryOfRequest(beginningAt first: LogIndex, in entries: ArraySlice<Entry>) -> LogIndex {
         var last: LogIndex = first
         var group: String?
@@ -88,8 +89,8 @@ package struct RevocationReview: Sendable {
                 EntrySignificance.of(command, at: entry.index.rawValue).isChange
             else { continue }
             let id: String? = ((command.change as? Revoke)?.group ?? (command.change as? RevokeDescendants)?.group)?.id
-            guard let id, group == nil || group == id else { break }
-            group = id
+            guard let id, id.hasPrefix(group ?? id) else { break }
+            group = group ?? id
             last = entry.index
         }
         return last
