@@ -14,7 +14,8 @@ struct ExportOutlineTests {
         #expect(scheduled.time == RFC3339.seconds("2026-01-31T12:00:00Z") && scheduled.lastEntry == nil)
         let stopped = BackupFileName("b/db-1-7-42-00112233aabb.audit.zst").lastEntry
         #expect(stopped?.index == 42 && stopped?.chainPrefix == [0, 0x11, 0x22, 0x33, 0xAA, 0xBB])
-        #expect(BackupFileName("x.snapshot.xz").kind == .backup && BackupFileName("audit.tar.gz").kind == nil)
+        #expect(BackupFileName("x.snapshot.xz").kind == .backup && BackupFileName("audit.tar.gz").kind == .archive)
+        #expect(BackupFileName("syslog.2.gz").kind == nil)
     }
 
     @Test("a name with random edits has a time or an index only if it still has their form")

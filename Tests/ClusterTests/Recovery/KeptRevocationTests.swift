@@ -66,7 +66,7 @@ extension ClusterTests {
                     reset; truncate --size=0 $timer; passes; grep "WARNING: the export $timer" said
                     reset; gzip $timer; passes; grep "WARNING: skipped $timer.gz" said
                     reset; sed -i '$d' $disk; passes
-                    reset; gzip --keep $disk; echo > b/notes; passes; grep 'neither backups nor exports: b/notes' said
+                    reset; gzip --keep $disk; echo | tee b/notes | gzip > b/syslog.gz; passes; grep 'neither backups nor exports: b/notes' said
                     reset; mkdir -p b/1/2/3/4; mv $disk b/1/2/3/4; passes
                     mkdir b/1/2/3/4/5; passes; grep 'skipped the directory b/1/2/3/4/5' said
 
@@ -77,7 +77,7 @@ extension ClusterTests {
                     reset; rm $disk; truncate --size=-200 $timer; fails $timer
                     reset; mv $disk b/copy.audit; sed -i '4s/"term"/"torn"/' b/copy.audit; fails copy.audit
                     reset; echo > b/credence-29990101T000000Z.snapshot; fails 29990101
-                    reset; tar -cf b/m1.tar $disk; rm $disk; fails 'tar archive'
+                    reset; tar -cf b/m1.tar $disk; rm $disk; mkdir b/m1; fails 'tar archive'
                     touch -d '1 hour ago' b/m1.tar; credence snapshot inspect b
                     reset; gzip -c $disk > $timer.gz; rm $disk; fails $timer.gz
                     reset; head -n -1 $timer > b/cut.audit; rm $disk; credence snapshot inspect b

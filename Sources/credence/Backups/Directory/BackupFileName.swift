@@ -5,9 +5,11 @@ import Notation
 struct BackupFileName {
     enum Kind {
         case backup, export
-        /// A packed file that may contain either. No name has this kind.
+        /// It may contain either.
         case archive
     }
+
+    private static let archiveSuffixes: Set<String> = [".tar", ".tgz", ".txz", ".zip"]
 
     /// Also set if another suffix follows, as in `a.audit.gz`.
     let kind: Kind?
@@ -21,7 +23,9 @@ struct BackupFileName {
     init(_ path: String) {
         let name: String = path.split(separator: "/").last.map(String.init) ?? ""
         let suffixes: [String] = name.split(separator: ".").dropFirst().map { ".\($0)" }
-        if suffixes.contains(LogExport.suffix) {
+        if suffixes.contains(where: Self.archiveSuffixes.contains) {
+            kind = .archive
+        } else if suffixes.contains(LogExport.suffix) {
             kind = .export
         } else {
             kind = suffixes.contains(BackupDirectory.backupSuffix) ? .backup : nil

@@ -10,7 +10,6 @@ struct BackupFiles {
     /// A search ends after this many subdirectories.
     static let directoriesMax: Int = 1_000
     private static let unrelatedNamesShownMax: Int = 10
-    private static let tarSuffix: String = ".tar"
     private static let magicBytes: Int = 16
 
     let directory: String
@@ -90,7 +89,7 @@ struct BackupFiles {
         }
         if let compression = BinaryInput.compression(of: start[...]) {
             addPacked(path, compression.description)
-        } else if path.hasSuffix(Self.tarSuffix) {
+        } else if path.hasSuffix(".tar") {
             addPacked(path, "a tar archive")
         } else if isNamedAsBackup || Backup.isOne(path) {
             do throws(BackupFault) { backups.append(ListedBackup(path: path, backup: try Backup.describe(path))) } catch
@@ -105,21 +104,23 @@ struct BackupFiles {
     }
 
     private mutating func addPacked(_ path: String, _ format: String) {
-        let problem: String = "skipped \(path), which is \(format); unpack it, or move it away"
-        var unpackedPath: String = path.lastIndex(of: ".").map { String(path[..<$0]) } ?? path
-        if unpackedPath.hasSuffix(Self.tarSuffix) { unpackedPath.removeLast(Self.tarSuffix.count) }
-        let unpacked: FileFacts? = try? FileFacts(of: unpackedPath)
-        let kind: BackupFileName.Kind = BackupFileName(path).kind ?? .archive
-        guard let unpacked, unpacked.isDirectory == (kind == .archive) else {
-            unusable.append(DamagedFile(path: path, kind: kind, problem: problem))
-            return
+        let problem: String = "skipped \(path), which is \(format); unpack any backups and exports, and move it away"
+        guard let kind: BackupFileName.Kind = BackupFileName(path).kind else { return skipped.append(problem) }
+        let unpackedPath: String = path.lastIndex(of: ".").map { String(path[..<$0]) } ?? path
+        guard kind != .archive, let unpacked = try? FileFacts(of: unpackedPath) else {
+            return unusable.append(DamagedFile(path: path, kind: kind, problem: problem))
         }
-        // The timer extends an export every minute, so a file of the same name can be older.
-        if kind == .export, let size = Self.unpackedSize(ofGzip: path), size > unpacked.byteCount {
+        if kind == .export, Self.mayExceed(unpacked, compressed: path) {
             unusable.append(DamagedFile(path: path, kind: kind, problem: problem, exceedsCopy: true))
         } else {
             skipped.append("skipped \(path), which is \(format)")
         }
+    }
+
+    /// The timer extends an export every minute, so an unpacked file of the same name can be older.
+    private static func mayExceed(_ unpacked: FileFacts, compressed path: String) -> Bool {
+        if let size: UInt64 = unpackedSize(ofGzip: path) { return size > unpacked.byteCount }
+        return (try? FileFacts(of: path))?.modifiedAt ?? .max > unpacked.modifiedAt
     }
 
     /// A gzip file ends with this size, modulo 2^32 (RFC 1952, section 2.3.1). Nil for another format.
