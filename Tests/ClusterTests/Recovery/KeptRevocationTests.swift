@@ -80,6 +80,7 @@ extension ClusterTests {
                     reset; tar -cf b/m1.tar $disk; rm $disk; mkdir b/m1; fails 'tar archive'
                     touch -d '1 hour ago' b/m1.tar; credence snapshot inspect b
                     reset; gzip -c $disk > $timer.gz; rm $disk; fails $timer.gz
+                    reset; printf '\\375\\067zXZ' > $timer.xz; rm $disk; fails $timer.xz
                     reset; head -n -1 $timer > b/cut.audit; rm $disk; credence snapshot inspect b
                     printf '{"index":' >> b/cut.audit; fails cut.audit
 

@@ -9,7 +9,7 @@ struct BackupFileName {
         case archive
     }
 
-    private static let archiveSuffixes: Set<String> = [".tar", ".tgz", ".txz", ".zip"]
+    private static let archiveSuffixes: Set<String> = [".tar", ".tgz", ".tbz", ".tbz2", ".txz", ".tzst", ".zip"]
 
     /// Also set if another suffix follows, as in `a.audit.gz`.
     let kind: Kind?

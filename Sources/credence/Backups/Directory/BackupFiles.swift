@@ -110,17 +110,13 @@ struct BackupFiles {
         guard kind != .archive, let unpacked = try? FileFacts(of: unpackedPath) else {
             return unusable.append(DamagedFile(path: path, kind: kind, problem: problem))
         }
-        if kind == .export, Self.mayExceed(unpacked, compressed: path) {
+        // The timer extends an export every minute, so an unpacked file of the same name can be older.
+        let mayBeLonger: Bool = Self.unpackedSize(ofGzip: path) ?? .max > unpacked.byteCount
+        if kind == .export, mayBeLonger {
             unusable.append(DamagedFile(path: path, kind: kind, problem: problem, exceedsCopy: true))
         } else {
             skipped.append("skipped \(path), which is \(format)")
         }
-    }
-
-    /// The timer extends an export every minute, so an unpacked file of the same name can be older.
-    private static func mayExceed(_ unpacked: FileFacts, compressed path: String) -> Bool {
-        if let size: UInt64 = unpackedSize(ofGzip: path) { return size > unpacked.byteCount }
-        return (try? FileFacts(of: path))?.modifiedAt ?? .max > unpacked.modifiedAt
     }
 
     /// A gzip file ends with this size, modulo 2^32 (RFC 1952, section 2.3.1). Nil for another format.

@@ -12,6 +12,6 @@ struct DamagedFile {
     var end: LogPoint?
     /// True if the file has at least the start of an entry after `reached`.
     var hasPartialEntry: Bool = false
-    /// True for a compressed export that is longer than the unpacked one of the same name.
+    /// True for a compressed export that may be longer than the unpacked one of the same name.
     var exceedsCopy: Bool = false
 }
