@@ -123,7 +123,7 @@ struct SampleRequests {
 
     private func ofTrust(_ id: String) async throws -> Sample? {
         switch id {
-        case "retireKey": return on(try await signingKey(), "/retire")
+        case "retireKey": return on(try await activeSigningKey(), "/retire")
         case "deleteKey": return on(try await signingKey(), "?force=true")
         case "updateCertificate": return on(try await certificate(), body: ["description": "new"])
         case "replaceCertificate": return on(try await certificate(), body: ["type": "client", "restricted": true])
@@ -231,6 +231,13 @@ struct SampleRequests {
 
     private func signingKey() async throws -> String {
         try await create("/1.0/keys", ["algorithm": "ES384", "activate_in": 3_600])
+    }
+
+    /// The leader deletes a retired key within a second if it has never been active.
+    private func activeSigningKey() async throws -> String {
+        let path = try await create("/1.0/keys", ["algorithm": "ES512", "activate_in": 0])
+        while try await served.operate("GET", path)["state"] != "active" { try await served.betweenQuestions() }
+        return path
     }
 
     private func certificate() async throws -> String {
