@@ -11,12 +11,12 @@ enum RecoveryFindings {
         let silent: [String] = member.awaitedVerifiers.map(\.name).filter { name in
             !running.contains { $0.name == name }
         }
-        // The advice for a previous member would make the operator wipe one side without comparing the two.
         let separated: [SecondClusterMember] = member.view.state.secondClusterMembers
-        let others: [PreviousMember] = running.filter { previous in
-            previous.isSuperseded || !separated.contains { $0.name == previous.name }
+        var findings: [Finding] = secondCluster(separated)
+        findings += running.map { other in
+            previous(other, isInSecondCluster: separated.contains { $0.name == other.name })
         }
-        var findings: [Finding] = secondCluster(separated) + others.map(previous) + silent.map(notFollowed)
+        findings += silent.map(notFollowed)
         if let copy = member.laterCopy { findings.append(laterCopy(copy)) }
         findings += unconfirmed(in: member.view.state) + kept(member.keptExports)
         if member.isTestCopy { findings.append(testCopy) }
@@ -47,7 +47,7 @@ enum RecoveryFindings {
     }
 
     /// Reports a member from before a restore or a recovery that is still running.
-    static func previous(_ member: PreviousMember) -> Finding {
+    static func previous(_ member: PreviousMember, isInSecondCluster: Bool = false) -> Finding {
         if member.hasLostRevocations {
             return Finding(
                 check: StateCheck.previousMember, outcome: .warning,
@@ -76,11 +76,15 @@ enum RecoveryFindings {
             check: StateCheck.previousMember, outcome: member.isSuperseded ? .warning : .failure,
             detail: "\(member.name) from before the restore or recovery is running, and "
                 + (member.isSuperseded ? "has stopped verifying tokens" : "may accept tokens that are revoked here"),
-            advice: advice(forRunning: member),
+            advice: advice(forRunning: member, isInSecondCluster: isInSecondCluster),
             alarm: member.isVerifier ? "a-verifier-has-not-followed" : "a-previous-member-is-running")
     }
 
-    private static func advice(forRunning member: PreviousMember) -> String {
+    private static func advice(forRunning member: PreviousMember, isInSecondCluster: Bool) -> String {
+        // A wipe would delete one side before the operator has compared the two.
+        if isInSecondCluster, !member.isSuperseded {
+            return "stop it and keep its data, unless its cluster is the one that continues"
+        }
         guard member.isVerifier else { return "stop it, run credence member wipe on it, and join it again" }
         let fallback: String = member.isSuperseded ? "read its log" : "stop it and read its log"
         return "wait for this verifier to follow automatically; if it has not within a minute, \(fallback)"
