@@ -376,6 +376,30 @@ struct RevocationReviewTests {
         #expect(kept.review.mistakeEnd == 5 && kept.state.broadRevocations.isEmpty && kept.revoked.count == 4)
     }
 
+    @Test("a mistake includes the entries without a group that the same command has written")
+    func ungroupedParts() throws {
+        let descendants = RevokeDescendants(
+            [.init(name: "ci", principal: "AAAAAAAAAAAAAAAA", since: 0)], reason: nil,
+            group: RevocationGroup(id: "g-descendants"))
+        let byID = RevokeTokens([.init(id: "x", expiresAt: nil)], reason: nil)
+        let removal = RemoveOAuthClient(id: Self.clientID)
+        var client = Revoke(.subject(Self.clientID, before: nil), reason: nil)
+        client.group = RevocationGroup(id: "g")
+        var other = Revoke(.subject("ci", before: nil), reason: nil)
+        other.group = client.group
+        let commands: [(mistake: [any Change], later: [any Change])] = [
+            ([revocations[0], descendants], []),
+            ([revocations[0], descendants, byID, removal, descendants], [byID]),
+            ([client, removal], [byID]),
+            ([other], [removal]),
+            ([revocations[0]], [revocations[1], descendants]),
+        ]
+        for (mistake, later) in commands {
+            let kept = try review([Fixtures.client(1)] + mistake + later, until: 3)
+            #expect(kept.review.mistakeEnd == 3 + UInt64(mistake.count), "\(mistake.map(\.kind.name))")
+        }
+    }
+
     @Test("the review of one history says nothing about the entries after a rebuild in another")
     func reviewedHistories() throws {
         var log = Log.founded()

@@ -70,30 +70,13 @@ package struct RevocationReview: Sendable {
             return LogIndex(min(given, SettlePreviousMembers.allEntries.rawValue))
         }
         if let first: LoggedChange = history.firstLaterChange {
-            return lastEntryOfRequest(beginningAt: LogIndex(first.index), in: history.laterEntries)
+            return LoggedRequest.lastEntry(beginningAt: LogIndex(first.index), in: history.laterEntries)
         }
         // The mistake is then among the entries that only a later backup has.
         let rebuilds = RebuildHistory(of: history.latest)
         let last: LogIndex = history.laterEntries.last?.index ?? limit
         let hasLaterBackup: Bool = request.histories.contains { $0.rebuilds == rebuilds && $0.commonIndex >= last }
         return hasLaterBackup ? last.next : nil
-    }
-
-    /// The revocation of an owner has an entry for the subject and for each certificate, which share a group.
-    /// The group of the owner's descendants extends that ID.
-    private static func lastEntryOfRequest(beginningAt first: LogIndex, in entries: ArraySlice<Entry>) -> LogIndex {
-        var last: LogIndex = first
-        var group: String?
-        for entry in entries where entry.index >= first && entry.kind == .command {
-            guard let command = try? Command(decoding: entry.payload),
-                EntrySignificance.of(command, at: entry.index.rawValue).isChange
-            else { continue }
-            let id: String? = ((command.change as? Revoke)?.group ?? (command.change as? RevokeDescendants)?.group)?.id
-            guard let id, id.hasPrefix(group ?? id) else { break }
-            group = group ?? id
-            last = entry.index
-        }
-        return last
     }
 
     private static func subjects(_ request: Request, _ history: ReplayedHistory, mistakeEnd: LogIndex?, scratch: String)

@@ -1,0 +1,72 @@
+import Raft
+import TrustStore
+
+/// Finds the entries that one command has written. The log does not link them, so this follows `AccessRevocation`.
+///
+/// The revocations of an owner and of its certificates share a group. The group of its descendants extends that ID.
+struct LoggedRequest {
+    private let actor: String
+    private var group: String?
+    /// True after a revocation without a group, such as that of a token. That of its descendants has a group of its own.
+    private var mayOpenGroup: Bool
+    /// The revoked subjects. One of them may be an OAuth client, which the request also removes.
+    private var subjects: Set<String> = []
+
+    static func lastEntry(beginningAt first: LogIndex, in entries: ArraySlice<Entry>) -> LogIndex {
+        var last: LogIndex = first
+        var request: LoggedRequest?
+        for entry in entries where entry.index >= first && entry.kind == .command {
+            guard let command = try? Command(decoding: entry.payload),
+                EntrySignificance.of(command, at: entry.index.rawValue).isChange
+            else { continue }
+            guard request != nil else {
+                request = LoggedRequest(command)
+                continue
+            }
+            switch request?.take(command) {
+            case .part: last = entry.index
+            case .possiblePart: continue
+            case .other, nil: return last
+            }
+        }
+        return last
+    }
+
+    private enum Relation {
+        case part, other
+        /// It is a part if another one follows.
+        case possiblePart
+    }
+
+    private init(_ first: Command) {
+        actor = first.actor.id
+        group = Self.group(of: first.change)
+        mayOpenGroup = group == nil && (first.change is Revoke || first.change is RevokeToken)
+        noteSubject(of: first.change)
+    }
+
+    private mutating func take(_ command: Command) -> Relation {
+        let change: any Change = command.change
+        guard command.actor.id == actor else { return .other }
+        if mayOpenGroup, change is RevokeDescendants { group = Self.group(of: change) }
+        mayOpenGroup = false
+        if let removal = change as? RemoveOAuthClient, subjects.contains(removal.id) { return .part }
+        guard let group else { return .other }
+        guard let id: String = Self.group(of: change) else { return Self.endsItems(change) ? .possiblePart : .other }
+        guard id.hasPrefix(group) else { return .other }
+        noteSubject(of: change)
+        return .part
+    }
+
+    private mutating func noteSubject(of change: any Change) {
+        if case .subject(let name, _)? = (change as? Revoke)?.target { subjects.insert(name) }
+    }
+
+    private static func group(of change: any Change) -> String? {
+        ((change as? Revoke)?.group ?? (change as? RevokeDescendants)?.group)?.id
+    }
+
+    private static func endsItems(_ change: any Change) -> Bool {
+        change is RevokeTokens || change is RemoveOAuthClient || change is RemoveAddToken || change is RemoveJoinToken
+    }
+}
