@@ -20,10 +20,8 @@ extension ClusterTests {
                 #expect(output.contains("STOP WORKING: 2 API keys."), "\(output)")
                 try await site.expectEverywhere(accepted: ["early"])
                 try await site.run("ls \(site.ephemeral.data)/*.audit")
-                // A verifier reports its export within a second of having followed.
-                try await Task.sleep(for: .seconds(3))
-                #expect(try await !site.doctor().contains("kept changes"), "--until has left them out")
                 try await site.run("timer export; touch -d '8 days ago' backups/*; timer save")
+                #expect(try await !site.doctor().contains("kept changes"), "--until has left them out")
 
                 try await site.stopMembers(keepingDisks: true)
                 let histories = try await site.histories()
