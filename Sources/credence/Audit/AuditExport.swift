@@ -12,15 +12,16 @@ extension AuditCommand {
                 encrypted keys and hashes of secrets, but no plaintext secrets. Protect the file as you would a \
                 backup. The command needs no quorum, and also works on a verifier.
 
-                With a backup directory, it exports the changes after the newest backup there. It replaces a file \
-                only with one that contains the same entries. If a stopped member's log continues no backup in the \
-                directory, its whole log is exported.
+                With a backup directory, it exports a running member's changes after the newest backup there. It \
+                replaces a file only with one that contains the same entries. A stopped member's whole log is \
+                exported, unless it continues a backup in --since-backup.
                 """)
 
         @Argument(help: "Output file, which must not exist yet, or a backup directory.", completion: .file()) var file:
             String
         @Option(
-            help: "Backup file, or - for standard input. Export only the entries that a restore of this backup needs.",
+            help:
+                "Backup file, or - for standard input. Export only the entries that a restore of this backup needs. For an export of a stopped member into a directory, it can be a directory of backups.",
             completion: .file())
         var sinceBackup: String?
         @Option(
@@ -67,6 +68,10 @@ extension AuditCommand {
 
         private func givenBackup() throws(CommandFailure) -> Backup? {
             guard let sinceBackup else { return nil }
+            guard !SharedDirectory.exists(sinceBackup) else {
+                throw .usage(
+                    "--since-backup takes a directory only for an export with --from-directory into a directory")
+            }
             var backup: Backup?
             try BackupSpool.reading(sinceBackup) { (path) throws(CommandFailure) in
                 do throws(BackupFault) { backup = try Backup.describe(path) } catch {
@@ -84,7 +89,12 @@ extension AuditCommand {
             let directory = try BackupDirectory(file, prefix: prefix)
             defer { withExtendedLifetime(directory) {} }
             guard let dataDirectory else { return try await directory.export(from: connection.remote()) }
-            try directory.export(fromDirectory: dataDirectory, since: givenBackup())
+            try directory.export(fromDirectory: dataDirectory, from: start())
+        }
+
+        private func start() throws(CommandFailure) -> BackupDirectory.Start {
+            if let sinceBackup, SharedDirectory.exists(sinceBackup) { return .newestBackup(in: sinceBackup) }
+            return try givenBackup().map(BackupDirectory.Start.backup) ?? .firstEntry
         }
 
         private static func read(_ directory: String, into output: Output) throws(CommandFailure) {

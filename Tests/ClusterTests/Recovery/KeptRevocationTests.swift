@@ -57,7 +57,7 @@ extension ClusterTests {
                 try await cluster.kill(cluster[0])
                 try await shell.run(
                     """
-                    credence audit export good --from-directory \(await cluster[0].data)
+                    credence audit export good --since-backup good --from-directory \(await cluster[0].data)
                     reset() { rm -rf b; cp -r good b; disk=$(ls b/m1-*.audit); timer=$(ls b/credence-*.audit); }
                     passes() { credence snapshot inspect b 2> said; grep "Chose the export.*up to entry $(cat last)" said; }
                     fails() { credence snapshot inspect b 2> said && exit 1; grep "$1" said; $(tail -n 1 said); }
@@ -108,9 +108,10 @@ extension ClusterTests {
                     """
                     export=(credence audit export --from-directory \(await cluster[0].data))
                     newest=$(ls -t b/*.snapshot | head -n 1); index=$(credence snapshot inspect $newest --format json | jq .index)
-                    "${export[@]}" b; ls b/m1-$index-*.audit
+                    "${export[@]}" b --since-backup b; ls b/m1-$index-*.audit
                     "${export[@]}" piped/ --since-backup - < $newest; cmp b/m1-*.audit piped/m1-*.audit
-                    "${export[@]}" whole/ 2> said; grep 'whole log' said; ls whole/m1-1-*.audit
+                    "${export[@]}" whole/ --since-backup whole 2> said; grep 'whole log' said; ls whole/m1-1-*.audit
+                    cp -r b default; "${export[@]}" default; ls default/m1-1-*.audit
 
                     # Reading this entry would cause a warning.
                     sed -i '4s/"term"/"torn"/' $(ls -tr b/credence-*.audit | head -n 1)

@@ -61,7 +61,9 @@ struct RecoverySite {
     /// - Parameter keepsDisks: Whether the logs of the stopped members are exported, as the manual says.
     func stopMembers(keepingDisks keepsDisks: Bool) async throws {
         for member in [voter, replica] { try await cluster.kill(member) }
-        if keepsDisks { try await run("credence audit export backups --from-directory \(voter.data)") }
+        if keepsDisks {
+            try await run("credence audit export backups --since-backup backups --from-directory \(voter.data)")
+        }
     }
 
     /// Starts a new voter at the address of the voter or the replica. Returns the output of the restore.

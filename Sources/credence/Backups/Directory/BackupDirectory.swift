@@ -44,12 +44,12 @@ struct BackupDirectory {
 
     /// The paths of the job's backups and exports, including unfinished ones.
     func ownPaths() throws(CommandFailure) -> [String] {
-        try fileNames().filter { name in
+        try Self.fileNames(in: path).filter { name in
             name.hasPrefix(prefix + "-") && (name.contains(Self.backupSuffix) || name.contains(LogExport.suffix))
         }.map { "\(path)/\($0)" }
     }
 
-    private func fileNames() throws(CommandFailure) -> [String] {
+    private static func fileNames(in path: String) throws(CommandFailure) -> [String] {
         do throws(FileError) { return try SharedDirectory.fileNames(in: path) } catch {
             throw .cannot("list \(path)", because: error)
         }
@@ -92,20 +92,33 @@ struct BackupDirectory {
         try await Self.checkIsNotSuperseded(remote)
     }
 
-    /// Exports a stopped member's entries after the newest backup that its log continues, or else its whole log.
-    ///
-    /// - Parameter given: A backup to use in place of those in the directory.
-    func export(fromDirectory dataDirectory: String, since given: Backup?) throws(CommandFailure) {
-        let listed: [ListedBackup] = Self.backupsNewestFirst(
-            among: try fileNames().filter { !Self.isUnfinished($0) }.map { "\(path)/\($0)" })
+    /// Where the export of a stopped member begins.
+    enum Start {
+        case firstEntry
+        case backup(Backup)
+        /// The newest sound backup in this directory that the log continues.
+        case newestBackup(in: String)
+    }
+
+    /// Exports a stopped member's log. If the log continues no backup that `start` names, all of it is exported.
+    func export(fromDirectory dataDirectory: String, from start: Start) throws(CommandFailure) {
+        var listed: [ListedBackup] = []
+        if case .newestBackup(let directory) = start {
+            let names: [String] = try Self.fileNames(in: directory).filter { !Self.isUnfinished($0) }
+            listed = Self.backupsNewestFirst(among: names.map { "\(directory)/\($0)" })
+        }
         let export: LogExport? = try Offline.run { () throws(StartError) in
             try LogExport.write(from: dataDirectory, into: path) { isContinued in
-                if let given, isContinued(given) { return given.index }
-                let newest = listed.first { isContinued($0.backup) && (try? Backup.check($0.path)) != nil }
-                if let newest { return newest.backup.index }
-                Terminal.error(
-                    "exporting the whole log, which can take long, because it continues no backup in \(Table.printable(path))"
-                )
+                switch start {
+                case .firstEntry:
+                    return 0
+                case .backup(let backup):
+                    if isContinued(backup) { return backup.index }
+                case .newestBackup:
+                    let newest = listed.first { isContinued($0.backup) && (try? Backup.check($0.path)) != nil }
+                    if let newest { return newest.backup.index }
+                }
+                Terminal.error("exporting the whole log, which can take long, because it continues no given backup")
                 return 0
             }
         }
