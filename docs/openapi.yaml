@@ -1539,6 +1539,11 @@ paths:
                     - boolean
                     - "null"
                   description: "Correct stored keys. A field that an entry omits stays unchanged, and null resets it."
+                latest:
+                  type:
+                    - boolean
+                    - "null"
+                  description: "Like update, and confirms that the entries come from the latest export. Their secrets then permanently replace the stored ones, even if nothing shows that they are newer."
                 role:
                   type:
                     - string
@@ -15476,12 +15481,21 @@ components:
         different:
           type: integer
           format: int64
-          description: "Without update, this many stored keys differ from their entries."
+          description: "This many stored keys differ from their entries, and were left unchanged."
         differences:
           type: array
           items:
             type: string
           description: "The first of those keys, each with the fields that differ."
+        unapplied_secrets:
+          type: integer
+          format: int64
+          description: "How many of the different keys have a secret in the request that does not work. Their stored secrets keep working."
+        possibly_replaced:
+          type: array
+          items:
+            type: string
+          description: "The IDs of imported keys that have the subject and the name of a key with a new secret. Version 0.6.0 stored each secret of a rotated key as a key of its own. Delete those that the export no longer has."
         effective_everywhere:
           type: boolean
           description: "In the response to a change, whether it is certain that every member enforces it."
@@ -17817,7 +17831,7 @@ components:
           additionalProperties: true
         replaced:
           type: boolean
-          description: "True for a secret in the overlap of a rotation. The same request must have the entry of the key's current secret."
+          description: "True for a secret in the overlap of a rotation. Send it together with the entry of the key's current secret."
         rotated_from:
           type: string
           description: "In an export, the ID of the key whose rotation created this secret. The imported key keeps that ID. An import skips the secret if this cluster has revoked the key or rotated it again."

@@ -12,13 +12,17 @@ extension KeyKit {
 
     /// Reads and sends a file as `credence token import` does, but in small batches. Returns the sums of the counts.
     @discardableResult
-    func importLines(_ lines: [String], update: Bool = false, dryRun: Bool = false) async throws -> [String: Int64] {
+    func importLines(_ lines: [String], update: Bool = false, latest: Bool = false, dryRun: Bool = false) async throws
+        -> [String: Int64]
+    {
         var file = APIKeyFile(secondsMax: 0, now: served.member.time.roughSeconds)
         try file.read(Array(lines.joined(separator: "\n").utf8))
         var batches = try file.finish()
         var counts: [String: Int64] = [:]
         while case let batch = batches.next(countMax: 5, bytesMax: 100_000), !batch.isEmpty {
-            let body: JSON = ["keys": .array(batch), "update": .bool(update), "dry_run": .bool(dryRun)]
+            let body: JSON = [
+                "keys": .array(batch), "update": .bool(update), "latest": .bool(latest), "dry_run": .bool(dryRun),
+            ]
             for field in try await served.operate("POST", "/1.0/tokens/import", body).objectValue?.members ?? [] {
                 if let count = field.value.integerValue, count != 0 { counts[field.name, default: 0] += count }
             }

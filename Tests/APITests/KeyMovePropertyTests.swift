@@ -46,18 +46,31 @@ struct KeyMovePropertyTests {
             }
             var lines = try await source.export().shuffled(using: &random)
             #expect(try await target.importLines(lines, dryRun: true) == ["imported": Int64(lines.count)])
-            #expect(try await target.importLines(lines) == ["imported": Int64(lines.count)])
+            // A client before 0.7.0 can send the lines of a key in several requests.
+            for batch in seed.isMultiple(of: 2) ? [lines] : lines.map({ [$0] }) {
+                #expect(try await target.importLines(batch) == ["imported": Int64(batch.count)])
+            }
             expectAgreement(on: keys, source, target, "first import")
 
+            var olderExports = [lines]
             for round in 1...3 {
-                for position in keys.indices where keys[position].works {
-                    for _ in 0..<Int.random(in: 0...2, using: &random) {
+                for _ in 0..<2 {
+                    olderExports.append(try await source.export())
+                    for position in keys.indices where keys[position].works && Int.random(in: 0..<3, using: &random) > 0
+                    {
                         try await change(&keys[position], in: source, &random)
                     }
                 }
                 lines = try await source.export().shuffled(using: &random)
-                try await target.importLines(lines, update: true)
+                try await target.importLines(lines, latest: true)
                 expectAgreement(on: keys, source, target, "update \(round)")
+
+                for older in olderExports.shuffled(using: &random) { try await target.importLines(older) }
+                expectAgreement(on: keys, source, target, "older exports in round \(round)")
+                // An update from an older export reverts edits, but does nothing that the latest one cannot correct.
+                try await target.importLines(olderExports[olderExports.count - 1], update: true)
+                try await target.importLines(lines, update: true)
+                expectAgreement(on: keys, source, target, "older update in round \(round)")
             }
             for kit in [source, target] {
                 #expect(try await kit.importLines(lines, update: true) == ["already_stored": Int64(lines.count)])

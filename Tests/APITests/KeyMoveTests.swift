@@ -1,11 +1,13 @@
 import Cluster
 import JOSE
 import Testing
+import Tokens
 import TrustStore
 
 @Suite("Importing an export of API keys", .timeLimit(.minutes(10)))
 struct KeyMoveTests {
     private static let hour: Int64 = 3_600
+    private static let unapplied: [String: Int64] = ["already_stored": 1, "different": 1, "unapplied_secrets": 1]
 
     @Test("a second import applies a rotation without an update, and keeps the end of its overlap")
     func secondImport() async throws {
@@ -24,7 +26,7 @@ struct KeyMoveTests {
         }
     }
 
-    @Test("an older export brings back no secret, and one of unknown age needs an update")
+    @Test("an older export brings back no secret, and one of unknown age needs a confirmation")
     func olderExports() async throws {
         try await KeyKit.withTwo { source, target in
             var keys = [try await source.create()]
@@ -34,19 +36,57 @@ struct KeyMoveTests {
                 exports.append(try await source.export())
             }
             try await target.importLines(exports[1])
-            let unknown = try await target.importLines(exports[3])
-            #expect(unknown == ["already_stored": 1, "different": 1, "gaining_access": 1])
+            #expect(try await target.importLines(exports[3]) == Self.unapplied)
+            #expect(try await target.importLines(exports[3], update: true) == Self.unapplied)
             #expect(try await target.working(keys) == [false, true, false, false])
-            try await target.importLines(exports[3], update: true)
+            #expect(try await target.importLines(exports[3], latest: true) == ["imported": 1])
 
             try await target.importLines(exports[0], update: true)
             #expect(try await target.importLines(exports[1], update: true) == ["revoked": 1])
             let unused = try await target.served.operate(
                 "POST", "/1.0/tokens/import", ["keys": [try JSON(parsing: Array(exports[1][0].utf8))]])
             #expect(unused["differences"]?.encodedString.contains("the stored one keeps working") == true)
-            try await target.importLines(exports[2])
-            for lines in exports { try await source.importLines(lines, update: true) }
+            #expect(try await target.importLines(exports[2], update: true) == Self.unapplied)
+            for lines in exports { try await source.importLines(lines, latest: true) }
             for kit in [source, target] { #expect(try await kit.working(keys) == [false, false, false, true]) }
+        }
+    }
+
+    @Test("a later rotation keeps its overlap if its lines arrive in two requests", arguments: [false, true])
+    func dividedRotation(isReplacedFirst: Bool) async throws {
+        try await KeyKit.withTwo { source, target in
+            let first = try await source.create()
+            try await target.importLines(source.export())
+            let second = try await source.rotate(first, overlap: Self.hour)
+            let lines = try await source.export()
+            for line in isReplacedFirst ? lines.reversed() : lines { try await target.importLines([line]) }
+            #expect(try await target.export() == lines)
+
+            _ = try await target.served.operate("PATCH", first.path, ["end_overlap": true])
+            #expect(try await target.importLines([lines[1]]) == ["revoked": 1])
+            _ = try await source.rotate(first, overlap: 0)
+            #expect(try await source.importLines([lines[1]]) == ["revoked": 1])
+            #expect(try await target.working([first, second]) == [false, true])
+        }
+    }
+
+    @Test("an import names the key under which version 0.6.0 stored a secret that has since been replaced")
+    func earlierImport() async throws {
+        try await KeyKit.withTwo { source, target in
+            let first = try await source.create()
+            let second = try await source.rotate(first, overlap: 0)
+            try await target.importLines(source.export().map { $0.replacing(/,"rotated_from":"[^"]*"/, with: "") })
+            let separateID = try #require(target.served.member.view.tokens.apiKey(withSecret: second.secret)?.id)
+            try #require(separateID != first.id)
+
+            // The first import creates the key, and the second one rotates it.
+            for _ in 0..<2 {
+                _ = try await source.rotate(first, overlap: 0)
+                let keys = try await source.served.operate("POST", "/1.0/tokens/export")["keys"] ?? .null
+                let result = try await target.served.operate(
+                    "POST", "/1.0/tokens/import", ["keys": keys, "latest": true])
+                #expect(result["possibly_replaced"] == [.string(separateID)])
+            }
         }
     }
 
@@ -110,7 +150,7 @@ struct KeyMoveTests {
             try await target.importLines(source.export())
             _ = try await source.served.operate("PATCH", key.path, ["expires_at": .null])
             _ = try await source.rotate(key, overlap: 0)
-            #expect(try await target.importLines(source.export(), dryRun: true)["different"] == 1)
+            #expect(try await target.importLines(source.export()) == Self.unapplied)
             try await target.importLines(source.export(), update: true)
             #expect(try await target.export() == source.export())
         }

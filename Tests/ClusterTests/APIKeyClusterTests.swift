@@ -65,6 +65,28 @@ extension ClusterTests {
             }
         }
 
+        @Test("an import fails if a secret is not applied, and names only the similar keys that the file lacks")
+        func unappliedSecret() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
+                try await shell.run(
+                    """
+                    hash() { echo "$1" | sha256sum | cut -c 1-64; }
+                    line() { echo "{\\"sha256\\": \\"$(hash $1)\\", \\"subject\\": \\"a\\"${2-}}"; }
+                    import() { credence token import keys --audience api --scope orders --format json "$@" > counts 2> said; }
+                    rotated=', "rotated_from": "AAAAAAAAAAAAAAAAAAAAAA"'
+                    { line one; line two; } > keys; import
+                    { line one; line three "$rotated"; } > keys; import
+                    jq -e '.possibly_replaced | length == 1' counts; grep 'WARNING: the keys in possibly_replaced' said
+
+                    line four "$rotated" > keys
+                    import --update && exit 1
+                    grep 'run the command again with --latest' said
+                    import --latest; jq -e '.imported == 1' counts
+                    """)
+            }
+        }
+
         @Test("keys work on every member and verifier through creation, rotation, import, an outage and a restore")
         func life() async throws {
             try await withCluster { cluster in

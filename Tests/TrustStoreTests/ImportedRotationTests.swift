@@ -15,7 +15,18 @@ struct ImportedRotationTests {
     /// The formats of feature level 7. Each is accepted if they are applied in order.
     static let changes: [any Change] = [
         Keys.importing([moved]), rotation(from: 102, to: key(103, replacing: [102, 101])), NoteRequest(["12", "13"]),
+        Keys.importing([partial]),
+        ImportKeyRotations.parts(of: [.init(of: partialRecord, to: Keys.key(112))])[0],
     ]
+
+    private static let partial = Keys.key(111, expiresAt: overlapEnd).rotated(id: Keys.hash(111).tokenID, replacing: [])
+        .awaitingCurrentSecret
+
+    private static var partialRecord: NamedTokenRecord {
+        var record = NamedTokenRecord(token: Keys.created(111))
+        record.token.apiKey = partial.secret
+        return record
+    }
 
     private static func key(_ current: Int, replacing replaced: [Int]) -> ImportAPIKeys.Key {
         Keys.key(current).rotated(id: id, replacing: replaced.map { Keys.key($0, expiresAt: overlapEnd) })
@@ -36,7 +47,7 @@ struct ImportedRotationTests {
 
     @Test("no member of an earlier version receives the changes")
     func levels() {
-        #expect(Self.changes.map(\.featureLevel) == [7, 7, 7])
+        #expect(Self.changes.map(\.featureLevel) == [7, 7, 7, 7, 7])
     }
 
     @Test("each secret finds the key, also after a restart")

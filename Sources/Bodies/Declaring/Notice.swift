@@ -21,7 +21,7 @@ package enum Notice {
     package static let roleCanReverseEdit: String =
         "The role of the key can reverse this change. To prevent that, take the key from the role with `credence token edit ID --role ''`, or revoke it."
     package static let splitKeys: String =
-        "Each secret of a rotated key was stored as a key of its own, so deleting one leaves the others working. Since version 0.7.0, a cluster keeps them together if they are in one request."
+        "Each secret of a rotated key was stored as a key of its own, so deleting one leaves the others working. A cluster keeps them together only if every member ran 0.7.0 or later when the key was first imported."
     package static let repeatedRequest: String =
         "An earlier request with this Idempotency-Key was completed, so nothing was changed again."
     package static let listOfSibling: String =

@@ -85,6 +85,10 @@ package struct APIKeyImportFields: Fields {
     package let update = Field(
         "update", .boolean, "Correct stored keys. A field that an entry omits stays unchanged, and null resets it.",
         absent: false)
+    package let latest = Field(
+        "latest", .boolean,
+        "Like update, and confirms that the entries come from the latest export. Their secrets then permanently replace the stored ones, even if nothing shows that they are newer.",
+        absent: false)
     package let role = OptionalField("role", .text, "The role that gets the keys. They must be within its limits.")
     package let dryRun = Field("dry_run", .boolean, "Count the outcomes and change nothing.", absent: false)
     package let wait = OptionalField(
@@ -111,7 +115,7 @@ package struct ImportedAPIKeyFields: Fields {
     package let metadata = OptionalField("metadata", .anyObject)
     package let replaced = OptionalField(
         "replaced", .boolean,
-        "True for a secret in the overlap of a rotation. The same request must have the entry of the key's current secret."
+        "True for a secret in the overlap of a rotation. Send it together with the entry of the key's current secret."
     )
     package let rotatedFrom = OptionalField(
         "rotated_from", .string,
@@ -131,9 +135,17 @@ package struct APIKeyImportResultFields: Fields {
     package let expired = Field("expired", .integer, "These keys were skipped, because they have expired.")
     package let updated = OptionalField("updated", .integer, "With update, these stored keys were corrected.")
     package let different = OptionalField(
-        "different", .integer, "Without update, this many stored keys differ from their entries.")
+        "different", .integer, "This many stored keys differ from their entries, and were left unchanged.")
     package let differences = OptionalField(
         "differences", .strings, "The first of those keys, each with the fields that differ.")
+    package let unappliedSecrets = OptionalField(
+        "unapplied_secrets", .integer,
+        "How many of the different keys have a secret in the request that does not work. Their stored secrets keep working."
+    )
+    package let possiblyReplaced = OptionalField(
+        "possibly_replaced", .strings,
+        "The IDs of imported keys that have the subject and the name of a key with a new secret. Version 0.6.0 stored each secret of a rotated key as a key of its own. Delete those that the export no longer has."
+    )
     package let effect = Included<ChangeEffectFields>()
     package let gainingAccess = OptionalField(
         "gaining_access", .integer,

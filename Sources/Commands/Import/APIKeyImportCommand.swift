@@ -28,6 +28,11 @@ struct APIKeyImportCommand: Verb {
     @Option(help: "Give the keys to this role, so that its holders can manage them.") var role: String?
     @Flag(help: "Correct stored keys that differ from the file. Columns that the file lacks stay unchanged.")
     var update: Bool = false
+    @Flag(
+        help:
+            "Like --update, and confirm that the file is the latest export. Its secrets then permanently replace the stored ones, even if nothing shows that they are newer."
+    )
+    var latest: Bool = false
     @Flag(help: "Show how the first rows were read and what would happen, and change nothing.") var dryRun: Bool = false
     @Flag(help: "Read one real key from standard input, and stop unless the file has its hash.") var sample: Bool =
         false
@@ -46,6 +51,7 @@ struct APIKeyImportCommand: Verb {
     private static let batchCountMax: Int = 5_000
     private static let sampleBytesMax: Int = 4_096
 
+    private var updates: Bool { update || latest }
     private var fileName: String { StreamArgument.name(ofInput: file) }
 
     func perform() async throws(CommandFailure) {
@@ -54,7 +60,8 @@ struct APIKeyImportCommand: Verb {
         }
         let remote: Remote = try connection.remote()
         let secondsMax = try await keyLifetimeSecondsMax(at: remote)
-        let dependsOnState: Bool = update || role != nil
+        let dependsOnState: Bool = updates || role != nil
+        if latest { try await remote.requireVersion(minor: 7, alternative: "pass --update instead") }
         if dryRun || dependsOnState { try await remote.requireVersion(minor: 5, alternative: "upgrade this one") }
         let keys: APIKeyBatches = try read(secondsMax: secondsMax, now: await Moment.now(for: "now", at: connection))
         guard keys.count > 0 else { throw .usage("\(fileName) contains no keys") }
@@ -66,7 +73,7 @@ struct APIKeyImportCommand: Verb {
         var needsRehearsal: Bool = dependsOnState
         if keys.hasRotatedKeys, try await remote.olderVersion(than: 7) == nil { needsRehearsal = true }
         if needsRehearsal, !dryRun { _ = try await send(keys, isDryRun: true, to: remote) }
-        try report(try await send(keys, isDryRun: dryRun, to: remote))
+        try report(try await send(keys, isDryRun: dryRun, to: remote), of: keys)
     }
 
     private func keyLifetimeSecondsMax(at remote: Remote) async throws(CommandFailure) -> Int64 {
@@ -115,27 +122,34 @@ struct APIKeyImportCommand: Verb {
         if keys.hasWildcard {
             Terminal.error("WARNING: a scope contains *, which is not a wildcard in Credence. List the scopes instead.")
         }
-        if keys.countWithoutScopes > 0, !update {
+        if keys.countWithoutScopes > 0, !updates {
             Terminal.error(
                 "WARNING: \(keys.countWithoutScopes) of the keys have no scopes. Pass --scope to give them some.")
         }
     }
 
-    private func report(_ result: ImportResult) throws(CommandFailure) {
+    private func report(_ result: ImportResult, of keys: APIKeyBatches) throws(CommandFailure) {
         let counts = result.total
         var shown: Counts = counts
         shown.differences = nil
+        let possiblyReplaced: [String] = keys.lacking(among: Set(counts.possiblyReplaced ?? []).sorted())
+        shown.possiblyReplaced = possiblyReplaced.isEmpty ? nil : possiblyReplaced
         connection.format.show(shown.json)
         for line in counts.differences ?? [] { Terminal.error("  " + Table.printable(line)) }
-        if let count = counts.different {
+        if let count = counts.different, counts.unappliedSecrets == nil {
             Terminal.error(
                 "WARNING: \(count) of the stored keys differ from the file, and were left unchanged. Pass --update to correct them."
             )
         }
         if let count = counts.gainingAccess {
-            let verb: String = update && !dryRun ? "gained access" : "would gain access with --update"
+            let verb: String = updates && !dryRun ? "gained access" : "would gain access with --update"
             Terminal.error(
                 "WARNING: \(PlanText.counted(count, "key")) \(verb). An old file reverts later edits, and a new subject escapes a suspension."
+            )
+        }
+        if !possiblyReplaced.isEmpty {
+            Terminal.error(
+                "WARNING: the keys in possibly_replaced keep working. The file lacks them, but has a rotated key with the same subject and name. If the rotation replaced them, revoke them with `credence revoke ID`."
             )
         }
         try result.lastResponse.effect.requireEverywhere("correction")
@@ -144,6 +158,10 @@ struct APIKeyImportCommand: Verb {
                 "This was a dry run, so nothing was imported."
                     + (sample ? "" : " Add --sample to check the hashes with a real key."))
         }
+        guard let count: Int64 = counts.unappliedSecrets else { return }
+        throw .refused(
+            "the file has new secrets that were not applied for \(PlanText.counted(count, "key")), so the stored ones keep working; "
+                + "if no export is newer than this file, run the command again with --latest")
     }
 
     private func read(secondsMax: Int64, now: Int64) throws(CommandFailure) -> APIKeyBatches {
@@ -236,13 +254,14 @@ struct APIKeyImportCommand: Verb {
             $0.wait = isLast ? "everywhere" : "committed"
             $0.role = role
             if update { $0.update = true }
+            if latest { $0.latest = true }
             if isDryRun { $0.dryRun = true }
         }.object
         request[Body<APIKeyImportFields>.name(of: \.keys)] = .array(batch)
         return request
     }
 
-    /// Adds the counts of one batch. Only one list of differences is kept: the first with keys that gain access, if any.
+    /// Adds the counts of one batch. Only one list of differences is kept: the first of those that matter most.
     private static func add(_ part: Counts, to sum: inout Counts) {
         sum.imported += part.imported
         sum.alreadyStored += part.alreadyStored
@@ -251,7 +270,10 @@ struct APIKeyImportCommand: Verb {
         if let count = part.updated { sum.updated = (sum.updated ?? 0) + count }
         if let count = part.different { sum.different = (sum.different ?? 0) + count }
         let hasFirstGains: Bool = sum.gainingAccess == nil && part.gainingAccess != nil
-        if hasFirstGains || sum.differences == nil { sum.differences = part.differences }
+        let mattersMore: Bool = sum.unappliedSecrets == nil && (hasFirstGains || part.unappliedSecrets != nil)
+        if mattersMore || sum.differences == nil { sum.differences = part.differences }
+        if let count = part.unappliedSecrets { sum.unappliedSecrets = (sum.unappliedSecrets ?? 0) + count }
+        if let ids = part.possiblyReplaced { sum.possiblyReplaced = (sum.possiblyReplaced ?? []) + ids }
         if let count = part.gainingAccess { sum.gainingAccess = (sum.gainingAccess ?? 0) + count }
     }
 }

@@ -53,15 +53,23 @@ package struct APIKeyBatches: Sendable {
         let block: Int = blocks.count - 1
         let start = Int32(blocks[block].count)
         blocks[block] += encoded
-        let order: UInt64 = keyID.utf8.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
         entries.append(
             Entry(
-                order: order, hash: key.hash, line: UInt32(clamping: line), block: UInt32(block),
+                order: Self.order(ofID: keyID), hash: key.hash, line: UInt32(clamping: line), block: UInt32(block),
                 range: start..<start + Int32(encoded.count)))
         if preview.count < Self.previewCount { preview.append(key) }
         hasWildcard = hasWildcard || key.scopes.contains { $0.utf8.contains(UInt8(ascii: "*")) }
         if keyID != key.id { hasRotatedKeys = true }
         if key.scopes.isEmpty { countWithoutScopes += 1 }
+    }
+
+    private static func order(ofID id: String) -> UInt64 { id.utf8.prefix(8).reduce(0) { $0 << 8 | UInt64($1) } }
+
+    /// Those of the IDs that belong neither to a key nor to a secret in the file.
+    package func lacking(among ids: [String]) -> [String] {
+        guard !ids.isEmpty else { return [] }
+        let present = Set(entries.flatMap { [$0.order, Self.order(ofID: $0.hash.tokenID)] })
+        return ids.filter { !present.contains(Self.order(ofID: $0)) }
     }
 
     /// Puts the entries in the order in which they are sent. Throws if two of them have the same hash.

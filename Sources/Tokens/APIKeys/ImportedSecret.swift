@@ -1,4 +1,3 @@
-internal import JOSE
 package import TrustStore
 
 /// How the current secret of a key in an import relates to the secrets of the stored key.
@@ -9,24 +8,22 @@ package enum ImportedSecret: Sendable {
     case newer
     /// The secret must not work again, because this cluster has revoked it or has rotated the key itself.
     case outdated
-    /// The file may be older than the stored key, or may describe another key. Only an update applies the secret.
-    case uncertain
+    /// Both secrets come from rotations in another cluster, and nothing shows which one is newer.
+    case unordered
 
-    package init(of key: ImportAPIKeys.Key, comparedWith record: NamedTokenRecord, in state: TrustState, at now: Int64)
-    {
+    package init(of key: ImportAPIKeys.Key, comparedWith record: NamedTokenRecord, in state: TrustState) {
         guard let stored: StoredAPIKey = record.apiKey, state.apiKey(withHash: key.hash) == nil else {
             self = .known
             return
         }
         let wasNeverRotated: Bool = stored.hash.tokenID == record.id
-        let followsStoredSecret: Bool = wasNeverRotated || key.secret.hashes.contains(stored.hash)
+        let followsStoredSecret: Bool =
+            wasNeverRotated || stored.awaitsCurrentSecret || key.secret.hashes.contains(stored.hash)
         let wasRotatedHere: Bool = stored.prefix != nil && !followsStoredSecret
         if wasRotatedHere || state.revokedTokens.contains(key.hash.tokenID) {
             self = .outdated
-        } else if followsStoredSecret, key.subject.hasSameBytes(as: record.subject), now < key.expiresAt {
-            self = .newer
         } else {
-            self = .uncertain
+            self = followsStoredSecret ? .newer : .unordered
         }
     }
 }

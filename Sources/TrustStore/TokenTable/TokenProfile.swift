@@ -21,6 +21,8 @@ final class TokenProfile: Sendable {
             sharedKey.prefix = key.prefix
             sharedKey.isSHA512 = key.isSHA512
             sharedKey.holds = key.holds
+            sharedKey.awaitsCurrentSecret = key.awaitsCurrentSecret
+            sharedKey.hasEndedOverlap = key.hasEndedOverlap
             shared.token.apiKey = sharedKey
         }
         template = shared
@@ -39,6 +41,8 @@ final class TokenProfile: Sendable {
         guard let key: StoredAPIKey = record.apiKey else { return writer.bytes }
         writer.text(key.prefix)
         writer.number(key.isSHA512 ? 1 : 0)
+        writer.number(key.awaitsCurrentSecret ? 1 : 0)
+        writer.number(key.hasEndedOverlap ? 1 : 0)
         writer.optionalBlob(key.disabled.map { RecordEncoder.encode($0) })
         return writer.bytes
     }

@@ -63,11 +63,12 @@ package struct EditAPIKeys: AppliedChange, ConditionalTokenChange {
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         try checkValues(of: edits.first.flatMap { step.state.namedTokens[$0.id] })
         for edit in edits {
-            let record = try edit.editedRecord(in: step.state, hold: step.hold(reason: reason), caller: step.trace)
-            // Only an import of `Feature.importedRotations` gives replaced secrets to a key without a prefix.
-            let endsImportedOverlap: Bool = edit.endsOverlap == true && record.apiKey?.prefix == nil
+            var record = try edit.editedRecord(in: step.state, hold: step.hold(reason: reason), caller: step.trace)
+            let endsImportedOverlap: Bool =
+                edit.endsOverlap == true && record.apiKey?.prefix == nil && step.state.supports(.importedRotations)
             if endsImportedOverlap, let old: NamedTokenRecord = step.state.namedTokens[edit.id] {
                 step.revokeSecrets(droppedFrom: old, in: record)
+                record.token.apiKey?.hasEndedOverlap = true
             }
             step.put(record)
         }

@@ -41,10 +41,20 @@ package struct ImportAPIKeys: AppliedChange {
         package func rotated(id: String, replacing replaced: [Key]) -> Key {
             var key: Key = self
             key.rotatedID = id
-            key.secret.isSHA512 = replaced.contains(where: \.secret.isSHA512)
-            key.secret.previousSecrets = replaced.map {
-                StoredAPIKey.PreviousSecret(hash: $0.hash, expiresAt: $0.expiresAt, lastFour: $0.secret.lastFour)
-            }
+            key.secret.isSHA512 = ([self] + replaced).contains(where: \.secret.isSHA512)
+            key.secret.previousSecrets = replaced.map(\.asPreviousSecret)
+            return key
+        }
+
+        /// The secret of a key whose expiry is the end of an overlap.
+        package var asPreviousSecret: StoredAPIKey.PreviousSecret {
+            StoredAPIKey.PreviousSecret(hash: hash, expiresAt: expiresAt, lastFour: secret.lastFour)
+        }
+
+        /// The same key, if its secret is a replaced one.
+        package var awaitingCurrentSecret: Key {
+            var key: Key = self
+            key.secret.awaitsCurrentSecret = true
             return key
         }
 

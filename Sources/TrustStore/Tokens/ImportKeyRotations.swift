@@ -8,6 +8,8 @@ package struct ImportKeyRotations: AppliedChange {
     var recordsTrace: Bool { true }
 
     /// The new secrets of one key.
+    ///
+    /// A client before 0.7.0 can divide the secrets of a key among several requests, in any order.
     package struct Rotation: Sendable, Equatable, Record {
         fileprivate var id: String = ""
         /// For the audit log, which outlives the record.
@@ -17,6 +19,10 @@ package struct ImportKeyRotations: AppliedChange {
         private var hash = APIKeyHash()
         private var lastFour: String?
         private var previousSecrets: [StoredAPIKey.PreviousSecret] = []
+        /// True if one of `previousSecrets` has a SHA-512 hash.
+        private var hasSHA512: Bool = false
+        /// The expiry of a key that has awaited its current secret. Its stored expiry is the end of an overlap.
+        private var expiresAt: Int64?
 
         init() {}
 
@@ -29,6 +35,20 @@ package struct ImportKeyRotations: AppliedChange {
             previousSecrets = secret.previousSecrets
         }
 
+        package init(of record: NamedTokenRecord, to key: ImportAPIKeys.Key) {
+            self.init(of: record, to: key.secret)
+            guard record.apiKey?.awaitsCurrentSecret == true else { return }
+            hasSHA512 = key.secret.isSHA512
+            expiresAt = key.expiresAt
+        }
+
+        /// Adds replaced secrets that have arrived without the current one.
+        package init(of record: NamedTokenRecord, adding replaced: [ImportAPIKeys.Key]) {
+            self.init(of: record, to: record.apiKey ?? StoredAPIKey())
+            previousSecrets = replaced.map(\.asPreviousSecret)
+            hasSHA512 = replaced.contains(where: \.secret.isSHA512)
+        }
+
         mutating func fields(_ visit: inout some FieldVisitor) {
             visit("id", &id, .key)
             visit("subject", &subject, .text)
@@ -36,31 +56,62 @@ package struct ImportKeyRotations: AppliedChange {
             visit("hash", &hash)
             visit("last_four", &lastFour, .key)
             visit("previous", &previousSecrets, absent: [], max: StateLimits.previousSecretsMax)
+            visit("sha512", &hasSHA512, absent: false)
+            visit("expires_at", &expiresAt, .time)
         }
 
         /// The issue time stays, so the new secret does not escape a revocation of the subject.
         fileprivate func apply(to step: inout Step) throws(CommandRefusal) {
-            guard let old: NamedTokenRecord = step.state.namedTokens[id], var key: StoredAPIKey = old.apiKey else {
+            guard let old: NamedTokenRecord = step.state.namedTokens[id], let key: StoredAPIKey = old.apiKey else {
                 throw CommandRefusal(.apiKeyUnknown)
             }
+            let keepsCurrentSecret: Bool = hash == replacedHash
             // A concurrent import of the same file has applied this rotation.
-            guard key.hash != hash else { return }
+            guard keepsCurrentSecret || key.hash != hash else { return }
             guard !step.state.isRevoked(apiKey: old) else { throw CommandRefusal(.apiKeyRevoked) }
-            let isNewSecret: Bool =
-                step.state.apiKey(withHash: hash) == nil && !step.state.revokedTokens.contains(hash.tokenID)
-            guard key.hash == replacedHash, isNewSecret else { throw CommandRefusal.resourceChanged }
+            guard key.hash == replacedHash else { throw CommandRefusal.resourceChanged }
             try step.checkRoomToRevokeKey()
 
-            key.previousSecrets = previousSecrets.compactMap { overlap(of: $0, in: old, step) }
-            key.hash = hash
-            key.prefix = nil
-            key.lastFour = lastFour
             var new: NamedTokenRecord = old
-            new.token.apiKey = key
+            if keepsCurrentSecret || expiresAt != nil { addOverlaps(to: &new, step) }
+            if !keepsCurrentSecret { try replaceSecret(of: &new, step) }
+            let overlapCount: Int = new.apiKey?.previousSecrets.count ?? 0
+            guard overlapCount <= StateLimits.previousSecretsMax else { throw CommandRefusal(.overlapsFull) }
             // The caller may know the new secret, so the key also descends from the caller.
             try new.descend(from: step.trace)
             step.revokeSecrets(droppedFrom: old, in: new)
             step.put(new)
+        }
+
+        private func addOverlaps(to record: inout NamedTokenRecord, _ step: Step) {
+            if hasSHA512 { record.token.apiKey?.isSHA512 = true }
+            for secret in previousSecrets {
+                if secret.hash == replacedHash {
+                    record.token.apiKey?.awaitsCurrentSecret = true
+                    record.token.expiresAt = min(record.expiresAt, secret.expiresAt)
+                } else if step.state.outcome(ofAdding: secret, to: record, at: step.now) == .imported {
+                    record.token.apiKey?.previousSecrets.append(secret)
+                }
+            }
+        }
+
+        private func replaceSecret(of record: inout NamedTokenRecord, _ step: Step) throws(CommandRefusal) {
+            let isNewSecret: Bool =
+                step.state.apiKey(withHash: hash) == nil && !step.state.revokedTokens.contains(hash.tokenID)
+            guard var key: StoredAPIKey = record.apiKey, isNewSecret else { throw CommandRefusal.resourceChanged }
+            if let expiresAt {
+                let replaced = StoredAPIKey.PreviousSecret(
+                    hash: key.hash, expiresAt: record.expiresAt, lastFour: key.lastFour)
+                key.previousSecrets = ([replaced] + key.previousSecrets).filter { step.now < $0.expiresAt }
+                record.token.expiresAt = expiresAt
+            } else {
+                key.previousSecrets = previousSecrets.compactMap { overlap(of: $0, in: record, step) }
+            }
+            key.hash = hash
+            key.prefix = nil
+            key.lastFour = lastFour
+            key.awaitsCurrentSecret = false
+            record.token.apiKey = key
         }
 
         /// A replaced secret as it is stored, or nil if it is left out. An import never extends or restores an overlap.
@@ -107,12 +158,27 @@ package struct ImportKeyRotations: AppliedChange {
             guard let old = before.namedTokens[rotation.id], let new = after.namedTokens[rotation.id] else {
                 return false
             }
-            return old.apiKey?.hash != new.apiKey?.hash
+            return old.apiKey?.hash != new.apiKey?.hash || new.expiresAt < old.expiresAt
         }
     }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         for rotation in rotations { try rotation.apply(to: &step) }
         return step.done("")
+    }
+}
+
+extension TrustState {
+    /// Decides what an import does with a replaced secret of a stored key, if the request lacks the current secret.
+    package func outcome(ofAdding secret: StoredAPIKey.PreviousSecret, to record: NamedTokenRecord, at now: Int64)
+        -> ImportAPIKeys.Outcome
+    {
+        guard let key: StoredAPIKey = record.apiKey, !isRevoked(apiKey: record) else { return .revoked }
+        if key.hashes.contains(secret.hash) { return .alreadyStored }
+        if secret.expiresAt <= now { return .expired }
+        // An edit or a rotation in this cluster may have ended the secret without revoking it.
+        let isAsImported: Bool = !key.hasEndedOverlap && (key.prefix == nil || key.hash.tokenID == record.id)
+        let belongsToOtherKey: Bool = apiKey(withHash: secret.hash).map { $0.id != record.id } ?? false
+        return isAsImported && !belongsToOtherKey && !revokedTokens.contains(secret.hash.tokenID) ? .imported : .revoked
     }
 }

@@ -63,6 +63,7 @@ package struct RotateAPIKey: AppliedChange, ConditionalTokenChange {
         key.hash = hash
         key.prefix = prefix
         key.lastFour = lastFour
+        key.awaitsCurrentSecret = false
         record.token.apiKey = key
         step.put(record)
         return step.done(id)

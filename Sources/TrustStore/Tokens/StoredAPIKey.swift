@@ -36,6 +36,10 @@ package struct StoredAPIKey: Sendable, Equatable {
     package var isSHA512: Bool = false
     /// The hold of a disabled key. There is at most one element. An empty array is cheaper to copy than an optional.
     var holds: [Hold] = []
+    /// True while an import has delivered only replaced secrets. `hash` is then one of them, and the key expires with it.
+    package internal(set) var awaitsCurrentSecret: Bool = false
+    /// True once an edit has ended an overlap of an imported key. No import adds an overlap to such a key.
+    package internal(set) var hasEndedOverlap: Bool = false
 
     init() {}
 
@@ -81,6 +85,8 @@ extension StoredAPIKey: Record {
         visit("previous", &previousSecrets, absent: [], max: StateLimits.previousSecretsMax)
         visit("sha512", &isSHA512, absent: false, since: 5)
         visit("disabled", &holds, absent: [], max: 1, since: 5)
+        visit("awaits_current", &awaitsCurrentSecret, absent: false, since: Feature.importedRotations.level)
+        visit("ended_overlap", &hasEndedOverlap, absent: false, since: Feature.importedRotations.level)
     }
 
     /// The decoder enforces the same limit, but a record that a proposer builds does not pass through the decoder.

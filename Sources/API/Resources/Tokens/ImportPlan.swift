@@ -1,4 +1,5 @@
 import Bodies
+import HashTreeCollections
 import JOSE
 import Tokens
 import TrustStore
@@ -7,7 +8,6 @@ import TrustStore
 struct ImportPlan: Sendable {
     private typealias Entry = ImportedKeyEntries.Entry
 
-    private static let differencesMax: Int = 10
     /// The leader dates the keys, and its clock can be this far behind.
     private static let clockToleranceSeconds: Int64 = 5
 
@@ -15,6 +15,8 @@ struct ImportPlan: Sendable {
     let isDryRun: Bool
     /// Whether stored keys are corrected to match the request.
     let updates: Bool
+    /// Whether the caller has confirmed that no export is newer.
+    private let isLatest: Bool
     let wait: String
     private let state: TrustState
     private let now: Int64
@@ -22,8 +24,7 @@ struct ImportPlan: Sendable {
     private let secondsMax: Int64
     /// Whether a correction narrows a key in a way that the key's role can reverse.
     private(set) var isReversibleByRole: Bool = false
-    /// Whether a rotated key is stored as one key for each secret, because a member cannot store it otherwise, or
-    /// because the request has only some of its secrets.
+    /// Whether a rotated key is stored as one key for each secret.
     private(set) var splitsKeys: Bool = false
     /// The keys to store. It stays empty in a dry run.
     private(set) var new: [ImportAPIKeys.Key] = []
@@ -36,17 +37,18 @@ struct ImportPlan: Sendable {
     /// The stored keys that differ from their entries, and how many of them keep their secret.
     private var differingCount: Int64 = 0
     private var differingStoredCount: Int64 = 0
-    /// The descriptions of the first edits that give access, and of the first other ones.
-    private var gains: [String] = []
-    private var otherDifferences: [String] = []
-    private var gainsCount: Int64 = 0
+    private var differences: ImportDifferences
+    /// The IDs of the keys in the request, and those that their secrets would have as keys of their own.
+    private var requestedIDs: Set<String> = []
     /// The number of entries with each outcome, in the order of `ImportAPIKeys.Outcome`.
     private var counts = [Int](repeating: 0, count: ImportAPIKeys.Outcome.allCases.count)
 
     init(_ body: Body<APIKeyImportFields>, in state: TrustState, at now: Int64) throws(Problem) {
         role = try body.role.map { (name) throws(Problem) in try APIKeyEndpoints.role(named: name, in: state) }
         isDryRun = body.dryRun
-        updates = body.update
+        updates = body.update || body.latest
+        isLatest = body.latest
+        differences = ImportDifferences(in: state)
         wait = body.wait ?? "everywhere"
         self.state = state
         self.now = now
@@ -76,25 +78,25 @@ struct ImportPlan: Sendable {
         result.alreadyStored = count(.alreadyStored) - (updates ? differingStoredCount : 0)
         result.revoked = count(.revoked)
         result.expired = count(.expired)
-        if updates {
-            result.updated = differingCount
-        } else if differingCount > 0 {
-            result.different = differingCount
-        }
-        result.differences = Array((gains + otherDifferences).prefix(Self.differencesMax)).unlessEmpty
-        if gainsCount > 0 { result.gainingAccess = gainsCount }
+        if updates { result.updated = differingCount }
+        let unchangedCount: Int64 = differences.unappliedCount + (updates ? 0 : differingCount)
+        if unchangedCount > 0 { result.different = unchangedCount }
+        differences.add(to: &result, requestedIDs: requestedIDs)
         return result
     }
 
     // MARK: Deciding the outcomes
 
     private mutating func add(_ entries: ImportedKeyEntries) throws(Problem) {
-        guard let joined: Entry = entries.joined else {
-            for entry in entries.replaced { try addWithoutCurrent(entry, ofKey: entries.id) }
-            return
+        let all: [Entry] = [entries.current].compactMap(\.self) + entries.replaced
+        requestedIDs.insert(entries.id)
+        for entry in all { requestedIDs.insert(entry.key.id) }
+        guard let joined: Entry = entries.joined ?? entries.joinedWithoutCurrent else { return }
+        guard joined.key.isRotated, !canStoreAsOne(joined.key) else {
+            guard entries.current == nil, let record = state.namedTokens[entries.id] else { return try add(joined) }
+            return addReplaced(entries.replaced.map(\.key), to: record)
         }
-        guard joined.key.isRotated, !canStoreAsOne(joined.key) else { return try add(joined) }
-        for entry in [entries.current].compactMap(\.self) + entries.replaced {
+        for entry in all {
             if outcome(of: entry) == .imported { splitsKeys = true }
             try add(entry)
         }
@@ -106,20 +108,6 @@ struct ImportPlan: Sendable {
         return key.secret.hashes.compactMap(state.apiKey(withHash:)).allSatisfy { $0.id == key.id }
     }
 
-    /// Counts a replaced secret whose key has no current secret in the request.
-    private mutating func addWithoutCurrent(_ entry: Entry, ofKey id: String) throws(Problem) {
-        var outcome: ImportAPIKeys.Outcome = outcome(of: entry)
-        if outcome == .imported {
-            // A client before 0.7.0 can divide the entries of one key among several requests.
-            guard state.supports(.importedRotations), state.namedTokens[id] != nil else {
-                splitsKeys = true
-                return try add(entry)
-            }
-            outcome = .revoked
-        }
-        counts[outcome.rawValue] += 1
-    }
-
     private func outcome(of entry: Entry) -> ImportAPIKeys.Outcome {
         let outcome: ImportAPIKeys.Outcome = ImportAPIKeys.outcome(of: entry.key, in: state, at: now)
         return outcome == .imported && APIKeyEntry.isOutdated(entry.json, in: state) ? .revoked : outcome
@@ -128,11 +116,12 @@ struct ImportPlan: Sendable {
     private mutating func add(_ entry: Entry) throws(Problem) {
         let key: ImportAPIKeys.Key = entry.key
         let outcome: ImportAPIKeys.Outcome = outcome(of: entry)
-        if outcome == .imported { try checkLifetime(of: entry) }
+        if outcome == .imported || completesStoredKey(key) { try checkLifetime(of: entry) }
         do throws(CommandRefusal) {
             switch outcome {
             case .imported:
                 try key.check(against: role, at: now)
+                if key.isRotated { differences.noteNewSecret(of: key, at: now) }
                 // Unless this is a dry run, the key is counted when its part is committed.
                 if isDryRun { count(key, as: .imported) } else { new.append(key) }
             case .alreadyStored:
@@ -164,31 +153,68 @@ struct ImportPlan: Sendable {
 
     // MARK: Keys that are stored already
 
+    /// Adds replaced secrets whose key has no current secret in the request.
+    private mutating func addReplaced(_ replaced: [ImportAPIKeys.Key], to record: NamedTokenRecord) {
+        var changesKey: Bool = false
+        for key in replaced {
+            let outcome: ImportAPIKeys.Outcome = state.outcome(ofAdding: key.asPreviousSecret, to: record, at: now)
+            counts[outcome.rawValue] += 1
+            let isStoredAsCurrent: Bool = record.apiKey?.hash == key.hash && record.apiKey?.awaitsCurrentSecret == false
+            if outcome == .imported || (outcome == .alreadyStored && isStoredAsCurrent) { changesKey = true }
+        }
+        if changesKey { rotations.append(ImportKeyRotations.Rotation(of: record, adding: replaced)) }
+    }
+
+    /// Whether an earlier request has stored only replaced secrets of the key. The key then takes the entry's expiry.
+    private func completesStoredKey(_ key: ImportAPIKeys.Key) -> Bool {
+        guard let stored: StoredAPIKey = state.namedTokens[key.id]?.apiKey else { return false }
+        return stored.awaitsCurrentSecret && state.apiKey(withHash: key.hash) == nil
+    }
+
     private mutating func addStored(_ entry: Entry) throws(CommandRefusal) {
         let key: ImportAPIKeys.Key = entry.key
         let found: NamedTokenRecord? = state.apiKey(withHash: key.hash) ?? state.namedTokens[key.id]
         guard let record: NamedTokenRecord = found, record.apiKey != nil else { return count(key, as: .alreadyStored) }
-        let secret = ImportedSecret(of: key, comparedWith: record, in: state, at: now)
+        let secret = ImportedSecret(of: key, comparedWith: record, in: state)
         guard secret != .outdated else {
-            noteUnusedSecret(of: record)
+            differences.noteOutdatedSecret(of: record)
             return count(key, as: .revoked)
         }
 
-        let rotates: Bool = secret == .newer || (secret == .uncertain && updates)
-        if rotates { rotations.append(ImportKeyRotations.Rotation(of: record, to: key.secret)) }
+        var edit: APIKeyEdit = correction(of: record, to: entry)
+        if completesStoredKey(key) {
+            try key.check(against: record.roleID.flatMap { state.roles[$0] }, at: now)
+            edit.expiresAt = nil
+        }
+        if let reason: String = obstacle(to: secret, with: edit) {
+            differences.noteUnappliedSecret(of: record, because: reason)
+            return count(key, as: .alreadyStored)
+        }
+        let rotates: Bool = secret != .known
+        if rotates {
+            rotations.append(ImportKeyRotations.Rotation(of: record, to: key))
+            differences.noteNewSecret(of: key, at: now)
+        }
         count(key, as: rotates ? .imported : .alreadyStored)
 
-        let edit: APIKeyEdit = correction(of: record, to: entry)
-        let hasEdit: Bool = edit != APIKeyEdit(of: record)
-        guard hasEdit || secret == .uncertain else { return }
-        if updates, hasEdit {
+        guard edit != APIKeyEdit(of: record) else { return }
+        if updates {
             try edit.check(in: state)
             if edit.isReversibleByRole(in: state) { isReversibleByRole = true }
             edits.append(edit)
         }
         differingCount += 1
         if !rotates { differingStoredCount += 1 }
-        note(edit, hasOtherSecret: secret == .uncertain)
+        differences.note(edit)
+    }
+
+    /// Why the request cannot give a stored key a new secret. Nil if it can, or if the secret is not new.
+    private func obstacle(to secret: ImportedSecret, with edit: APIKeyEdit) -> String? {
+        if secret == .unordered, !isLatest { return "it may be older than the stored one (needs --latest)" }
+        guard secret == .newer, !updates else { return nil }
+        if edit.newSubject != nil { return "the key has another subject here (needs --update)" }
+        if edit.expiresAt != nil { return "the key has another expiry here (needs --update)" }
+        return nil
     }
 
     private func correction(of record: NamedTokenRecord, to entry: Entry) -> APIKeyEdit {
@@ -203,28 +229,5 @@ struct ImportPlan: Sendable {
         // A nil field keeps its value, so a request without a role leaves the key in its current role.
         if role?.id != record.roleID { edit.roleID = role?.id }
         return edit
-    }
-
-    /// The count of revoked keys would otherwise suggest that this key has stopped working.
-    private mutating func noteUnusedSecret(of record: NamedTokenRecord) {
-        guard otherDifferences.count < Self.differencesMax, !state.isRevoked(apiKey: record) else { return }
-        otherDifferences.append(
-            "\(record.id) of \(record.subject): the secret in the file was not applied, and the stored one keeps working; "
-                + "if the file is newer, rotate or delete the key here")
-    }
-
-    /// Describes a difference by the key and the fields that differ.
-    private mutating func note(_ edit: APIKeyEdit, hasOtherSecret: Bool) {
-        let givesAccess: Bool = hasOtherSecret || edit.givesAccess(in: state)
-        if givesAccess { gainsCount += 1 }
-        guard (givesAccess ? gains : otherDifferences).count < Self.differencesMax else { return }
-
-        var fields: [String] = EditAPIKeys([edit]).summary.names.filter { $0 != "token_id" && $0 != "subject" }
-        if hasOtherSecret { fields.append("secret, which ends the stored one permanently") }
-        let description: String = "\(edit.id) of \(edit.subject): \(fields.joined(separator: ", "))"
-        guard givesAccess else { return otherDifferences.append(description) }
-        let leavesSuspension: Bool =
-            state.suspension(of: edit.subject) != nil && state.suspension(of: edit.newSubject ?? edit.subject) == nil
-        gains.append(description + (leavesSuspension ? " (leaves a suspension)" : " (gains access)"))
     }
 }

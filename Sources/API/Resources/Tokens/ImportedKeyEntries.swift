@@ -46,6 +46,14 @@ struct ImportedKeyEntries: Sendable {
         return entry
     }
 
+    /// Without the current secret, the one with the longest overlap takes its place. Nil without replaced secrets.
+    var joinedWithoutCurrent: Entry? {
+        guard var entry: Entry = replaced.max(by: { $0.key.expiresAt < $1.key.expiresAt }) else { return nil }
+        let others: [ImportAPIKeys.Key] = replaced.map(\.key).filter { $0.hash != entry.key.hash }
+        entry.key = entry.key.rotated(id: id, replacing: others).awaitingCurrentSecret
+        return entry
+    }
+
     private func hasSecret(_ hash: APIKeyHash) -> Bool {
         current?.key.hash == hash || replaced.contains { $0.key.hash == hash }
     }
