@@ -387,11 +387,16 @@ struct RevocationReviewTests {
         client.group = RevocationGroup(id: "g")
         var other = Revoke(.subject("ci", before: nil), reason: nil)
         other.group = client.group
+        var named = Revoke(.subject("app 1", before: nil), reason: nil)
+        named.group = client.group
+        let batch = RevokeTokens((0..<RevokeTokens.countMax).map { .init(id: "t\($0)", expiresAt: nil) }, reason: nil)
         let commands: [(mistake: [any Change], later: [any Change])] = [
             ([revocations[0], descendants], []),
             ([revocations[0], descendants, byID, removal, descendants], [byID]),
             ([client, removal], [byID]),
+            ([named, removal], []),
             ([other], [removal]),
+            ([batch, batch, byID], [byID]),
             ([revocations[0]], [revocations[1], descendants]),
         ]
         for (mistake, later) in commands {

@@ -1,3 +1,4 @@
+import HashTreeCollections
 import Raft
 import TrustStore
 
@@ -6,13 +7,19 @@ import TrustStore
 /// The revocations of an owner and of its certificates share a group. The group of its descendants extends that ID.
 struct LoggedRequest {
     private let actor: String
+    /// The state before the request.
+    private let state: TrustState
+    /// True after a full batch of a list of tokens.
+    private var expectsBatch: Bool
     private var group: String?
     /// True after a revocation without a group, such as that of a token. That of its descendants has a group of its own.
     private var mayOpenGroup: Bool
-    /// The revoked subjects. One of them may be an OAuth client, which the request also removes.
+    /// The revoked subjects. One of them may be the ID or the name of an OAuth client, which the request also removes.
     private var subjects: Set<String> = []
 
-    static func lastEntry(beginningAt first: LogIndex, in entries: ArraySlice<Entry>) -> LogIndex {
+    static func lastEntry(beginningAt first: LogIndex, in entries: ArraySlice<Entry>, after state: TrustState)
+        -> LogIndex
+    {
         var last: LogIndex = first
         var request: LoggedRequest?
         for entry in entries where entry.index >= first && entry.kind == .command {
@@ -20,7 +27,7 @@ struct LoggedRequest {
                 EntrySignificance.of(command, at: entry.index.rawValue).isChange
             else { continue }
             guard request != nil else {
-                request = LoggedRequest(command)
+                request = LoggedRequest(command, after: state)
                 continue
             }
             switch request?.take(command) {
@@ -38,7 +45,9 @@ struct LoggedRequest {
         case possiblePart
     }
 
-    private init(_ first: Command) {
+    private init(_ first: Command, after state: TrustState) {
+        self.state = state
+        expectsBatch = Self.isFullBatch(first.change)
         actor = first.actor.id
         group = Self.group(of: first.change)
         mayOpenGroup = group == nil && (first.change is Revoke || first.change is RevokeToken)
@@ -48,9 +57,13 @@ struct LoggedRequest {
     private mutating func take(_ command: Command) -> Relation {
         let change: any Change = command.change
         guard command.actor.id == actor else { return .other }
+        if expectsBatch, change is RevokeTokens {
+            expectsBatch = Self.isFullBatch(change)
+            return .part
+        }
         if mayOpenGroup, change is RevokeDescendants { group = Self.group(of: change) }
         mayOpenGroup = false
-        if let removal = change as? RemoveOAuthClient, subjects.contains(removal.id) { return .part }
+        if let removal = change as? RemoveOAuthClient, isRevoked(client: removal.id) { return .part }
         guard let group else { return .other }
         guard let id: String = Self.group(of: change) else { return Self.endsItems(change) ? .possiblePart : .other }
         guard id.hasPrefix(group) else { return .other }
@@ -60,6 +73,14 @@ struct LoggedRequest {
 
     private mutating func noteSubject(of change: any Change) {
         if case .subject(let name, _)? = (change as? Revoke)?.target { subjects.insert(name) }
+    }
+
+    private func isRevoked(client id: String) -> Bool {
+        subjects.contains(id) || state.oauthClients[id].map { subjects.contains($0.name) } == true
+    }
+
+    private static func isFullBatch(_ change: any Change) -> Bool {
+        (change as? RevokeTokens)?.tokens.count == RevokeTokens.countMax
     }
 
     private static func group(of change: any Change) -> String? {

@@ -70,7 +70,8 @@ package struct RevocationReview: Sendable {
             return LogIndex(min(given, SettlePreviousMembers.allEntries.rawValue))
         }
         if let first: LoggedChange = history.firstLaterChange {
-            return LoggedRequest.lastEntry(beginningAt: LogIndex(first.index), in: history.laterEntries)
+            return LoggedRequest.lastEntry(
+                beginningAt: LogIndex(first.index), in: history.laterEntries, after: history.kept.state)
         }
         // The mistake is then among the entries that only a later backup has.
         let rebuilds = RebuildHistory(of: history.latest)
