@@ -1543,7 +1543,7 @@ paths:
                   type:
                     - boolean
                     - "null"
-                  description: "Like update, and confirms that the entries come from the latest export. Their secrets then permanently replace the stored ones, even if nothing shows that they are newer."
+                  description: "Like update, and confirms that the entries come from the latest export. Their secrets then permanently replace the imported ones, even if nothing shows that they are newer."
                 role:
                   type:
                     - string
@@ -15490,12 +15490,12 @@ components:
         unapplied_secrets:
           type: integer
           format: int64
-          description: "How many of the different keys have a secret in the request that does not work. Their stored secrets keep working."
+          description: "In a dry run, how many of the different keys have a new secret that needs update or latest. Without dry_run, such a request fails with 409."
         possibly_replaced:
           type: array
           items:
             type: string
-          description: "The IDs of imported keys that have the subject and the name of a key with a new secret. Version 0.6.0 stored each secret of a rotated key as a key of its own. Delete those that the export no longer has."
+          description: "The IDs of imported keys that have the subject of a rotated key in the request. Version 0.6.0 stored each secret of a rotated key as a key of its own. Revoke those whose secrets were replaced."
         effective_everywhere:
           type: boolean
           description: "In the response to a change, whether it is certain that every member enforces it."

@@ -65,10 +65,12 @@ struct KeyMovePropertyTests {
                 try await target.importLines(lines, latest: true)
                 expectAgreement(on: keys, source, target, "update \(round)")
 
-                for older in olderExports.shuffled(using: &random) { try await target.importLines(older) }
+                for older in olderExports.shuffled(using: &random) {
+                    try await attempt(older, update: false, in: target)
+                }
                 expectAgreement(on: keys, source, target, "older exports in round \(round)")
                 // An update from an older export reverts edits, but does nothing that the latest one cannot correct.
-                try await target.importLines(olderExports[olderExports.count - 1], update: true)
+                try await attempt(olderExports[olderExports.count - 1], update: true, in: target)
                 try await target.importLines(lines, update: true)
                 expectAgreement(on: keys, source, target, "older update in round \(round)")
             }
@@ -83,6 +85,18 @@ struct KeyMovePropertyTests {
             }
             try await target.importLines(lines)
             expectAgreement(on: keys, source, target, "endings")
+        }
+    }
+
+    /// Imports each key separately, so that the refusal of one does not protect the others.
+    private func attempt(_ lines: [String], update: Bool, in kit: KeyKit) async throws {
+        let entries = try lines.map { try JSON(parsing: Array($0.utf8)) }
+        for key in Dictionary(grouping: entries, by: { $0["subject"]?.stringValue ?? "" }).sorted(by: {
+            $0.key < $1.key
+        }) {
+            let response = try await kit.send(
+                "POST", "/1.0/tokens/import", ["keys": .array(key.value), "update": .bool(update)])
+            #expect(response.status == 200 || response.error.contains("pass --latest"), "\(response)")
         }
     }
 

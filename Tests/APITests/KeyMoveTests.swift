@@ -36,8 +36,13 @@ struct KeyMoveTests {
                 exports.append(try await source.export())
             }
             try await target.importLines(exports[1])
-            #expect(try await target.importLines(exports[3]) == Self.unapplied)
-            #expect(try await target.importLines(exports[3], update: true) == Self.unapplied)
+            #expect(try await target.importLines(exports[3], dryRun: true) == Self.unapplied)
+            let entry = try JSON(parsing: Array(exports[3][0].utf8))
+            let other = KeyKit.entry("another secret", subject: "a")
+            let refusal = try await target.send(
+                "POST", "/1.0/tokens/import", ["keys": [other, entry], "update": true])
+            #expect(refusal.status == 409 && refusal.error.contains("--latest"), "\(refusal)")
+            #expect(try await !target.works("another secret"))
             #expect(try await target.working(keys) == [false, true, false, false])
             #expect(try await target.importLines(exports[3], latest: true) == ["imported": 1])
 
@@ -46,27 +51,37 @@ struct KeyMoveTests {
             let unused = try await target.served.operate(
                 "POST", "/1.0/tokens/import", ["keys": [try JSON(parsing: Array(exports[1][0].utf8))]])
             #expect(unused["differences"]?.encodedString.contains("the stored one keeps working") == true)
-            #expect(try await target.importLines(exports[2], update: true) == Self.unapplied)
+            #expect(try await target.importLines(exports[2], update: true, dryRun: true) == Self.unapplied)
             for lines in exports { try await source.importLines(lines, latest: true) }
             for kit in [source, target] { #expect(try await kit.working(keys) == [false, false, false, true]) }
         }
     }
 
-    @Test("a later rotation keeps its overlap if its lines arrive in two requests", arguments: [false, true])
-    func dividedRotation(isReplacedFirst: Bool) async throws {
+    @Test("an overlap survives lines in separate requests, and none of them restores it", arguments: [false, true])
+    func dividedLines(isEndedByRotation: Bool) async throws {
         try await KeyKit.withTwo { source, target in
             let first = try await source.create()
-            try await target.importLines(source.export())
-            let second = try await source.rotate(first, overlap: Self.hour)
+            if isEndedByRotation { try await target.importLines(source.export()) }
+            _ = try await source.rotate(first, overlap: Self.hour)
             let lines = try await source.export()
-            for line in isReplacedFirst ? lines.reversed() : lines { try await target.importLines([line]) }
+            // The second round is an update with the same file.
+            for line in (isEndedByRotation ? lines.reversed() : lines) + lines {
+                let body: JSON = ["keys": [try JSON(parsing: Array(line.utf8))], "update": true]
+                let response = try await target.send(
+                    "POST", "/1.0/tokens/import", body, fields: ["User-Agent: credence"])
+                #expect(response.status == 200, "\(response)")
+            }
             #expect(try await target.export() == lines)
 
-            _ = try await target.served.operate("PATCH", first.path, ["end_overlap": true])
+            if isEndedByRotation {
+                _ = try await source.rotate(first, overlap: 0)
+                try await target.importLines(source.export(), latest: true)
+                #expect(try await source.importLines([lines[1]]) == ["revoked": 1])
+            } else {
+                _ = try await target.served.operate("PATCH", first.path, ["end_overlap": true])
+            }
             #expect(try await target.importLines([lines[1]]) == ["revoked": 1])
-            _ = try await source.rotate(first, overlap: 0)
-            #expect(try await source.importLines([lines[1]]) == ["revoked": 1])
-            #expect(try await target.working([first, second]) == [false, true])
+            #expect(try await target.working([first]) == [false])
         }
     }
 
@@ -79,9 +94,10 @@ struct KeyMoveTests {
             let separateID = try #require(target.served.member.view.tokens.apiKey(withSecret: second.secret)?.id)
             try #require(separateID != first.id)
 
-            // The first import creates the key, and the second one rotates it.
-            for _ in 0..<2 {
-                _ = try await source.rotate(first, overlap: 0)
+            _ = try await source.served.operate("PATCH", first.path, ["name": "renamed"])
+            // The first import creates the key, the second one rotates it, and the third one changes nothing.
+            for rotates in [true, true, false] {
+                if rotates { _ = try await source.rotate(first, overlap: 0) }
                 let keys = try await source.served.operate("POST", "/1.0/tokens/export")["keys"] ?? .null
                 let result = try await target.served.operate(
                     "POST", "/1.0/tokens/import", ["keys": keys, "latest": true])
@@ -150,7 +166,7 @@ struct KeyMoveTests {
             try await target.importLines(source.export())
             _ = try await source.served.operate("PATCH", key.path, ["expires_at": .null])
             _ = try await source.rotate(key, overlap: 0)
-            #expect(try await target.importLines(source.export()) == Self.unapplied)
+            #expect(try await target.importLines(source.export(), dryRun: true) == Self.unapplied)
             try await target.importLines(source.export(), update: true)
             #expect(try await target.export() == source.export())
         }

@@ -81,7 +81,7 @@ extension ClusterTests {
 
                     line four "$rotated" > keys
                     import --update && exit 1
-                    grep 'run the command again with --latest' said
+                    grep 'nothing was imported' said; grep 'pass --latest' said
                     import --latest; jq -e '.imported == 1' counts
                     """)
             }

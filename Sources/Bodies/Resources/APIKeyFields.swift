@@ -87,7 +87,7 @@ package struct APIKeyImportFields: Fields {
         absent: false)
     package let latest = Field(
         "latest", .boolean,
-        "Like update, and confirms that the entries come from the latest export. Their secrets then permanently replace the stored ones, even if nothing shows that they are newer.",
+        "Like update, and confirms that the entries come from the latest export. Their secrets then permanently replace the imported ones, even if nothing shows that they are newer.",
         absent: false)
     package let role = OptionalField("role", .text, "The role that gets the keys. They must be within its limits.")
     package let dryRun = Field("dry_run", .boolean, "Count the outcomes and change nothing.", absent: false)
@@ -140,11 +140,11 @@ package struct APIKeyImportResultFields: Fields {
         "differences", .strings, "The first of those keys, each with the fields that differ.")
     package let unappliedSecrets = OptionalField(
         "unapplied_secrets", .integer,
-        "How many of the different keys have a secret in the request that does not work. Their stored secrets keep working."
+        "In a dry run, how many of the different keys have a new secret that needs update or latest. Without dry_run, such a request fails with 409."
     )
     package let possiblyReplaced = OptionalField(
         "possibly_replaced", .strings,
-        "The IDs of imported keys that have the subject and the name of a key with a new secret. Version 0.6.0 stored each secret of a rotated key as a key of its own. Delete those that the export no longer has."
+        "The IDs of imported keys that have the subject of a rotated key in the request. Version 0.6.0 stored each secret of a rotated key as a key of its own. Revoke those whose secrets were replaced."
     )
     package let effect = Included<ChangeEffectFields>()
     package let gainingAccess = OptionalField(

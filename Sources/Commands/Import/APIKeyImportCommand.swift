@@ -30,7 +30,7 @@ struct APIKeyImportCommand: Verb {
     var update: Bool = false
     @Flag(
         help:
-            "Like --update, and confirm that the file is the latest export. Its secrets then permanently replace the stored ones, even if nothing shows that they are newer."
+            "Like --update, and confirm that the file is the latest export. Its secrets then permanently replace the imported ones, even if nothing shows that they are newer."
     )
     var latest: Bool = false
     @Flag(help: "Show how the first rows were read and what would happen, and change nothing.") var dryRun: Bool = false
@@ -72,8 +72,18 @@ struct APIKeyImportCommand: Verb {
         // The member may reject a later batch because of what it stores, so all batches are rehearsed first.
         var needsRehearsal: Bool = dependsOnState
         if keys.hasRotatedKeys, try await remote.olderVersion(than: 7) == nil { needsRehearsal = true }
-        if needsRehearsal, !dryRun { _ = try await send(keys, isDryRun: true, to: remote) }
-        try report(try await send(keys, isDryRun: dryRun, to: remote), of: keys)
+        if needsRehearsal, !dryRun { try requireAllSecrets(in: try await send(keys, isDryRun: true, to: remote).total) }
+        let result: ImportResult = try await send(keys, isDryRun: dryRun, to: remote)
+        try requireAllSecrets(in: result.total)
+        try report(result, of: keys)
+    }
+
+    private func requireAllSecrets(in counts: Counts) throws(CommandFailure) {
+        guard let count: Int64 = counts.unappliedSecrets else { return }
+        let lines: [String] = (counts.differences ?? []).prefix(Int(count)).map { "\n  " + Table.printable($0) }
+        throw .refused(
+            "nothing was imported, because the new secrets of \(PlanText.counted(count, "key")) cannot be applied:"
+                + lines.joined())
     }
 
     private func keyLifetimeSecondsMax(at remote: Remote) async throws(CommandFailure) -> Int64 {
@@ -136,7 +146,7 @@ struct APIKeyImportCommand: Verb {
         shown.possiblyReplaced = possiblyReplaced.isEmpty ? nil : possiblyReplaced
         connection.format.show(shown.json)
         for line in counts.differences ?? [] { Terminal.error("  " + Table.printable(line)) }
-        if let count = counts.different, counts.unappliedSecrets == nil {
+        if let count = counts.different {
             Terminal.error(
                 "WARNING: \(count) of the stored keys differ from the file, and were left unchanged. Pass --update to correct them."
             )
@@ -149,7 +159,7 @@ struct APIKeyImportCommand: Verb {
         }
         if !possiblyReplaced.isEmpty {
             Terminal.error(
-                "WARNING: the keys in possibly_replaced keep working. The file lacks them, but has a rotated key with the same subject and name. If the rotation replaced them, revoke them with `credence revoke ID`."
+                "WARNING: the keys in possibly_replaced keep working. The file lacks them, but has a rotated key with the same subject. If a rotation replaced them, revoke them with `credence revoke ID`."
             )
         }
         try result.lastResponse.effect.requireEverywhere("correction")
@@ -158,10 +168,6 @@ struct APIKeyImportCommand: Verb {
                 "This was a dry run, so nothing was imported."
                     + (sample ? "" : " Add --sample to check the hashes with a real key."))
         }
-        guard let count: Int64 = counts.unappliedSecrets else { return }
-        throw .refused(
-            "the file has new secrets that were not applied for \(PlanText.counted(count, "key")), so the stored ones keep working; "
-                + "if no export is newer than this file, run the command again with --latest")
     }
 
     private func read(secondsMax: Int64, now: Int64) throws(CommandFailure) -> APIKeyBatches {

@@ -98,7 +98,8 @@ package struct Remote {
         _ method: HTTPRequest.Method, _ target: String, body: JSONObject?, timeout: Duration = Self.timeout
     ) async throws(CommandFailure) -> JSON {
         var fields = HTTPFields()
-        fields[.userAgent] = "credence"
+        // `APIKeyImportEndpoint` recognizes the versions before 0.7.0 by their value, which is "credence".
+        fields[.userAgent] = "credence-cli"
         var content = ClientRequest.Body.none
         if let body {
             fields[.contentType] = "application/json"

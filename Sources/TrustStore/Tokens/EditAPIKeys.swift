@@ -67,8 +67,7 @@ package struct EditAPIKeys: AppliedChange, ConditionalTokenChange {
             let endsImportedOverlap: Bool =
                 edit.endsOverlap == true && record.apiKey?.prefix == nil && step.state.supports(.importedRotations)
             if endsImportedOverlap, let old: NamedTokenRecord = step.state.namedTokens[edit.id] {
-                step.revokeSecrets(droppedFrom: old, in: record)
-                record.token.apiKey?.hasEndedOverlap = true
+                step.revokeSecrets(droppedFrom: old, in: &record)
             }
             step.put(record)
         }

@@ -79,7 +79,7 @@ package struct ImportKeyRotations: AppliedChange {
             guard overlapCount <= StateLimits.previousSecretsMax else { throw CommandRefusal(.overlapsFull) }
             // The caller may know the new secret, so the key also descends from the caller.
             try new.descend(from: step.trace)
-            step.revokeSecrets(droppedFrom: old, in: new)
+            step.revokeSecrets(droppedFrom: old, in: &new)
             step.put(new)
         }
 
@@ -176,9 +176,11 @@ extension TrustState {
         guard let key: StoredAPIKey = record.apiKey, !isRevoked(apiKey: record) else { return .revoked }
         if key.hashes.contains(secret.hash) { return .alreadyStored }
         if secret.expiresAt <= now { return .expired }
-        // An edit or a rotation in this cluster may have ended the secret without revoking it.
-        let isAsImported: Bool = !key.hasEndedOverlap && (key.prefix == nil || key.hash.tokenID == record.id)
+        let hasEnded: Bool =
+            secret.hash.tokenID == record.id ? key.hasLostFirstSecret : revokedTokens.contains(secret.hash.tokenID)
+        // A rotation in this cluster forgets a secret without revoking it.
+        let wasRotatedHere: Bool = key.prefix != nil && key.hash.tokenID != record.id
         let belongsToOtherKey: Bool = apiKey(withHash: secret.hash).map { $0.id != record.id } ?? false
-        return isAsImported && !belongsToOtherKey && !revokedTokens.contains(secret.hash.tokenID) ? .imported : .revoked
+        return hasEnded || wasRotatedHere || belongsToOtherKey ? .revoked : .imported
     }
 }

@@ -38,8 +38,8 @@ package struct StoredAPIKey: Sendable, Equatable {
     var holds: [Hold] = []
     /// True while an import has delivered only replaced secrets. `hash` is then one of them, and the key expires with it.
     package internal(set) var awaitsCurrentSecret: Bool = false
-    /// True once an edit has ended an overlap of an imported key. No import adds an overlap to such a key.
-    package internal(set) var hasEndedOverlap: Bool = false
+    /// True once the first secret of an imported key has ended. No import brings it back.
+    package internal(set) var hasLostFirstSecret: Bool = false
 
     init() {}
 
@@ -86,7 +86,7 @@ extension StoredAPIKey: Record {
         visit("sha512", &isSHA512, absent: false, since: 5)
         visit("disabled", &holds, absent: [], max: 1, since: 5)
         visit("awaits_current", &awaitsCurrentSecret, absent: false, since: Feature.importedRotations.level)
-        visit("ended_overlap", &hasEndedOverlap, absent: false, since: Feature.importedRotations.level)
+        visit("lost_first", &hasLostFirstSecret, absent: false, since: Feature.importedRotations.level)
     }
 
     /// The decoder enforces the same limit, but a record that a proposer builds does not pass through the decoder.

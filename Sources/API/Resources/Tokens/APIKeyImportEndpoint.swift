@@ -1,5 +1,6 @@
 import Bodies
 import Cluster
+import HTTP
 import HTTPTypes
 import Tokens
 import TrustStore
@@ -22,11 +23,19 @@ enum APIKeyImportEndpoint {
             return try await respondToRetry(counts: earlier.compactMap { Int64($0) }, exchange)
         }
         let view: TokenView = try await exchange.latestView()
+        // The CLI before 0.7.0 sorts a file by hash, so the lines of one key can be in different requests.
+        let mayBeDivided: Bool = exchange.request.head.value(of: .userAgent) == "credence"
         var plan: ImportPlan = try await exchange.offLoop {
             try ImportPlan(
-                exchange.body(APIKeyImportFields.self), in: view.state, at: exchange.member.time.roughSeconds)
+                exchange.body(APIKeyImportFields.self), mayBeDivided: mayBeDivided, in: view.state,
+                at: exchange.member.time.roughSeconds)
         }
         guard !plan.isDryRun else { return .sync(plan.result.json) }
+        if plan.result.unappliedSecrets != nil {
+            throw .conflict(
+                "nothing of this request was imported, because a secret cannot be applied (the options need the CLI of 0.7.0 or "
+                    + "later; in the API, they are fields): \(plan.result.differences?.first ?? "")")
+        }
         do throws(Problem) {
             for part in ImportAPIKeys.parts(of: plan.new, roleID: plan.role?.id) {
                 let committed: Committed = try await exchange.propose(part: part)
@@ -44,7 +53,7 @@ enum APIKeyImportEndpoint {
         var result: Body<APIKeyImportResultFields> = plan.result
         let counts: [Int64?] = [result.imported, result.alreadyStored, result.revoked, result.expired, result.updated]
         // A note has only these counts, so a retry must not answer from it if there is more to report.
-        let isComplete: Bool = result.unappliedSecrets == nil
+        let isComplete: Bool = result.possiblyReplaced == nil
         if isComplete { await exchange.noteCompletion(counts.compactMap(\.self).map(String.init)) }
         // Every import waits as `plan.wait` requests, but only one that can take access away reports the result
         // unless the query asks for it. Released clients fail on a report that is false.

@@ -45,7 +45,7 @@ struct ImportDifferences: Sendable {
     mutating func noteUnappliedSecret(of record: NamedTokenRecord, because reason: String) {
         unappliedCount += 1
         guard unapplied.count < Self.descriptionsMax else { return }
-        unapplied.append("\(record.id) of \(record.subject): the secret in the file was not applied, because \(reason)")
+        unapplied.append("\(record.id) of \(record.subject): \(reason)")
     }
 
     /// The count of revoked keys would otherwise suggest that this key has stopped working.
@@ -57,10 +57,10 @@ struct ImportDifferences: Sendable {
     }
 
     /// Looks for earlier secrets of a rotated key that version 0.6.0 stored as keys of their own. Only their subject
-    /// and their name connect them with the key.
-    mutating func noteNewSecret(of key: ImportAPIKeys.Key, at now: Int64) {
-        for record in state.tokens(ofSubject: key.subject).prefix(Self.comparedTokensMax) {
-            guard let stored: StoredAPIKey = record.apiKey, record.name == key.name else { continue }
+    /// connects them with the key.
+    mutating func noteRotatedKey(of subject: String, at now: Int64) {
+        for record in state.tokens(ofSubject: subject).prefix(Self.comparedTokensMax) {
+            guard let stored: StoredAPIKey = record.apiKey, stored.disabled == nil else { continue }
             let isAsImported: Bool = stored.prefix == nil && stored.hash.tokenID == record.id
             let works: Bool = now < record.expiresAt && !state.isRevoked(apiKey: record)
             guard isAsImported, works, possiblyReplacedIDs.count < Self.possiblyReplacedMax else { continue }

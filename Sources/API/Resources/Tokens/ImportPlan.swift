@@ -17,6 +17,8 @@ struct ImportPlan: Sendable {
     let updates: Bool
     /// Whether the caller has confirmed that no export is newer.
     private let isLatest: Bool
+    /// Whether other requests may have further secrets of the same keys.
+    private let mayBeDivided: Bool
     let wait: String
     private let state: TrustState
     private let now: Int64
@@ -43,11 +45,12 @@ struct ImportPlan: Sendable {
     /// The number of entries with each outcome, in the order of `ImportAPIKeys.Outcome`.
     private var counts = [Int](repeating: 0, count: ImportAPIKeys.Outcome.allCases.count)
 
-    init(_ body: Body<APIKeyImportFields>, in state: TrustState, at now: Int64) throws(Problem) {
+    init(_ body: Body<APIKeyImportFields>, mayBeDivided: Bool, in state: TrustState, at now: Int64) throws(Problem) {
         role = try body.role.map { (name) throws(Problem) in try APIKeyEndpoints.role(named: name, in: state) }
         isDryRun = body.dryRun
         updates = body.update || body.latest
         isLatest = body.latest
+        self.mayBeDivided = mayBeDivided
         differences = ImportDifferences(in: state)
         wait = body.wait ?? "everywhere"
         self.state = state
@@ -92,6 +95,7 @@ struct ImportPlan: Sendable {
         requestedIDs.insert(entries.id)
         for entry in all { requestedIDs.insert(entry.key.id) }
         guard let joined: Entry = entries.joined ?? entries.joinedWithoutCurrent else { return }
+        if joined.key.isRotated { differences.noteRotatedKey(of: joined.key.subject, at: now) }
         guard joined.key.isRotated, !canStoreAsOne(joined.key) else {
             guard entries.current == nil, let record = state.namedTokens[entries.id] else { return try add(joined) }
             return addReplaced(entries.replaced.map(\.key), to: record)
@@ -121,7 +125,6 @@ struct ImportPlan: Sendable {
             switch outcome {
             case .imported:
                 try key.check(against: role, at: now)
-                if key.isRotated { differences.noteNewSecret(of: key, at: now) }
                 // Unless this is a dry run, the key is counted when its part is committed.
                 if isDryRun { count(key, as: .imported) } else { new.append(key) }
             case .alreadyStored:
@@ -191,10 +194,7 @@ struct ImportPlan: Sendable {
             return count(key, as: .alreadyStored)
         }
         let rotates: Bool = secret != .known
-        if rotates {
-            rotations.append(ImportKeyRotations.Rotation(of: record, to: key))
-            differences.noteNewSecret(of: key, at: now)
-        }
+        if rotates { rotations.append(ImportKeyRotations.Rotation(of: record, to: key)) }
         count(key, as: rotates ? .imported : .alreadyStored)
 
         guard edit != APIKeyEdit(of: record) else { return }
@@ -210,10 +210,12 @@ struct ImportPlan: Sendable {
 
     /// Why the request cannot give a stored key a new secret. Nil if it can, or if the secret is not new.
     private func obstacle(to secret: ImportedSecret, with edit: APIKeyEdit) -> String? {
-        if secret == .unordered, !isLatest { return "it may be older than the stored one (needs --latest)" }
+        if secret == .unordered, !isLatest {
+            return "the secret may be older than the stored one (if no export is newer, pass --latest)"
+        }
         guard secret == .newer, !updates else { return nil }
-        if edit.newSubject != nil { return "the key has another subject here (needs --update)" }
-        if edit.expiresAt != nil { return "the key has another expiry here (needs --update)" }
+        if edit.newSubject != nil { return "the key has another subject here (pass --update)" }
+        if edit.expiresAt != nil { return "the key has another expiry here (pass --update)" }
         return nil
     }
 
@@ -225,6 +227,7 @@ struct ImportPlan: Sendable {
             if outlastsOverlap { edit.expiresAt = entry.key.expiresAt }
         } else {
             edit = APIKeyEntry.correction(of: record, to: entry.key, from: entry.json, at: now)
+            if mayBeDivided { edit.endsOverlap = nil }
         }
         // A nil field keeps its value, so a request without a role leaves the key in its current role.
         if role?.id != record.roleID { edit.roleID = role?.id }
