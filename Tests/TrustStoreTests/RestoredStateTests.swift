@@ -27,7 +27,12 @@ struct RestoredStateTests {
         var entries: [Entry] = []
         var accepted: [ChangeKind?] = []
 
-        init(_ changes: [any Change]) { for change in changes { append(change) } }
+        private var gapMilliseconds: Int64 = 20_000
+
+        init(_ changes: [any Change], gapMilliseconds: Int64 = 20_000) {
+            self.gapMilliseconds = gapMilliseconds
+            for change in changes { append(change) }
+        }
 
         /// Random commands rarely reach a renewal, an API key or a new encryption key, so every fourth history starts with those.
         init(seed: UInt64) {
@@ -51,7 +56,7 @@ struct RestoredStateTests {
             let proposal = Proposal(
                 requestID: log.nextRequest(), proposedAfter: LogIndex(log.index), actor: Fixtures.actor, change: change)
             let command = Command(
-                proposal, stampedAtMilliseconds: Fixtures.start + 20_000 * max(0, Int64(log.index) - 1))
+                proposal, stampedAtMilliseconds: Fixtures.start + gapMilliseconds * max(0, Int64(log.index) - 1))
             accepted.append(log.apply(command).refusal == nil ? change.kind : nil)
             let entry = Entry(index: LogIndex(log.index), term: Term(1), kind: .command, payload: command.encode())
             chains.append(LogChain.link(entry, after: chains[entries.count]))

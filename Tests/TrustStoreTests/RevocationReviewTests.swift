@@ -280,10 +280,12 @@ struct RevocationReviewTests {
 
     /// Restores up to an entry, and returns the revoked token IDs among `a` to `d`.
     private func review(
-        _ changes: [any Change], until: UInt64, dropThrough: UInt64? = nil, keeps: Bool = true
+        _ changes: [any Change], until: UInt64, dropThrough: UInt64? = nil, keeps: Bool = true,
+        gapMilliseconds: Int64 = 20_000
     ) throws -> (revoked: [String], review: RevocationReview, state: TrustState) {
         let start: [any Change] = [Fixtures.founding(), RaiseFeatureLevel(TrustState.featureLevel)]
-        let history = try RestoredStateTests.History(start + changes).replayed(after: 2, until: .index(until))
+        let history = try RestoredStateTests.History(start + changes, gapMilliseconds: gapMilliseconds).replayed(
+            after: 2, until: .index(until))
         var request = RevocationReview.Request()
         request.keepsRevocations = keeps
         request.mistakeEnd = dropThrough
@@ -397,12 +399,14 @@ struct RevocationReviewTests {
             ([named, removal], []),
             ([other], [removal]),
             ([batch, batch, byID], [byID]),
+            ([batch], [RevokeTokens([.init(id: "x", expiresAt: nil)], reason: "leak")]),
             ([revocations[0]], [revocations[1], descendants]),
         ]
         for (mistake, later) in commands {
-            let kept = try review([Fixtures.client(1)] + mistake + later, until: 3)
+            let kept = try review([Fixtures.client(1)] + mistake + later, until: 3, gapMilliseconds: 100)
             #expect(kept.review.mistakeEnd == 3 + UInt64(mistake.count), "\(mistake.map(\.kind.name))")
         }
+        #expect(try review([batch, byID], until: 2, gapMilliseconds: 4_000).review.mistakeEnd == 3)
     }
 
     @Test("the review of one history says nothing about the entries after a rebuild in another")

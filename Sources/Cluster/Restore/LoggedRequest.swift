@@ -6,11 +6,14 @@ import TrustStore
 ///
 /// The revocations of an owner and of its certificates share a group. The group of its descendants extends that ID.
 struct LoggedRequest {
+    /// A longer pause between two batches means that they belong to different lists.
+    private static let batchGapMillisecondsMax: Int64 = 2_000
+
     private let actor: String
     /// The state before the request.
     private let state: TrustState
-    /// True after a full batch of a list of tokens.
-    private var expectsBatch: Bool
+    /// The latest entry, if it is a full batch of a list of tokens.
+    private var fullBatch: Command?
     private var group: String?
     /// True after a revocation without a group, such as that of a token. That of its descendants has a group of its own.
     private var mayOpenGroup: Bool
@@ -47,7 +50,7 @@ struct LoggedRequest {
 
     private init(_ first: Command, after state: TrustState) {
         self.state = state
-        expectsBatch = Self.isFullBatch(first.change)
+        fullBatch = Self.isFullBatch(first.change) ? first : nil
         actor = first.actor.id
         group = Self.group(of: first.change)
         mayOpenGroup = group == nil && (first.change is Revoke || first.change is RevokeToken)
@@ -57,8 +60,8 @@ struct LoggedRequest {
     private mutating func take(_ command: Command) -> Relation {
         let change: any Change = command.change
         guard command.actor.id == actor else { return .other }
-        if expectsBatch, change is RevokeTokens {
-            expectsBatch = Self.isFullBatch(change)
+        if continuesList(command) {
+            fullBatch = Self.isFullBatch(change) ? command : nil
             return .part
         }
         if mayOpenGroup, change is RevokeDescendants { group = Self.group(of: change) }
@@ -73,6 +76,12 @@ struct LoggedRequest {
 
     private mutating func noteSubject(of change: any Change) {
         if case .subject(let name, _)? = (change as? Revoke)?.target { subjects.insert(name) }
+    }
+
+    private func continuesList(_ command: Command) -> Bool {
+        guard let fullBatch, let next = command.change as? RevokeTokens else { return false }
+        let gap: Int64 = command.stampedAtMilliseconds - fullBatch.stampedAtMilliseconds
+        return gap <= Self.batchGapMillisecondsMax && next.reason == (fullBatch.change as? RevokeTokens)?.reason
     }
 
     private func isRevoked(client id: String) -> Bool {
