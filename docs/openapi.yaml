@@ -17831,7 +17831,7 @@ components:
           additionalProperties: true
         replaced:
           type: boolean
-          description: "True for a secret in the overlap of a rotation. Send it together with the entry of the key's current secret."
+          description: "True for a secret in the overlap of a rotation. Send it in the same request as the key's current secret. Only the CLI before 0.7.0, whose User-Agent is credence, may divide them."
         rotated_from:
           type: string
           description: "In an export, the ID of the key whose rotation created this secret. The imported key keeps that ID. An import skips the secret if this cluster has revoked the key or rotated it again."

@@ -46,9 +46,10 @@ struct KeyMovePropertyTests {
             }
             var lines = try await source.export().shuffled(using: &random)
             #expect(try await target.importLines(lines, dryRun: true) == ["imported": Int64(lines.count)])
-            // A client before 0.7.0 can send the lines of a key in several requests.
-            for batch in seed.isMultiple(of: 2) ? [lines] : lines.map({ [$0] }) {
-                #expect(try await target.importLines(batch) == ["imported": Int64(batch.count)])
+            if seed.isMultiple(of: 2) {
+                #expect(try await target.importLines(lines) == ["imported": Int64(lines.count)])
+            } else {
+                try await target.importDivided(lines)
             }
             expectAgreement(on: keys, source, target, "first import")
 

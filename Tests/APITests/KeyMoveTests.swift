@@ -57,20 +57,17 @@ struct KeyMoveTests {
         }
     }
 
-    @Test("an overlap survives lines in separate requests, and none of them restores it", arguments: [false, true])
-    func dividedLines(isEndedByRotation: Bool) async throws {
+    @Test(
+        "an overlap survives lines in separate requests, and none of them restores it", arguments: [false, true],
+        [false, true])
+    func dividedLines(isReplacedFirst: Bool, isEndedByRotation: Bool) async throws {
         try await KeyKit.withTwo { source, target in
             let first = try await source.create()
-            if isEndedByRotation { try await target.importLines(source.export()) }
+            try await target.importLines(source.export())
             _ = try await source.rotate(first, overlap: Self.hour)
             let lines = try await source.export()
-            // The second round is an update with the same file.
-            for line in (isEndedByRotation ? lines.reversed() : lines) + lines {
-                let body: JSON = ["keys": [try JSON(parsing: Array(line.utf8))], "update": true]
-                let response = try await target.send(
-                    "POST", "/1.0/tokens/import", body, fields: ["User-Agent: credence"])
-                #expect(response.status == 200, "\(response)")
-            }
+            try await target.importDivided(isReplacedFirst ? lines.reversed() : lines)
+            try await target.importDivided(lines, update: true)
             #expect(try await target.export() == lines)
 
             if isEndedByRotation {
@@ -81,6 +78,19 @@ struct KeyMoveTests {
                 _ = try await target.served.operate("PATCH", first.path, ["end_overlap": true])
             }
             #expect(try await target.importLines([lines[1]]) == ["revoked": 1])
+            #expect(try await target.working([first]) == [false])
+        }
+    }
+
+    @Test("an older line brings back no secret that ended before the key's first import")
+    func olderLine() async throws {
+        try await KeyKit.withTwo { source, target in
+            let first = try await source.create()
+            _ = try await source.rotate(first, overlap: Self.hour)
+            let older = try await source.export()
+            _ = try await source.rotate(first, overlap: 0)
+            try await target.importLines(source.export())
+            #expect(try await target.importLines([older[1]]) == ["revoked": 1])
             #expect(try await target.working([first]) == [false])
         }
     }
@@ -155,6 +165,10 @@ struct KeyMoveTests {
                 let overlapEnd = try await served.operate("GET", first.path)["previous_expires_at"]
                 #expect(try await mixed.operate("GET", first.path)["expires_at"] == overlapEnd)
                 #expect(try await target.working([first, second]) == [true, true])
+
+                _ = try await served.operate("PATCH", first.path, ["end_overlap": true])
+                try await target.importLines(source.export(), update: true)
+                #expect(try await target.working([first, second]) == [false, true])
             }
         }
     }

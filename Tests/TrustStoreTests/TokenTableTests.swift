@@ -41,7 +41,7 @@ struct TokenTableTests {
             hash: hash(), prefix: pick([nil, "crd"]), lastFour: pick([nil, "abcd"]), metadata: pick([nil, [1, 2]]))
         key.isSHA512 = pick([true, false])
         key.awaitsCurrentSecret = pick([true, false, false, false])
-        key.hasLostFirstSecret = pick([true, false, false, false])
+        key.isComplete = pick([true, false, false, false])
         key.holds = pick([[], [], [], [hold()]])
         key.previousSecrets = pick([
             [], [], [],

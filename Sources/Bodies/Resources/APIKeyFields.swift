@@ -115,7 +115,7 @@ package struct ImportedAPIKeyFields: Fields {
     package let metadata = OptionalField("metadata", .anyObject)
     package let replaced = OptionalField(
         "replaced", .boolean,
-        "True for a secret in the overlap of a rotation. Send it together with the entry of the key's current secret."
+        "True for a secret in the overlap of a rotation. Send it in the same request as the key's current secret. Only the CLI before 0.7.0, whose User-Agent is credence, may divide them."
     )
     package let rotatedFrom = OptionalField(
         "rotated_from", .string,

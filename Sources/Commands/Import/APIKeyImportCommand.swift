@@ -74,8 +74,8 @@ struct APIKeyImportCommand: Verb {
         if keys.hasRotatedKeys, try await remote.olderVersion(than: 7) == nil { needsRehearsal = true }
         if needsRehearsal, !dryRun { try requireAllSecrets(in: try await send(keys, isDryRun: true, to: remote).total) }
         let result: ImportResult = try await send(keys, isDryRun: dryRun, to: remote)
-        try requireAllSecrets(in: result.total)
         try report(result, of: keys)
+        try requireAllSecrets(in: result.total)
     }
 
     private func requireAllSecrets(in counts: Counts) throws(CommandFailure) {
@@ -145,8 +145,10 @@ struct APIKeyImportCommand: Verb {
         let possiblyReplaced: [String] = keys.lacking(among: Set(counts.possiblyReplaced ?? []).sorted())
         shown.possiblyReplaced = possiblyReplaced.isEmpty ? nil : possiblyReplaced
         connection.format.show(shown.json)
-        for line in counts.differences ?? [] { Terminal.error("  " + Table.printable(line)) }
-        if let count = counts.different {
+        for line in (counts.differences ?? []).dropFirst(Int(counts.unappliedSecrets ?? 0)) {
+            Terminal.error("  " + Table.printable(line))
+        }
+        if let count = counts.different, counts.unappliedSecrets == nil {
             Terminal.error(
                 "WARNING: \(count) of the stored keys differ from the file, and were left unchanged. Pass --update to correct them."
             )
@@ -159,7 +161,7 @@ struct APIKeyImportCommand: Verb {
         }
         if !possiblyReplaced.isEmpty {
             Terminal.error(
-                "WARNING: the keys in possibly_replaced keep working. The file lacks them, but has a rotated key with the same subject. If a rotation replaced them, revoke them with `credence revoke ID`."
+                "WARNING: the keys in possibly_replaced keep working. They are not in the file, but have the subject of a rotated key that is. If version 0.6.0 imported that key, they may be its earlier secrets. Check each with `credence token show ID`, and revoke only those."
             )
         }
         try result.lastResponse.effect.requireEverywhere("correction")

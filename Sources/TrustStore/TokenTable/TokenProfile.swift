@@ -22,7 +22,7 @@ final class TokenProfile: Sendable {
             sharedKey.isSHA512 = key.isSHA512
             sharedKey.holds = key.holds
             sharedKey.awaitsCurrentSecret = key.awaitsCurrentSecret
-            sharedKey.hasLostFirstSecret = key.hasLostFirstSecret
+            sharedKey.isComplete = key.isComplete
             shared.token.apiKey = sharedKey
         }
         template = shared
@@ -42,7 +42,7 @@ final class TokenProfile: Sendable {
         writer.text(key.prefix)
         writer.number(key.isSHA512 ? 1 : 0)
         writer.number(key.awaitsCurrentSecret ? 1 : 0)
-        writer.number(key.hasLostFirstSecret ? 1 : 0)
+        writer.number(key.isComplete ? 1 : 0)
         writer.optionalBlob(key.disabled.map { RecordEncoder.encode($0) })
         return writer.bytes
     }

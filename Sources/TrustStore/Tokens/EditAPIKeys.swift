@@ -67,7 +67,8 @@ package struct EditAPIKeys: AppliedChange, ConditionalTokenChange {
             let endsImportedOverlap: Bool =
                 edit.endsOverlap == true && record.apiKey?.prefix == nil && step.state.supports(.importedRotations)
             if endsImportedOverlap, let old: NamedTokenRecord = step.state.namedTokens[edit.id] {
-                step.revokeSecrets(droppedFrom: old, in: &record)
+                step.revokeSecrets(droppedFrom: old, in: record)
+                record.token.apiKey?.isComplete = true
             }
             step.put(record)
         }

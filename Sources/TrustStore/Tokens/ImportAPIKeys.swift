@@ -51,6 +51,13 @@ package struct ImportAPIKeys: AppliedChange {
             StoredAPIKey.PreviousSecret(hash: hash, expiresAt: expiresAt, lastFour: secret.lastFour)
         }
 
+        /// The same key, if no other request has further secrets of it.
+        package var complete: Key {
+            var key: Key = self
+            key.secret.isComplete = true
+            return key
+        }
+
         /// The same key, if its secret is a replaced one.
         package var awaitingCurrentSecret: Key {
             var key: Key = self

@@ -23,6 +23,8 @@ package struct ImportKeyRotations: AppliedChange {
         private var hasSHA512: Bool = false
         /// The expiry of a key that has awaited its current secret. Its stored expiry is the end of an overlap.
         private var expiresAt: Int64?
+        /// True if the key has no further valid secrets.
+        private var isComplete: Bool = false
 
         init() {}
 
@@ -33,6 +35,7 @@ package struct ImportKeyRotations: AppliedChange {
             hash = secret.hash
             lastFour = secret.lastFour
             previousSecrets = secret.previousSecrets
+            isComplete = secret.isComplete
         }
 
         package init(of record: NamedTokenRecord, to key: ImportAPIKeys.Key) {
@@ -58,6 +61,7 @@ package struct ImportKeyRotations: AppliedChange {
             visit("previous", &previousSecrets, absent: [], max: StateLimits.previousSecretsMax)
             visit("sha512", &hasSHA512, absent: false)
             visit("expires_at", &expiresAt, .time)
+            visit("complete", &isComplete, absent: false)
         }
 
         /// The issue time stays, so the new secret does not escape a revocation of the subject.
@@ -79,7 +83,7 @@ package struct ImportKeyRotations: AppliedChange {
             guard overlapCount <= StateLimits.previousSecretsMax else { throw CommandRefusal(.overlapsFull) }
             // The caller may know the new secret, so the key also descends from the caller.
             try new.descend(from: step.trace)
-            step.revokeSecrets(droppedFrom: old, in: &new)
+            step.revokeSecrets(droppedFrom: old, in: new)
             step.put(new)
         }
 
@@ -111,6 +115,7 @@ package struct ImportKeyRotations: AppliedChange {
             key.prefix = nil
             key.lastFour = lastFour
             key.awaitsCurrentSecret = false
+            if isComplete { key.isComplete = true }
             record.token.apiKey = key
         }
 
@@ -176,8 +181,7 @@ extension TrustState {
         guard let key: StoredAPIKey = record.apiKey, !isRevoked(apiKey: record) else { return .revoked }
         if key.hashes.contains(secret.hash) { return .alreadyStored }
         if secret.expiresAt <= now { return .expired }
-        let hasEnded: Bool =
-            secret.hash.tokenID == record.id ? key.hasLostFirstSecret : revokedTokens.contains(secret.hash.tokenID)
+        let hasEnded: Bool = key.isComplete || revokedTokens.contains(secret.hash.tokenID)
         // A rotation in this cluster forgets a secret without revoking it.
         let wasRotatedHere: Bool = key.prefix != nil && key.hash.tokenID != record.id
         let belongsToOtherKey: Bool = apiKey(withHash: secret.hash).map { $0.id != record.id } ?? false

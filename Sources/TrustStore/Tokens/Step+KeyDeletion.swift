@@ -26,11 +26,10 @@ extension Step {
 
     /// Revokes the secrets that an imported key has lost, so that no other file brings them back.
     ///
-    /// The first secret has the ID of the key, so the key's record notes its end instead.
-    mutating func revokeSecrets(droppedFrom old: NamedTokenRecord, in new: inout NamedTokenRecord) {
+    /// The first secret has the ID of the key, so `StoredAPIKey.isComplete` keeps it out instead.
+    mutating func revokeSecrets(droppedFrom old: NamedTokenRecord, in new: NamedTokenRecord) {
         let kept: [APIKeyHash] = new.apiKey?.hashes ?? []
         let dropped: [APIKeyHash] = (old.apiKey?.hashes ?? []).filter { !kept.contains($0) }
-        if dropped.contains(where: { $0.tokenID == old.id }) { new.token.apiKey?.hasLostFirstSecret = true }
         for id in dropped.map(\.tokenID) where id != old.id && !state.revokedTokens.contains(id) {
             putRevocation(ofToken: id, expiresAt: nil, reason: "a rotation replaced this secret of the key \(old.id)")
         }

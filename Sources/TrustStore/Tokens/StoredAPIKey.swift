@@ -38,8 +38,8 @@ package struct StoredAPIKey: Sendable, Equatable {
     var holds: [Hold] = []
     /// True while an import has delivered only replaced secrets. `hash` is then one of them, and the key expires with it.
     package internal(set) var awaitsCurrentSecret: Bool = false
-    /// True once the first secret of an imported key has ended. No import brings it back.
-    package internal(set) var hasLostFirstSecret: Bool = false
+    /// True once all valid secrets of an imported key are known. A replaced secret that arrives alone has then ended.
+    package internal(set) var isComplete: Bool = false
 
     init() {}
 
@@ -86,7 +86,7 @@ extension StoredAPIKey: Record {
         visit("sha512", &isSHA512, absent: false, since: 5)
         visit("disabled", &holds, absent: [], max: 1, since: 5)
         visit("awaits_current", &awaitsCurrentSecret, absent: false, since: Feature.importedRotations.level)
-        visit("lost_first", &hasLostFirstSecret, absent: false, since: Feature.importedRotations.level)
+        visit("complete", &isComplete, absent: false, since: Feature.importedRotations.level)
     }
 
     /// The decoder enforces the same limit, but a record that a proposer builds does not pass through the decoder.

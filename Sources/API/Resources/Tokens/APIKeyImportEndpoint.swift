@@ -52,9 +52,7 @@ enum APIKeyImportEndpoint {
         }
         var result: Body<APIKeyImportResultFields> = plan.result
         let counts: [Int64?] = [result.imported, result.alreadyStored, result.revoked, result.expired, result.updated]
-        // A note has only these counts, so a retry must not answer from it if there is more to report.
-        let isComplete: Bool = result.possiblyReplaced == nil
-        if isComplete { await exchange.noteCompletion(counts.compactMap(\.self).map(String.init)) }
+        await exchange.noteCompletion(counts.compactMap(\.self).map(String.init))
         // Every import waits as `plan.wait` requests, but only one that can take access away reports the result
         // unless the query asks for it. Released clients fail on a report that is false.
         let effect: Body<ChangeEffectFields> = await exchange.effect(wait: plan.wait, default: .everywhere)

@@ -94,7 +94,9 @@ struct ImportPlan: Sendable {
         let all: [Entry] = [entries.current].compactMap(\.self) + entries.replaced
         requestedIDs.insert(entries.id)
         for entry in all { requestedIDs.insert(entry.key.id) }
-        guard let joined: Entry = entries.joined ?? entries.joinedWithoutCurrent else { return }
+        guard var joined: Entry = entries.joined ?? entries.joinedWithoutCurrent else { return }
+        let hasAllSecrets: Bool = joined.key.isRotated && entries.current != nil && !mayBeDivided
+        if hasAllSecrets { joined.key = joined.key.complete }
         if joined.key.isRotated { differences.noteRotatedKey(of: joined.key.subject, at: now) }
         guard joined.key.isRotated, !canStoreAsOne(joined.key) else {
             guard entries.current == nil, let record = state.namedTokens[entries.id] else { return try add(joined) }
@@ -104,6 +106,21 @@ struct ImportPlan: Sendable {
             if outcome(of: entry) == .imported { splitsKeys = true }
             try add(entry)
         }
+        if hasAllSecrets { expireFirstSecret(of: joined.key) }
+    }
+
+    /// An earlier version has stored the first secret as a key of its own. It must not outlast its overlap.
+    private mutating func expireFirstSecret(of key: ImportAPIKeys.Key) {
+        guard let record: NamedTokenRecord = state.namedTokens[key.id], let stored: StoredAPIKey = record.apiKey else {
+            return
+        }
+        let hasEnded: Bool = stored.hash.tokenID == record.id && !key.secret.hashes.contains(stored.hash)
+        guard hasEnded, stored.prefix == nil, now < record.expiresAt, !state.isRevoked(apiKey: record) else { return }
+        var edit = APIKeyEdit(of: record)
+        edit.expiresAt = now
+        if updates { edits.append(edit) }
+        differingCount += 1
+        differences.note(edit)
     }
 
     /// False for a key that an earlier version has stored as several, and while a member runs such a version.
