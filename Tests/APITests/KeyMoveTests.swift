@@ -89,8 +89,9 @@ struct KeyMoveTests {
             _ = try await source.rotate(first, overlap: Self.hour)
             let older = try await source.export()
             _ = try await source.rotate(first, overlap: 0)
-            try await target.importLines(source.export())
+            try await target.importDivided(source.export())
             #expect(try await target.importLines([older[1]]) == ["revoked": 1])
+            #expect(try await target.importLines(older, dryRun: true)["revoked"] == 1)
             #expect(try await target.working([first]) == [false])
         }
     }

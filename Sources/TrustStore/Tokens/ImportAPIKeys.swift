@@ -184,10 +184,12 @@ package struct ImportAPIKeys: AppliedChange {
         of secret: StoredAPIKey.PreviousSecret, afterCurrent current: Outcome, in state: TrustState, at now: Int64
     ) -> Outcome {
         if current == .revoked || current == .expired { return current }
-        if state.apiKey(withHash: secret.hash) != nil { return .alreadyStored }
+        // A key's first secret finds the key even after it has ended.
+        let stored: StoredAPIKey? = state.apiKey(withHash: secret.hash)?.apiKey
+        if stored?.hashes.contains(secret.hash) == true { return .alreadyStored }
         if state.revokedTokens.contains(secret.hash.tokenID) { return .revoked }
         if secret.expiresAt <= now { return .expired }
-        return current == .imported ? .imported : .revoked
+        return current == .imported && stored == nil ? .imported : .revoked
     }
 
     private static func isBroadlyRevoked(_ key: Key, in state: TrustState, at now: Int64) -> Bool {

@@ -175,14 +175,17 @@ struct ImportPlan: Sendable {
 
     /// Adds replaced secrets whose key has no current secret in the request.
     private mutating func addReplaced(_ replaced: [ImportAPIKeys.Key], to record: NamedTokenRecord) {
-        var changesKey: Bool = false
+        let expectsSecrets: Bool = mayBeDivided || record.apiKey?.awaitsCurrentSecret == true
+        var added: [ImportAPIKeys.Key] = []
         for key in replaced {
-            let outcome: ImportAPIKeys.Outcome = state.outcome(ofAdding: key.asPreviousSecret, to: record, at: now)
+            var outcome: ImportAPIKeys.Outcome = state.outcome(ofAdding: key.asPreviousSecret, to: record, at: now)
+            if outcome == .imported, !expectsSecrets { outcome = .revoked }
             counts[outcome.rawValue] += 1
+            if outcome == .revoked { differences.noteLoneSecret(of: record) }
             let isStoredAsCurrent: Bool = record.apiKey?.hash == key.hash && record.apiKey?.awaitsCurrentSecret == false
-            if outcome == .imported || (outcome == .alreadyStored && isStoredAsCurrent) { changesKey = true }
+            if outcome == .imported || (outcome == .alreadyStored && isStoredAsCurrent) { added.append(key) }
         }
-        if changesKey { rotations.append(ImportKeyRotations.Rotation(of: record, adding: replaced)) }
+        if !added.isEmpty { rotations.append(ImportKeyRotations.Rotation(of: record, adding: added)) }
     }
 
     /// Whether an earlier request has stored only replaced secrets of the key. The key then takes the entry's expiry.
