@@ -125,6 +125,8 @@ package enum Feature: Sendable {
     case requestNotes
     /// A rebuilt cluster knows the addresses of its previous members, and records the members of a second cluster.
     case secondClusters
+    /// The record of a removed member says whether it may still use the staleness policy `serve`.
+    case servingRemovedMembers
 
     package var level: Int64 {
         switch self {
@@ -145,7 +147,8 @@ package enum Feature: Sendable {
             6
         case .sharedRevocationLists, .requiredRevocationLists, .revocationListFetchFailures, .alternativeChains,
             .standardChains, .secureRevocationListURLs, .deltaRevocationLists, .revocationListAmendments,
-            .certificateLabels, .partialRevocationLists, .importedRotations, .requestNotes, .secondClusters:
+            .certificateLabels, .partialRevocationLists, .importedRotations, .requestNotes, .secondClusters,
+            .servingRemovedMembers:
             7
         }
     }

@@ -19,6 +19,7 @@ enum RecoveryFindings {
         findings += silent.map(notFollowed)
         if let copy = member.laterCopy { findings.append(laterCopy(copy)) }
         findings += unconfirmed(in: member.view.state) + kept(member.keptExports)
+        findings += serving(member.view.state.servingRemovedMembers)
         if member.isTestCopy { findings.append(testCopy) }
         return findings
     }
@@ -113,6 +114,20 @@ enum RecoveryFindings {
                     "no revocation is confirmed everywhere, because these previous members may be running: \(names.joined(separator: ", "))",
                 advice: "make sure that they are stopped, and run credence cluster declare-gone \(arguments)",
                 alarm: "a-previous-member-is-running")
+        ]
+    }
+
+    private static func serving(_ records: [RemovedMemberRecord]) -> [Finding] {
+        guard !records.isEmpty else { return [] }
+        let names: [String] = records.map(\.name)
+        return [
+            Finding(
+                check: StateCheck.previousMember, outcome: .warning,
+                detail: "these removed members may still use staleness_policy=serve, and accept revoked tokens: "
+                    + names.joined(separator: ", "),
+                advice: "make sure that they are stopped, and run credence cluster declare-gone "
+                    + names.map { ShellWord.quoted($0) }.joined(separator: " "),
+                alarm: "a-removed-member-may-serve")
         ]
     }
 

@@ -28,7 +28,9 @@ struct DutyRunner {
         if let id = inputs.memberToRemove, let record = round.state.members[id] {
             // The removal is remembered for as long as the member's certificate is valid.
             let expiresAt = (try? Certificate(der: record.certificate))?.notAfterAt ?? round.logTime
-            round.propose(RemoveMember(record.id, keepUntil: max(0, expiresAt)))
+            round.propose(
+                RemoveMember(record.id, keepUntil: max(0, expiresAt), appliedIndex: inputs.applied[id], in: round.state)
+            )
         }
         round.forget(inputs.stoppedVerifiers, haveStopped: true)
         current.perform(&round)

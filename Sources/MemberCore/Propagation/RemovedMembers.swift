@@ -92,7 +92,7 @@ struct RemovedMembers {
     /// Returns the removed members that `wait=everywhere` must still account for.
     ///
     /// Under the policy `refuse`, a member counts until it is stale, because its notification may have been lost. If it
-    /// may use an older bound or policy, the longest possible bound applies. Under the policy `serve`, a member always
+    /// may use an older bound, the longest possible bound applies. A member that may use the policy `serve` always
     /// counts, because it never becomes stale and does not acknowledge the notification.
     func thatMayAcceptTokens(_ state: TrustState, now: MonotonicInstant) -> [Propagation.Progress] {
         let records = state.removedMembers.values.sorted { ($0.index, $0.id) < ($1.index, $1.id) }
@@ -141,6 +141,9 @@ struct RemovedMembers {
         let appliedIndex = max(removal?.note.appliedIndex ?? .zero, removed.joinedIndex)
         let settingsIndex = state.cluster?.freshnessSince ?? .zero
         let hasCurrentSettings = appliedIndex >= settingsIndex
+        if removed.mayServe, !hasCurrentSettings {
+            return Propagation.Progress(member: removed.name, index: .zero, refusesWhenStale: false)
+        }
         let longest = ClusterSettings.maxStalenessRange.upperBound
         let bound = hasCurrentSettings ? state.settings.maxStalenessMilliseconds : longest
         let age = removal?.age(at: now) ?? .zero

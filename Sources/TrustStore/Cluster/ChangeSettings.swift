@@ -52,6 +52,10 @@ package struct ChangeSettings: AppliedChange {
         cluster.settings = new
         let changesFreshness: Bool =
             new.maxStalenessMilliseconds != old.maxStalenessMilliseconds || new.stalenessPolicy != old.stalenessPolicy
+        if changesFreshness, old.stalenessPolicy == .serve, step.state.supports(.servingRemovedMembers) {
+            step.noteServingMembers(removedAfter: cluster.freshnessSince)
+            cluster.servedUntil = step.index
+        }
         if changesFreshness { cluster.freshnessSince = step.index }
         if let issuer = settings.values[.issuer]?.stringValue { try ClusterIssuer.rename(&cluster, to: issuer, step) }
         step.put(cluster)

@@ -21,6 +21,8 @@ package struct ClusterRecord: Sendable, Equatable {
     /// The index of the last command that changed the staleness limit or policy, or zero if there is none. A member
     /// that has not applied that command may still use the previous values.
     package var freshnessSince = LogIndex.zero
+    /// A member that lacks this entry may use the staleness policy `serve`. Zero if the cluster never left that policy.
+    package var servedUntil: LogIndex = .zero
     package var createdAt: Int64 = 0
     /// The ID of the current data key. Every encrypted value starts with it. Empty for the key created at bootstrap.
     package var dataKeyID: [UInt8] = []
@@ -84,5 +86,6 @@ extension ClusterRecord: Row {
         visit("backup_needed_from", &backupNeededFrom)
         visit("test_copy_id", &testCopyID)
         visit("second_cluster_members", &secondClusterMembers, absent: [], max: SecondClusterMember.countMax)
+        visit("served_until", &servedUntil, absent: .zero)
     }
 }

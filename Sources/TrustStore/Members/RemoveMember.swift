@@ -8,6 +8,8 @@ package struct RemoveMember: AppliedChange {
     package var member = MemberID(high: 0, low: 0)
     /// The expiry of the member's certificate, in Unix seconds. The member is remembered as removed until then.
     package var keepUntil: Int64 = 0
+    /// An index that the member has reported as applied. It matters only if the cluster has left the policy `serve`.
+    private var appliedIndex: LogIndex = .zero
 
     init() {}
 
@@ -16,9 +18,17 @@ package struct RemoveMember: AppliedChange {
         self.keepUntil = keepUntil
     }
 
+    /// - Parameter appliedIndex: The member's latest report, if the leader has one.
+    package init(_ member: MemberID, keepUntil: Int64, appliedIndex: LogIndex?, in state: TrustState) {
+        self.init(member, keepUntil: keepUntil)
+        // `servedUntil` is zero below the feature level of this field.
+        self.appliedIndex = min(appliedIndex ?? .zero, state.cluster?.servedUntil ?? .zero)
+    }
+
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("member", &member, shown: true)
         visit("keep_until", &keepUntil, .time)
+        visit("applied_index", &appliedIndex, absent: .zero, since: Feature.servingRemovedMembers.level)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster/members") }
@@ -33,7 +43,10 @@ package struct RemoveMember: AppliedChange {
         try step.checkIsNotLast(record)
         step.remove(MemberRecord.self, member)
         step.forgetRemovedMembers(leavingRoom: true)
-        step.put(RemovedMemberRecord(record, at: step.now, keepUntil: keepUntil, index: step.index))
+        var removed = RemovedMemberRecord(record, at: step.now, keepUntil: keepUntil, index: step.index)
+        let servedUntil: LogIndex = step.state.cluster?.servedUntil ?? .zero
+        removed.mayServe = !record.isEphemeral && max(appliedIndex, record.joinedIndex) < servedUntil
+        step.put(removed)
         return step.done(member.description)
     }
 }

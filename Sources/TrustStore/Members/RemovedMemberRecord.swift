@@ -35,6 +35,9 @@ package struct RemovedMemberRecord: Sendable, Equatable {
     package var closedIndex: LogIndex = .zero
     /// For a member that was left behind, the addresses at which a second cluster may be running.
     package var addresses: [String] = []
+    /// True if the member may have missed the end of the staleness policy `serve`, and so may never become stale. Only an
+    /// operator clears this.
+    package var mayServe: Bool = false
 
     init() {}
 
@@ -75,10 +78,27 @@ extension RemovedMemberRecord: TableRow {
         visit("trace", &trace, absent: IssuanceTrace())
         visit("closed_index", &closedIndex, absent: .zero)
         visit("addresses", &addresses, absent: [])
+        visit("may_serve", &mayServe, absent: false)
+    }
+}
+
+extension TrustState {
+    /// The removed members that may accept tokens indefinitely, under any policy. They are sorted by name.
+    package var servingRemovedMembers: [RemovedMemberRecord] {
+        removedMembers.values.filter(\.mayServe).sorted { ($0.name, $0.id) < ($1.name, $1.id) }
     }
 }
 
 extension Step {
+    /// Call this when the settings leave the policy `serve`, which the members that were removed under it never learn.
+    mutating func noteServingMembers(removedAfter start: LogIndex) {
+        for var record in state.removedMembers.values.sorted(by: { $0.id < $1.id }) {
+            guard record.index > start, !record.isEphemeral, !record.isLeftBehind else { continue }
+            record.mayServe = true
+            put(record)
+        }
+    }
+
     /// Deletes the records of removed members whose certificates have expired. With `leavingRoom`, it also deletes the
     /// oldest records if the table is full, so that removing a member is always possible. The records of ephemeral
     /// verifiers are neither deleted nor counted.

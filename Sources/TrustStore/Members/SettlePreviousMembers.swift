@@ -6,7 +6,7 @@ package struct SettlePreviousMembers: AppliedChange {
     static let kind = ChangeKind("settle_previous_members", event: "cluster-previous-members-updated", since: 5)
     var facts: ChangeFacts { .neutral }
 
-    /// Member IDs. Those that are neither previous members nor members of a second cluster are ignored.
+    /// Member IDs. Only previous members, members of a second cluster and removed members that may serve count.
     package private(set) var members: [String] = []
     /// True if they have reported that they stopped verifying tokens, or if an operator has declared it.
     var haveStopped: Bool = false
@@ -52,7 +52,8 @@ package struct SettlePreviousMembers: AppliedChange {
         if let foundRunning { step.record(foundRunning) }
         if haveStopped { step.forgetSecondClusterMembers(ids) }
         for id in ids {
-            guard var record = step.state.removedMembers[id], record.isLeftBehind else { continue }
+            guard var record = step.state.removedMembers[id], record.isLeftBehind || record.mayServe else { continue }
+            if haveStopped { record.mayServe = false }
             if mayHaveFollowed == true {
                 record.mayBeRunning = true
                 if record.discardThrough == Self.allEntries { record.discardThrough = .zero }

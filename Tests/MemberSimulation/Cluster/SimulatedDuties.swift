@@ -12,7 +12,10 @@ struct SimulatedDuties {
         if exchange(&term, with: inputs.term) != inputs.term { offline = OfflineReplicas() }
         var changes: [any Change] = []
         if let member = inputs.memberToRemove {
-            changes.append(RemoveMember(member, keepUntil: SimulatedTokens.expiresAt))
+            changes.append(
+                RemoveMember(
+                    member, keepUntil: SimulatedTokens.expiresAt, appliedIndex: inputs.applied[member],
+                    in: leader.view.state))
         }
         if !inputs.stoppedVerifiers.isEmpty, stopProposals.admits(inputs.now) {
             changes.append(ForgetVerifiers(inputs.stoppedVerifiers, haveStopped: true))

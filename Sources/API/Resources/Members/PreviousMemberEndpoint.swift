@@ -30,7 +30,11 @@ enum PreviousMemberEndpoint {
         func isDeclared(_ name: String) -> Bool { request.names?.contains(name) ?? true }
         let members: [RemovedMemberRecord] = exchange.state.previousMembers.filter { isDeclared($0.name) }
         let separated: [SecondClusterMember] = exchange.state.secondClusterMembers.filter { isDeclared($0.name) }
-        let names = Set(members.map(\.name) + separated.map(\.name))
+        // Nothing shows that such a member has stopped, so the operator must name it.
+        let serving: [RemovedMemberRecord] = exchange.state.servingRemovedMembers.filter {
+            request.names?.contains($0.name) == true
+        }
+        let names = Set((members + serving).map(\.name) + separated.map(\.name))
         guard request.names?.allSatisfy(names.contains) ?? true else {
             throw .notFound(
                 "not every name belongs to a previous member, so nothing was changed; `credence doctor` lists them")
@@ -43,7 +47,7 @@ enum PreviousMemberEndpoint {
         let hasNames: Bool = request.names != nil
         let stopped: [MemberID] = members.filter { $0.mayBeRunning && (hasNames || !$0.mayServeAlone) }.map(\.id)
         // Both lists together may exceed the limit of one change.
-        var changes: [any Change] = [stopped, separated.map(\.id)].filter { !$0.isEmpty }.map {
+        var changes: [any Change] = [stopped + serving.map(\.id), separated.map(\.id)].filter { !$0.isEmpty }.map {
             SettlePreviousMembers($0, haveStopped: true)
         }
         if request.discardRevocations, !members.isEmpty {
