@@ -15,13 +15,17 @@ final class AvailabilityJudge {
     private static let catchUpMax: Duration = .seconds(6)
 
     private unowned let cluster: SimulatedCluster
+    let waits: WaitJudge
     private var electionEnd: TrueTime = 0
     private var writesExcusedUntil: TrueTime = 0
     private var excusedUntil = [TrueTime](repeating: 0, count: SimulatedCluster.machinesMax)
     /// The members that have joined, and have not accepted a token yet.
     private var newcomers: [Machine] = []
 
-    init(of cluster: SimulatedCluster) { self.cluster = cluster }
+    init(of cluster: SimulatedCluster) {
+        self.cluster = cluster
+        waits = WaitJudge(of: cluster)
+    }
 
     /// Call this when the leader has failed while disks or the network are slow.
     func allowElection() { electionEnd = cluster.now + Self.recoveryMax.microseconds }
@@ -32,11 +36,13 @@ final class AvailabilityJudge {
     /// Call this when a new member starts.
     func allowJoin(of machine: Machine) {
         newcomers.append(machine)
+        waits.allowDisturbance()
         allowRecovery(of: machine)
     }
 
     func check() {
         let processes: [MemberProcess] = cluster.liveProcesses
+        waits.observe()
         excuseStalledDisks(of: processes)
         for process in processes where !isExcused(process.machine, at: cluster.now) {
             guard !process.view.vouches(at: process.now) else { continue }

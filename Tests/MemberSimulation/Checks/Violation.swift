@@ -16,6 +16,8 @@ enum Invariant: String, Sendable {
     case available = "E14"
     case writable = "E15"
     case keepsRunningMembers = "E16"
+    case promptWait = "E17"
+    case truthfulReport = "E18"
 }
 
 struct Violation: Equatable, Sendable, CustomStringConvertible {

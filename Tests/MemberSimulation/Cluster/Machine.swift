@@ -13,6 +13,10 @@ final class Machine {
     /// Added to each sync of the log, in microseconds.
     var syncDelay: Int = 0
     var diskStalledUntil: TrueTime = 0
+    /// How many microseconds the process wakes after an event, because its host is short of CPU time.
+    var wakeDelay: Int = 0
+    /// The firings of the tick timer are dropped for up to this many microseconds at a time.
+    var tickGapMax: Int = 0
     /// The peers from the join response.
     var bootstrapPeers: [Peer] = []
     /// The addresses of `--peer`.

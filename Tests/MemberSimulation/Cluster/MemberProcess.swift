@@ -5,6 +5,17 @@ import TrustStore
 
 /// One run of a member, from its start to its crash. It stands in for `MemberDriver`, and drives a production `MemberCore`.
 final class MemberProcess {
+    /// The inputs that the core has handled, and the real time that they took.
+    struct Cost {
+        private(set) var inputCount: Int = 0
+        private(set) var time: Duration = .zero
+
+        mutating func add(_ duration: Duration) {
+            inputCount += 1
+            time += duration
+        }
+    }
+
     unowned let cluster: SimulatedCluster
     unowned let machine: Machine
     let core: MemberCore
@@ -16,10 +27,15 @@ final class MemberProcess {
     private(set) var evidence: Evidence
     /// The stored tokens that clients have used in this run.
     var usedTokens: Set<String> = []
+    var cost: Cost = Cost()
     private(set) var isAlive = true
     private var pausedAt: TrueTime?
     /// The events that arrived during a pause.
     private var backlog: [() -> Void] = []
+    /// The events that wait for a late wake-up.
+    private var lateEvents: [() -> Void] = []
+    private var wokenAt: TrueTime?
+    private var ticksDroppedUntil: TrueTime = 0
     private var effects: [Effect] = []
     private var duties = SimulatedDuties()
     private var isPerforming = false
@@ -58,8 +74,20 @@ final class MemberProcess {
     /// Runs an action in this process. The action waits during a pause, and is dropped after a crash.
     func schedule(at time: TrueTime, _ action: @escaping () -> Void) {
         cluster.events.schedule(at: time) { [unowned self] in
-            if isPaused { backlog.append(action) } else if isAlive { action() }
+            let isAsleep: Bool = !lateEvents.isEmpty || (machine.wakeDelay > 0 && wokenAt != cluster.now)
+            guard isAsleep else { return run(action) }
+            if lateEvents.isEmpty { cluster.events.schedule(at: cluster.now + machine.wakeDelay, wake) }
+            lateEvents.append(action)
         }
+    }
+
+    private func wake() {
+        wokenAt = cluster.now
+        for action in exchange(&lateEvents, with: []) { run(action) }
+    }
+
+    private func run(_ action: @escaping () -> Void) {
+        if isPaused { backlog.append(action) } else if isAlive { action() }
     }
 
     /// The delay is measured on this machine's clock.
@@ -97,7 +125,9 @@ final class MemberProcess {
             evidence.received(report, from: peer, in: view.state)
         }
         let term = core.term
+        let start: ContinuousClock.Instant? = cluster.measuresCost ? .now : nil
         core.handle(input, at: machine.clock.reading(at: cluster.now))
+        if let start { cost.add(.now - start) }
         if core.term != term { cluster.checker.termChanged(on: self, by: input) }
         performEffects()
     }
@@ -200,7 +230,12 @@ final class MemberProcess {
         let generation = tickGeneration
         schedule(after: delay) { [unowned self] in
             guard generation == tickGeneration else { return }
-            handle(.tick(.zero))
+            if cluster.now >= ticksDroppedUntil {
+                if machine.tickGapMax > 0 {
+                    ticksDroppedUntil = cluster.now + cluster.random.int(in: 0...machine.tickGapMax)
+                }
+                handle(.tick(.zero))
+            }
             if generation == tickGeneration { scheduleTick(after: period, period: period) }
         }
     }

@@ -42,6 +42,8 @@ final class SimulatedCluster {
     let trace: Trace
     var random: SeededRandom
     var coverage = Coverage()
+    /// Whether the processes measure their `cost`, which no event depends on.
+    var measuresCost: Bool = false
     private(set) var machines: [Machine] = []
     private(set) lazy var network = SimulatedNetwork(of: self)
     private(set) lazy var calls = CallTable(of: self)

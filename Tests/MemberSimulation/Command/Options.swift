@@ -9,7 +9,7 @@ struct Options {
     static let usage = """
         usage: MemberSimulation [--seeds N] [--minutes M] [--from S] [--threads T]   Run seeds. The default is 200 seeds from 1.
                MemberSimulation --seed S [--trace]                                   Replay one seed.
-               MemberSimulation --verifiers N [--from S]                             Time a revocation with N verifiers.
+               MemberSimulation --verifiers N [--from S]                             Measure a cluster with N verifiers.
         With --availability, a seed has only faults that must not interrupt verification.
         In the build of Tests/MemberMutants/build:
                MemberSimulation --mutants [--mutant ID]                              Check that each deliberate bug is caught.

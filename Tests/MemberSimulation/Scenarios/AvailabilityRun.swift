@@ -7,12 +7,14 @@ import TrustStore
 final class AvailabilityRun {
     private enum Slowness: CaseIterable {
         case none, allDisks, someDisks, network, disksAndNetwork
+        case leaderWakesLate, someWakeLate, allWakeLate, ticksAreDropped
     }
 
     private enum Failure: CaseIterable {
         case none, allDisksStall, someDisksStall, leaderDiskStalls, linkBreaks, linkBreaksWhileDisksStall
         case followerCrashes, leaderCrashes
         case verifierDisksStall, verifierDisksFill, verifierDisksStallAndLeaderCrashes, stalledVerifierLosesPower
+        case followerDiskStalls, verifierReturnsWithoutLinkToFollower
     }
 
     /// When a new verifier joins.
@@ -72,10 +74,13 @@ final class AvailabilityRun {
             return cluster.checker.fail(.available, "there is no leader")
         }
         // A long fault outlasts every timer, of which the longest is a minute.
-        let duration: Duration = random.milliseconds(in: random.chance(percent: 35) ? 65_000...70_000 : 7_000...10_000)
+        var duration: Duration = random.milliseconds(in: random.chance(percent: 35) ? 65_000...70_000 : 7_000...10_000)
+        // Timers that fire late stretch a minute to several.
+        if isShortOfCPU, random.chance(percent: 10) { duration = .seconds(180) }
+        if needsLateWrites { duration = max(duration, .seconds(30)) }
         let joiner: Machine? = invite(through: leader)
         startWrites(faultDuration: duration)
-        slowDown()
+        if isShortOfCPU { starve(leader: leader) } else { slowDown() }
         watch(for: random.milliseconds(in: 0...2_000))
         if let joiner, join == .beforeFailure {
             writes.join(joiner) { [unowned self] in inject(leader: leader, for: duration) }
@@ -103,7 +108,8 @@ final class AvailabilityRun {
 
     /// The cluster is quiet, becomes idle with a few pending writes, or takes writes throughout the fault.
     private func startWrites(faultDuration: Duration) {
-        let periods: [Duration] = [.zero, random.milliseconds(in: 2_000...7_000), faultDuration + .seconds(2)]
+        var periods: [Duration] = [.zero, random.milliseconds(in: 2_000...7_000), faultDuration + .seconds(2)]
+        if needsLateWrites { periods.removeFirst(2) }
         let end: TrueTime = cluster.now + (random.pick(periods) ?? .zero).microseconds
         workload.run(until: end)
         writes.run(until: end)
@@ -114,6 +120,30 @@ final class AvailabilityRun {
             judge.check()
             return false
         }
+    }
+
+    /// These failures matter only for the changes that come long after their start.
+    private var needsLateWrites: Bool {
+        [.followerDiskStalls, .verifierReturnsWithoutLinkToFollower].contains(failure)
+    }
+
+    private var isShortOfCPU: Bool {
+        [.leaderWakesLate, .someWakeLate, .allWakeLate, .ticksAreDropped].contains(slowness)
+    }
+
+    /// The concepts page allows each member to wake 250 ms late.
+    private func starve(leader: Machine) {
+        for machine in cluster.machines {
+            let delay: Int = random.int(in: 100_000...250_000)
+            let isChosen: Bool = random.chance(percent: 50)
+            switch slowness {
+            case .leaderWakesLate where machine === leader, .someWakeLate where isChosen, .allWakeLate:
+                machine.wakeDelay = delay
+            case .ticksAreDropped where isChosen: machine.tickGapMax = 2 * delay
+            default: break
+            }
+        }
+        cluster.trace.note("late by \(cluster.machines.map { $0.wakeDelay + $0.tickGapMax })", at: cluster.now)
     }
 
     private func slowDown() {
@@ -134,6 +164,7 @@ final class AvailabilityRun {
         // A member needs its disk to start.
         let running: [Machine] = cluster.liveProcesses.map(\.machine)
         let verifiers: [Machine] = running.filter(\.isVerifier)
+        let follower: Machine? = running.first { $0 !== leader && !$0.isVerifier }
         cluster.trace.note("fault: \(failure), \(other.name), \(duration)", at: cluster.now)
         switch failure {
         case .none: break
@@ -152,6 +183,10 @@ final class AvailabilityRun {
             crash(leader: leader)
         case .stalledVerifierLosesPower:
             for machine in verifiers where !machine.isEphemeral { cutPower(of: machine, afterStall: duration / 2) }
+        case .followerDiskStalls: stall([follower].compactMap(\.self), leader: leader, for: duration)
+        case .verifierReturnsWithoutLinkToFollower:
+            guard let follower, let verifier: Machine = verifiers.first(where: { !$0.isEphemeral }) else { break }
+            restart(verifier, after: .seconds(8), withoutLinkTo: follower)
         case .followerCrashes: cluster.crash(other, closesConnections: random.chance(percent: 50))
         case .leaderCrashes: crash(leader: leader)
         }
@@ -166,9 +201,21 @@ final class AvailabilityRun {
         machine.diskStalledUntil = cluster.now + duration.microseconds + 1
         cluster.events.schedule(after: duration) { [unowned self] in
             cluster.crash(machine, closesConnections: false)
-            judge.allowRecovery(of: machine)
-            cluster.start(machine)
+            start(machine)
         }
+    }
+
+    private func restart(_ machine: Machine, after downtime: Duration, withoutLinkTo other: Machine) {
+        cluster.crash(machine)
+        cluster.network.block(from: [machine], to: [other])
+        cluster.network.block(from: [other], to: [machine])
+        cluster.events.schedule(after: downtime) { [unowned self] in start(machine) }
+    }
+
+    private func start(_ machine: Machine) {
+        judge.allowRecovery(of: machine)
+        judge.waits.allowDisturbance()
+        cluster.start(machine)
     }
 
     private func stall(_ machines: [Machine], leader: Machine, for duration: Duration) {
@@ -186,6 +233,7 @@ final class AvailabilityRun {
         for (from, to) in random.pick([directions, directions, [directions[0]], [directions[1]]]) ?? [] {
             cluster.events.schedule(after: duration, cluster.network.block(from: [from], to: [to]))
         }
+        judge.waits.allowDisturbance()
         // Noticing the break takes up to three of the five seconds, which leaves no room for other delays.
         if slowness != .none { judge.allowRecovery(of: other) }
     }

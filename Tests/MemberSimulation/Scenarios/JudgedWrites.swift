@@ -1,4 +1,5 @@
 import MemberCore
+import Raft
 import TrustStore
 
 /// Sends changes to ready members, as a load balancer does, and passes each result to the judge.
@@ -41,7 +42,17 @@ final class JudgedWrites {
         let start: TrueTime = cluster.now
         cluster.calls.propose(change, on: process) { [unowned self] result in
             judge.answered(result, on: process.machine, begunAt: start)
-            if case .committed = result { completion(process) } else { completion(nil) }
+            guard case .committed(let committed) = result else { return completion(nil) }
+            waitEverywhere(for: committed.index, on: process)
+            completion(process)
+        }
+    }
+
+    private func waitEverywhere(for index: LogIndex, on process: MemberProcess) {
+        let start: TrueTime = cluster.now
+        cluster.calls.begin(.waitEverywhere(index), on: process) { [unowned self] result in
+            guard case .propagated(let members) = result else { return }
+            judge.waits.answered(members, about: index, on: process.machine, begunAt: start)
         }
     }
 }
