@@ -69,7 +69,7 @@ extension RaftCore {
     /// Tells peers of a newer commit index at once instead of at the next heartbeat.
     mutating func announceCommit() {
         guard isLeader else { return }
-        for slot in reign.peers.indices where reign.peers[slot].isVoter && min(reign.peers[slot].match, commitIndex) > reign.peers[slot].commitTold {
+        for slot in reign.voterSlots where min(reign.peers[slot].match, commitIndex) > reign.peers[slot].commitTold {
             sendHeartbeat(to: slot)
         }
     }
@@ -205,7 +205,7 @@ extension RaftCore {
     func quorumValue(own: UInt64, of value: (Progress) -> UInt64) -> UInt64 {
         var values: [UInt64] = []
         let majority = configuration.majority
-        for peer in reign.peers where peer.isVoter { values.append(value(peer)) }
+        for slot in reign.voterSlots { values.append(value(reign.peers[slot])) }
         if configuration.isVoter(id) { values.append(own) }
         guard majority > 0, values.count >= majority else { return 0 }
         values.sort(by: >)

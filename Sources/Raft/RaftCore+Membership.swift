@@ -76,5 +76,6 @@ extension RaftCore {
             }
         }
         reign.peers = peers
+        reign.voterSlots = peers.indices.filter { peers[$0].isVoter }
     }
 }

@@ -36,6 +36,8 @@ struct Poll: Equatable, Sendable {
 struct Reign: Sendable {
     /// Voters and learners but for the leader itself, sorted by id.
     var peers: [Progress] = []
+    /// The positions of the voters in `peers`. Work that follows each message must not visit hundreds of learners.
+    var voterSlots: [Int] = []
     var reads = ReadRounds()
     var snapshots = OutgoingSnapshots()
     var probes: DiskProbes = DiskProbes()
@@ -53,7 +55,16 @@ struct Reign: Sendable {
     /// Learners were offered everything through here when it was committed.
     var fedThrough = LogIndex.zero
 
-    func slot(of member: MemberID) -> Int? { peers.firstIndex { $0.id == member } }
+    func slot(of member: MemberID) -> Int? {
+        var range: Range<Int> = peers.indices
+        while !range.isEmpty {
+            let middle: Int = range.lowerBound + range.count / 2
+            let found: MemberID = peers[middle].id
+            if found == member { return middle }
+            range = found < member ? (middle + 1)..<range.upperBound : range.lowerBound..<middle
+        }
+        return nil
+    }
 }
 
 /// What this step changes on disk; becomes one operation at its end.
