@@ -1,11 +1,16 @@
 /// Elections: Raft §5.2 and §5.4.1, PreVote (thesis §9.6), CheckQuorum and stickiness (thesis §4.2.3, §6.2).
 /// All three of the latter are needed; any two leave a known livelock (docs/consensus.md §3).
 extension RaftCore {
+    mutating func advanceClock() {
+        clock.tick()
+        // A vote is sent only when it is durable, so the time for a response starts then.
+        let isWritingVote: Bool = !isLeader && configurations.mayStillVote(id) && !disk.isComplete(disk.hardStateOperation)
+        if isWritingVote { clock.pause() }
+    }
+
     mutating func tickAsFollower() {
         output.failedReads += forwardedReads.expire(at: clock.now)
         guard configurations.mayStillVote(id) else { return forgetSilentLeader() }
-        // A vote is sent only when it is durable, so the time for a response starts then.
-        if !disk.isComplete(disk.hardStateOperation) { clock.pause() }
         if clock.isElectionDue { letGoOfUnwritten() }
         guard canCampaign else { return }
         // Nobody to ask, so nobody to wait for.

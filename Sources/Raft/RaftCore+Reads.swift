@@ -28,6 +28,8 @@ extension RaftCore {
     mutating func receiveReadReply(token: UInt64, index: LogIndex?, from member: MemberID) {
         guard member == leader, let read = forwardedReads.take(token: token) else { return }
         guard let index else { return output.failedReads.append(read) }
+        // A learner gets few heartbeats, and they are late if the leader is busy.
+        if !configurations.mayStillVote(id) { clock.leaderHeard(place: 0, among: 0) }
         output.reads.append(ConfirmedRead(id: read, index: index))
     }
 

@@ -105,6 +105,7 @@ package struct RaftCore: Sendable {
     private mutating func dispatch(_ input: RaftInput) {
         switch input {
         case .tick: tick()
+        case .skippedTicks(let count): for _ in 0..<count { advanceClock() }
         case .received(let message): receive(message)
         case .propose(let id, let payload): propose([Proposal(id: id, payload: payload)])
         case .proposeBatch(let proposals): propose(proposals)
@@ -130,7 +131,7 @@ package struct RaftCore: Sendable {
     }
 
     private mutating func tick() {
-        clock.tick()
+        advanceClock()
         if isLeader { tickAsLeader() } else { tickAsFollower() }
         tickSnapshot()
     }

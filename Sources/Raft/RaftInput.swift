@@ -1,6 +1,8 @@
 /// Everything that can happen to the core.
 package enum RaftInput: Sendable {
     case tick
+    /// This many ticks have passed without a `tick`. They only advance the clock, and the next `tick` does what is due.
+    case skippedTicks(Int)
     /// From the peer that the transport has authenticated as `message.from`.
     case received(Message)
     /// `id` is the shell's own; it comes back once in `RaftOutput.proposals`.

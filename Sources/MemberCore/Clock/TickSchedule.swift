@@ -1,3 +1,5 @@
+import Instants
+
 /// Decides how often the driver's timer fires. A replica takes no part in elections, so its timer fires less often, and
 /// each firing, or turn, counts as several Raft ticks.
 struct TickSchedule {
@@ -5,8 +7,23 @@ struct TickSchedule {
     /// A turn is divided into this many beats. A replica's timer is aligned to the nearest one.
     private static let beatsPerTurn = 4
 
-    /// The number of Raft ticks for each firing of the timer.
+    /// The number of Raft ticks for each punctual firing of the timer.
     private(set) var ticksPerTurn = 1
+    /// The ticks up to this instant have been counted.
+    private var countedUntil: MonotonicInstant?
+
+    /// Returns the ticks that the current turn counts as. A late turn counts the time that has passed, so that a member
+    /// that is short of CPU time has the same timeouts as its peers.
+    ///
+    /// - Parameter countMax: Further time is not counted. After a pause, the member must read its peers' messages before
+    ///   it judges their silence.
+    mutating func takeDueTicks(countMax: Int, _ context: MemberContext) -> Int {
+        let start: MonotonicInstant = countedUntil ?? context.now
+        let elapsed = Int((context.now - start) / context.setup.tick)
+        let count: Int = max(ticksPerTurn, min(elapsed, countMax))
+        countedUntil = count == elapsed ? start + context.setup.tick * count : context.now
+        return count
+    }
 
     /// Sets the timer. `time` is the cluster's time in milliseconds.
     func schedule(time: Int64?, _ context: MemberContext, _ effects: inout Effects) {

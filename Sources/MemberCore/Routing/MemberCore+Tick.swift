@@ -12,7 +12,9 @@ extension MemberCore {
         needsFlush = true
         reports.update(judged)
         keepTime()
-        for _ in 0..<ticks.ticksPerTurn { step(.tick) }
+        let dueTicks: Int = ticks.takeDueTicks(countMax: raft.settings.electionTicks / 2, context)
+        if dueTicks > 1 { step(.skippedTicks(dueTicks - 1)) }
+        step(.tick)
         expireCalls()
         if slowChecks.admits(context.now) {
             checkPeers()
