@@ -20,6 +20,12 @@ struct Reads {
         let sentAt: MonotonicInstant
     }
 
+    /// A read index that was confirmed, and that this member has not applied.
+    private struct UnappliedIndex {
+        let index: LogIndex
+        let confirmedAt: MonotonicInstant
+    }
+
     private enum BarrierStage: Equatable {
         case queued
         /// The response to this request or to any later one confirms the barrier.
@@ -47,6 +53,7 @@ struct Reads {
     private var confirmedAt: MonotonicInstant?
     /// True from a possible pause of this machine until the next confirmation.
     private var isAgeInDoubt: Bool = false
+    private var oldestUnapplied: UnappliedIndex?
     private var lastRequestID: UInt64 = 0
 
     // MARK: - Callers
@@ -84,7 +91,7 @@ struct Reads {
 
     /// Returns the ID of the ReadIndex request to send for the queued barriers, if one is due.
     mutating func takeBarrierRequest(_ context: MemberContext) -> UInt64? {
-        guard context.raft.leader != nil else { return nil }
+        guard context.raft.leader != nil, !isBehindByBound(context) else { return nil }
         if let request = barrierRequest, context.now - request.sentAt < Self.requestTimeout { return nil }
         guard barriers.waits.contains(where: { $0.value.confirmedIndex == nil }) else { return nil }
         lastRequestID += 1
@@ -102,10 +109,21 @@ struct Reads {
             bound: context.settings.maxStalenessMilliseconds, age: freshness(context).ageMilliseconds,
             isReplica: context.isReplica)
         if let last = tracker.lastAskedAt, context.now - MonotonicInstant(nanoseconds: last) < period { return nil }
-        guard context.raft.leader != nil, !context.lifecycle.isQuarantined else { return nil }
+        guard context.raft.leader != nil, !context.lifecycle.isQuarantined, !isBehindByBound(context) else {
+            return nil
+        }
         lastRequestID += 1
         tracker.asked(lastRequestID, at: context.now.nanoseconds)
         return FreshnessRequest(id: lastRequestID, period: period)
+    }
+
+    /// Whether this member has failed to apply a read index for the whole bound, for example because its disk hangs.
+    ///
+    /// Such a member is stale, and requests nothing until it has applied that index. A further request could not help it,
+    /// and would keep the leader from proving that it is stale (`StalenessProof`).
+    private func isBehindByBound(_ context: MemberContext) -> Bool {
+        guard let oldestUnapplied, context.appliedIndex < oldestUnapplied.index else { return false }
+        return context.now - oldestUnapplied.confirmedAt >= .milliseconds(context.settings.maxStalenessMilliseconds)
     }
 
     /// Returns the interval between two freshness requests.
@@ -128,6 +146,9 @@ struct Reads {
 
     mutating func confirmed(_ read: ConfirmedRead, _ context: MemberContext, _ effects: inout Effects) {
         _ = tracker.confirmed(read.id, at: read.index)
+        if oldestUnapplied?.index ?? .zero <= context.appliedIndex {
+            oldestUnapplied = UnappliedIndex(index: read.index, confirmedAt: context.now)
+        }
         if barrierRequest?.id == read.id { barrierRequest = nil }
         barriers.updateValues { stage in
             if case .requested(let id) = stage, id <= read.id { stage = .confirmed(read.index) }
