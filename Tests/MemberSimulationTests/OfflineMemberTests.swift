@@ -36,6 +36,81 @@ struct OfflineMemberTests {
         #expect(revocation[.verifier(0)] == .stale && cluster.violation == nil)
     }
 
+    @Test("no member waits for a voter that is stale because its disk hangs, even while it has readers")
+    func hangingDisk() throws {
+        let cluster = SimulatedCluster(voters: 3, seed: 7)
+        let leader = try #require(cluster.leader)
+        let victim = try #require(try follower(in: cluster).process)
+        victim.storage.stall(for: .seconds(60))
+        cluster.revoke("t1", on: leader, waitEverywhere: false)
+        for _ in 0..<45 {
+            cluster.calls.begin(.readBarrier(timeout: .seconds(1)), on: victim)
+            cluster.run(for: .seconds(1))
+        }
+        let revocation = cluster.revoke("t2", on: leader, waitEverywhere: true)
+        cluster.run(for: .milliseconds(50))
+        #expect(revocation.members?[victim.machine.name] == .stale)
+        cluster.run(for: .seconds(16))
+        #expect(cluster.membersAccepting("t0").count == 3 && cluster.violation == nil)
+    }
+
+    @Test("a follower without a link to a verifier that has returned reports it as up to date")
+    func returnedVerifier() throws {
+        let cluster = SimulatedCluster(voters: 3, verifiers: 1, seed: 7)
+        let asked = try #require(try follower(in: cluster).process)
+        let verifier = cluster[.verifier(0)]
+        cluster.crash(verifier)
+        cluster.network.block(from: [verifier], to: [asked.machine])
+        cluster.run(for: .seconds(8))
+        cluster.start(verifier)
+        cluster.run(for: .seconds(3))
+        let revocation = cluster.revoke("t1", on: asked, waitEverywhere: true)
+        cluster.run(for: .seconds(1))
+        #expect(revocation[.verifier(0)] == .applied)
+
+        cluster.revoke("t2", on: asked, waitEverywhere: false)
+        cluster.run(for: .seconds(6))
+        cluster.calls.begin(.refreshReports, on: asked)
+        cluster.run(for: .milliseconds(50))
+        #expect(asked.query { $0.effectsByNow(of: asked.view.index, at: $1) }.allSatisfy { $0.standing == .applied })
+    }
+
+    @Test(
+        "a removed verifier that missed the end of the policy serve is unknown until it is declared gone",
+        arguments: [true, false])
+    func removedUnderServe(isRemovedFirst: Bool) throws {
+        var profile = ClusterProfile(voters: 1, verifiers: 2)
+        profile.settings.stalenessPolicy = .serve
+        let cluster = SimulatedCluster(profile, seed: 7)
+        cluster.run(for: .seconds(5))
+        let leader = try #require(cluster.leader)
+        func commit(_ change: any Change) {
+            cluster.calls.propose(change, on: leader)
+            cluster.run(for: .seconds(3))
+        }
+        func remove(_ member: SimulatedCluster.Member) {
+            commit(ChangeMember(cluster[member].id, isLeaving: true))
+        }
+        cluster.partition(.verifier(0))
+        if isRemovedFirst { remove(.verifier(0)) }
+        commit(ChangeSettings(SettingsChange([.stalenessPolicy: "refuse"])))
+        if !isRemovedFirst { remove(.verifier(0)) }
+        remove(.verifier(1))
+        #expect(leader.view.state.servingRemovedMembers.map(\.name) == ["verifier0"])
+
+        cluster.run(for: .seconds(620))
+        let first = cluster.revoke("t1", on: leader, waitEverywhere: true)
+        cluster.run(for: .seconds(6))
+        #expect(first.members == ["voter0": .applied, "verifier0": .unknown])
+        #expect(cluster.membersAccepting("t1") == ["verifier0"])
+
+        cluster.crash(cluster[.verifier(0)])
+        commit(SettlePreviousMembers([cluster[.verifier(0)].id], haveStopped: true))
+        let second = cluster.revoke("t2", on: leader, waitEverywhere: true)
+        cluster.run(for: .seconds(1))
+        #expect(second.members == ["voter0": .applied] && cluster.violation == nil)
+    }
+
     @Test("a new leader waits for a member that its predecessor may have confirmed")
     func newLeader() throws {
         let cluster = SimulatedCluster(voters: 3, seed: 7)

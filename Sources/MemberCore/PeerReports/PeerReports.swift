@@ -91,9 +91,18 @@ struct PeerReports {
 
     /// Makes a call wait for relayed reports. Returns false if it does not need to wait.
     mutating func waitForRelay(_ call: CallID, _ context: MemberContext) -> Bool {
-        guard context.isReplica, context.lifecycle.isRunning else { return false }
+        guard context.isReplica || lacksReportsOfLeader(context), context.lifecycle.isRunning else { return false }
         if let relayedAt, context.now - relayedAt < Self.relayLifetime { return false }
         return relayWaits.add(call, (), deadline: context.now + Self.relayTimeout)
+    }
+
+    /// Whether this follower cannot reach a member that its leader reaches.
+    private func lacksReportsOfLeader(_ context: MemberContext) -> Bool {
+        guard let leader: MemberID = context.raft.leader, table.isReachable(leader, now: context.now) else {
+            return false
+        }
+        let heard: [MemberID] = table.connectivity(of: leader)?.hears ?? []
+        return heard.contains { $0 != context.id && !table.isReachable($0, now: context.now) }
     }
 
     /// Asks one voter for its reports if they are needed. The leader is preferred, because its reports are the newest.

@@ -111,8 +111,13 @@ struct Propagation {
         let replicas = replicaWaits.filter { $0.value.index <= settledByAll || $0.value.deadline <= now }.keys.sorted()
         for replica in replicas { replicaWaits[replica] = nil }
         if let newest: LogIndex = waits.waits.map(\.value.index).max() {
-            // The leader names a stale member again for each new entry, so no relay is needed for it.
-            let awaited: [MemberID] = members.filter { $0.index < newest && $0.staleUntil == .zero }.compactMap(\.id)
+            // The leader names a stale member again with each report, so no relay is needed for it. A statement that is
+            // older than the leader's report is about a member that has returned.
+            let leaderCommit: LogIndex = context.raft.leader.flatMap(reports.latest)?.report.commitIndex ?? .zero
+            let awaited: [MemberID] = members.compactMap { member in
+                let isNamedAsStale: Bool = member.staleUntil > .zero && member.staleUntil >= leaderCommit
+                return member.index < newest && !isNamedAsStale ? member.id : nil
+            }
             relayed.request(for: awaited, reports, context, &effects)
         }
         requestReports(reports, context, &effects)
