@@ -78,6 +78,19 @@ struct StalledDiskTests {
         #expect(leader.core.isLeader)
     }
 
+    @Test("a voter may stop only after the others have stored a new entry", arguments: [true, false])
+    func stopping(isStalled: Bool) throws {
+        let cluster = makeCluster()
+        let leader = try #require(cluster.leader)
+        if isStalled { stall(try #require(cluster.machines.first { $0 !== leader.machine })) }
+        let since = leader.now
+        let probe = try #require(leader.core.indexToTestBeforeStopping)
+        cluster.calls.propose(NoteRequest([]), on: leader)
+        cluster.run(for: .seconds(1))
+        #expect(leader.query { $0.obstacleToStopping(reportsSince: since, at: $1) } == nil)
+        #expect((leader.query { $0.obstacleToStopping(reportsSince: since, probe: probe, at: $1) } != nil) == isStalled)
+    }
+
     @Test("a voter with a stalled disk does not count for a quorum, and a verifier's disk is only slow")
     func reports() throws {
         let cluster = makeCluster()

@@ -17,7 +17,7 @@ const sentences = {
   record_backup: 'downloaded a backup',
   record_key_export: 'exported the hashes of API keys',
   import_key_rotations: 'imported new secrets for {count} API keys',
-  note_request: 'completed a request that has an idempotency key',
+  note_request: 'noted a request, without any other effect',
   leader_began: 'A new leader was elected',
   disk_probe: 'The leader tested the disks of the voters',
   voters_changed: 'The voters are now {voters}',

@@ -5,16 +5,18 @@ import TrustStore
 extension Leadership {
     /// Returns an explanation if the other voters would have no quorum while this member is stopped.
     ///
-    /// - Parameter since: Earlier reports do not count, because their senders may have stopped in the meantime.
+    /// - Parameters:
+    ///   - since: Earlier reports do not count, because their senders may have stopped in the meantime.
+    ///   - probe: An entry that tests the disks. A stalled disk goes unnoticed while nothing is written.
     static func obstacleToStopping(
-        reportsSince since: MonotonicInstant, _ reports: ReportTable, _ context: MemberContext
+        reportsSince since: MonotonicInstant, probe: LogIndex, _ reports: ReportTable, _ context: MemberContext
     ) -> String? {
         guard context.isVoter(context.id) else { return nil }
         let voters: [MemberID] = context.raft.configuration.voters
         let unavailable: [MemberID] = voters.filter { voter in
             guard voter != context.id else { return false }
             guard let received: ReceivedReport = reports.latest(of: voter), received.at >= since else { return true }
-            return received.report.trouble?.supportsQuorum == false
+            return received.report.trouble?.supportsQuorum == false || received.report.appliedIndex < probe
         }
         let remaining: Int = voters.count - 1 - unavailable.count
         let name: String = context.name(of: context.id)

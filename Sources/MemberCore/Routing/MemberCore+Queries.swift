@@ -53,9 +53,19 @@ extension MemberCore {
     }
 
     /// Returns an explanation if the other voters would have no quorum without this member.
-    package func obstacleToStopping(reportsSince since: MonotonicInstant, at clocks: ClockReading) -> String? {
+    package func obstacleToStopping(
+        reportsSince since: MonotonicInstant, probe: LogIndex = .zero, at clocks: ClockReading
+    ) -> String? {
         context.clocks = clocks
-        return Leadership.obstacleToStopping(reportsSince: since, reports.table, context)
+        return Leadership.obstacleToStopping(reportsSince: since, probe: probe, reports.table, context)
+    }
+
+    /// The first entry that no voter is known to have committed. Nil if a new entry is not needed or not possible.
+    package var indexToTestBeforeStopping: LogIndex? {
+        let takesChanges: Bool = context.lifecycle.callError == nil && context.storageTrouble == nil
+        guard context.isVoter(context.id), takesChanges, context.state.supports(.requestNotes) else { return nil }
+        let reported: [LogIndex] = context.otherVoters.compactMap { reports.table.latest(of: $0)?.report.commitIndex }
+        return max(context.raft.commitIndex, reported.max() ?? .zero).next
     }
 
     /// Returns the audit log entries that would be lost with this member, or nil if the remaining members have them.

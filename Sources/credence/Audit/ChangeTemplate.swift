@@ -36,7 +36,7 @@ enum ChangeTemplate {
         "review_history": "reviewed the entries of another history up to {read_through}",
         "record_backup": "downloaded a backup",
         "import_key_rotations": "imported new secrets for {count} API keys",
-        "note_request": "completed a request that has an idempotency key",
+        "note_request": "noted a request, without any other effect",
         "record_key_export": "exported the hashes of API keys",
         "leader_began": "A new leader was elected",
         "disk_probe": "The leader tested the disks of the voters",
