@@ -5,6 +5,8 @@ enum AvailabilityFault: String, CaseIterable {
     case leaderCrashes = "the leader crashes"
     case slowDisks = "syncs take 600 ms"
     case slowNetwork = "round trips take 800 ms"
+    case leaderWakesLate = "the leader wakes 250 ms late"
+    case verifiersWakeLate = "the verifiers wake 250 ms late"
     case allDisksStall = "all disks stall"
     case allDisksFill = "all disks are full"
     case leaderDiskStalls = "the leader's disk stalls"
@@ -46,6 +48,8 @@ enum AvailabilityFault: String, CaseIterable {
         case .leaderCrashes: fleet.end(leader, by: SIGKILL)
         case .slowDisks: try delays.setSync(milliseconds: 600, of: all)
         case .slowNetwork: try delays.setRoundTrip(milliseconds: 800)
+        case .leaderWakesLate: try delays.setWake(milliseconds: 250, of: [leader])
+        case .verifiersWakeLate: try delays.setWake(milliseconds: 250, of: fleet.verifiers)
         case .allDisksStall:
             // Shared storage slows down first, so the stall finds the verifiers in the middle of a write.
             try delays.setSync(milliseconds: 300, of: all)
@@ -83,7 +87,7 @@ enum AvailabilityFault: String, CaseIterable {
         case .majorityIsLost: .stops
         case .ephemeralStartsWithoutWrites: .waitsForWrites(ephemeral)
         case .slowDisks, .slowNetwork, .verifierDisksStall, .verifierDisksFill, .followerLosesLink, .verifiersLoseLink,
-            .dnsFails:
+            .dnsFails, .leaderWakesLate, .verifiersWakeLate:
             .continues(except: [])
         }
     }

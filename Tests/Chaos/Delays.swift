@@ -1,7 +1,7 @@
 import Foundation
 
 /// Slows the members' disks with a preloaded library, and their network with a relay in front of each. It needs no netem.
-/// The library also stands in for DNS.
+/// The library also stands in for DNS, and wakes the members late.
 final class Delays {
     private static let sources: String = URL(filePath: #filePath).deletingPathExtension().path
     private let directory: String
@@ -11,7 +11,7 @@ final class Delays {
         self.directory = directory
         try Shell.run([
             "clang", "-shared", "-fPIC", "-o", "\(directory)/slow_sync.so", "\(Self.sources)/slow_sync.c",
-            "\(Self.sources)/names.c",
+            "\(Self.sources)/names.c", "\(Self.sources)/late_wake.c",
         ])
         try setRoundTrip(milliseconds: 0)
     }
@@ -19,7 +19,7 @@ final class Delays {
     func environment(of slot: Int) -> [String: String] {
         [
             "LD_PRELOAD": "\(directory)/slow_sync.so", "SYNC_DELAY_FILE": "\(directory)/sync-\(slot)",
-            "DNS_FAULT_FILE": "\(directory)/dns-fault",
+            "DNS_FAULT_FILE": "\(directory)/dns-fault", "WAKE_DELAY_FILE": "\(directory)/wake-\(slot)",
         ]
     }
 
@@ -41,6 +41,10 @@ final class Delays {
 
     func setSync(milliseconds: Int, of slots: [Int]) throws {
         for slot in slots { try write(milliseconds, to: "sync-\(slot)") }
+    }
+
+    func setWake(milliseconds: Int, of slots: [Int]) throws {
+        for slot in slots { try write(milliseconds, to: "wake-\(slot)") }
     }
 
     func setRoundTrip(milliseconds: Int) throws { try write(milliseconds, to: "round-trip") }

@@ -109,6 +109,7 @@ struct Slow: ParsableCommand {
         let all = Array(fleet.names.indices)
         try delays.setSync(milliseconds: 0, of: all)
         try delays.setRoundTrip(milliseconds: 0)
+        try delays.setWake(milliseconds: 0, of: all)
         delays.repairDNS()
         try SmallDisk.makeRoom(all.map(fleet.data))
         for slot in all { try fleet.network?.heal(slot) }
