@@ -147,6 +147,22 @@ record_propagation() { # side count
     record "$2 members: ms for a revocation with wait=everywhere" "$1" "$everywhere"
 }
 
+# This kills the leader, so it is the last measurement of a cluster.
+record_failover() { # side count
+    local number name sockets=() leader voter recovered interrupted
+    leader="$(leader_of "$1-$2-m")"
+    read -r voter _ < <(cluster_status "$1-$2-m" '[.members[] | select(.role == "voter" and (.leader | not)) | .name] | join(" ")')
+    for number in $(seq "$2"); do
+        name="$1-$2-m$number"
+        [ "$name" = "$leader" ] || sockets+=("$work/$name/credence.sock")
+    done
+    python3 -B Benchmarks/failover.py "${pids[$leader]}" "$work/$voter/credence.sock" "${sockets[@]}" >"$work/times"
+    stop_server "$leader"
+    read -r recovered interrupted <"$work/times"
+    record "$2 members: ms from the leader's crash until all reject a token" "$1" "$recovered"
+    record "$2 members: members that rejected a valid token meanwhile" "$1" "$interrupted"
+}
+
 row_members() {
     local count side needed counts=()
     local cases=()
@@ -170,4 +186,8 @@ row_members() {
     sleep "$idle_seconds"
     record_idle_costs "${counts[@]}"
     interleave "${cases[@]}"
+    for count in "${counts[@]}"; do
+        [ "$count" -ge 3 ] || continue
+        for side in "${credence_sides[@]}"; do record_failover "$side" "$count"; done
+    done
 }

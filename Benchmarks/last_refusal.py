@@ -95,4 +95,5 @@ def rejecting(sockets, request):
     return rejected
 
 
-main()
+if __name__ == "__main__":
+    main()
