@@ -15490,7 +15490,7 @@ components:
         unapplied_secrets:
           type: integer
           format: int64
-          description: "In a dry run, how many of the different keys have a new secret that needs update or latest. Without dry_run, such a request fails with 409."
+          description: "In a dry run, how many of the different keys have a secret that cannot be applied. The reasons are in differences. Without dry_run, such a request fails with 409."
         possibly_replaced:
           type: array
           items:

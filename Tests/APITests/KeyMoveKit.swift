@@ -39,6 +39,10 @@ extension KeyKit {
         }
     }
 
+    func refusesLine(_ line: String) async throws -> Bool {
+        try await send("POST", "/1.0/tokens/import", ["keys": [try JSON(parsing: Array(line.utf8))]]).status == 409
+    }
+
     func working(_ keys: [Key]) async throws -> [Bool] {
         var results: [Bool] = []
         for key in keys { results.append(try await works(key.secret)) }

@@ -77,7 +77,7 @@ struct KeyMoveTests {
             } else {
                 _ = try await target.served.operate("PATCH", first.path, ["end_overlap": true])
             }
-            #expect(try await target.importLines([lines[1]]) == ["revoked": 1])
+            #expect(try await target.refusesLine(lines[1]))
             #expect(try await target.working([first]) == [false])
         }
     }
@@ -90,7 +90,7 @@ struct KeyMoveTests {
             let older = try await source.export()
             _ = try await source.rotate(first, overlap: 0)
             try await target.importDivided(source.export())
-            #expect(try await target.importLines([older[1]]) == ["revoked": 1])
+            #expect(try await target.refusesLine(older[1]))
             #expect(try await target.importLines(older, dryRun: true)["revoked"] == 1)
             #expect(try await target.working([first]) == [false])
         }

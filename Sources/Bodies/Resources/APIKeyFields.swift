@@ -140,7 +140,7 @@ package struct APIKeyImportResultFields: Fields {
         "differences", .strings, "The first of those keys, each with the fields that differ.")
     package let unappliedSecrets = OptionalField(
         "unapplied_secrets", .integer,
-        "In a dry run, how many of the different keys have a new secret that needs update or latest. Without dry_run, such a request fails with 409."
+        "In a dry run, how many of the different keys have a secret that cannot be applied. The reasons are in differences. Without dry_run, such a request fails with 409."
     )
     package let possiblyReplaced = OptionalField(
         "possibly_replaced", .strings,

@@ -82,7 +82,7 @@ struct APIKeyImportCommand: Verb {
         guard let count: Int64 = counts.unappliedSecrets else { return }
         let lines: [String] = (counts.differences ?? []).prefix(Int(count)).map { "\n  " + Table.printable($0) }
         throw .refused(
-            "nothing was imported, because the new secrets of \(PlanText.counted(count, "key")) cannot be applied:"
+            "nothing was imported, because the secrets of \(PlanText.counted(count, "key")) cannot be applied:"
                 + lines.joined())
     }
 

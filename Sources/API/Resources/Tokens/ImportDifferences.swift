@@ -56,13 +56,6 @@ struct ImportDifferences: Sendable {
                 + "if the file is newer, rotate or delete the key here")
     }
 
-    mutating func noteLoneSecret(of record: NamedTokenRecord) {
-        guard others.count < Self.descriptionsMax, !state.isRevoked(apiKey: record) else { return }
-        others.append(
-            "\(record.id) of \(record.subject): a replaced secret came without the current one, and was not stored; "
-                + "keep the lines of a key together")
-    }
-
     /// Looks for earlier secrets of a rotated key that version 0.6.0 stored as keys of their own. Only their subject
     /// connects them with the key.
     mutating func noteRotatedKey(of subject: String, at now: Int64) {

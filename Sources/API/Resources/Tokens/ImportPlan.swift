@@ -181,11 +181,23 @@ struct ImportPlan: Sendable {
             var outcome: ImportAPIKeys.Outcome = state.outcome(ofAdding: key.asPreviousSecret, to: record, at: now)
             if outcome == .imported, !expectsSecrets { outcome = .revoked }
             counts[outcome.rawValue] += 1
-            if outcome == .revoked { differences.noteLoneSecret(of: record) }
+            if outcome == .revoked, !mayBeDivided, mayBeValid(key, of: record) {
+                differences.noteUnappliedSecret(
+                    of: record,
+                    because:
+                        "a replaced secret came after the key's current one, and can no longer be added (remove its line)"
+                )
+            }
             let isStoredAsCurrent: Bool = record.apiKey?.hash == key.hash && record.apiKey?.awaitsCurrentSecret == false
             if outcome == .imported || (outcome == .alreadyStored && isStoredAsCurrent) { added.append(key) }
         }
         if !added.isEmpty { rotations.append(ImportKeyRotations.Rotation(of: record, adding: added)) }
+    }
+
+    /// Whether a replaced secret may still be in its overlap in the cluster that the key was imported from.
+    private func mayBeValid(_ key: ImportAPIKeys.Key, of record: NamedTokenRecord) -> Bool {
+        let isRevoked: Bool = state.isRevoked(apiKey: record) || state.revokedTokens.contains(key.hash.tokenID)
+        return record.apiKey?.prefix == nil && !isRevoked
     }
 
     /// Whether an earlier request has stored only replaced secrets of the key. The key then takes the entry's expiry.
