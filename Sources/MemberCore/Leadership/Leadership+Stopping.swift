@@ -20,6 +20,11 @@ extension Leadership {
         }
         let remaining: Int = voters.count - 1 - unavailable.count
         let name: String = context.name(of: context.id)
+        let isProbeUncommitted: Bool = unavailable.count == voters.count - 1 && context.appliedIndex < probe
+        guard !isProbeUncommitted else {
+            return "\(name) cannot tell whether the other voters have a quorum, because a test write did not commit; "
+                + "run `credence doctor` to find stalled disks, or stop the process with SIGTERM"
+        }
         if remaining <= voters.count / 2 {
             return
                 "stopping \(name) would leave \(remaining) of \(voters.count) voters available, which is not a quorum; "
