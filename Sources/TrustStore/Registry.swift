@@ -25,6 +25,7 @@ enum Registry {
             ChangeMember.self, RemoveMember.self, RenewMemberCertificate.self),
         Thing(changes: SettlePreviousMembers.self, RemovePreviousVerifier.self),
         Thing(changes: MarkTestCopy.self),
+        Thing(changes: ConfirmStalenessPolicy.self),
         Thing(ReviewedHistoryRecord.self, changes: ReviewHistory.self),
         Thing(changes: ForgetVerifiers.self),
         Thing(JoinTokenRecord.self, changes: AddJoinToken.self, RemoveJoinToken.self),

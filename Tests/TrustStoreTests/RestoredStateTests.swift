@@ -18,7 +18,9 @@ struct RestoredStateTests {
             RemovePreviousVerifier(named: "v1"), MarkTestCopy(id: "copy"),
         ] + SecondClusterStateTests.changes
 
-    static let reviews: [any Change] = [ReviewHistory("original", through: LogIndex(9))]
+    static let reviews: [any Change] = [
+        ReviewHistory("original", through: LogIndex(9)), ConfirmStalenessPolicy(endedAt: LogIndex(9)),
+    ]
 
     /// A log, with the state and the hash after each entry.
     struct History {

@@ -19,7 +19,9 @@ enum RecoveryFindings {
         findings += silent.map(notFollowed)
         if let copy = member.laterCopy { findings.append(laterCopy(copy)) }
         findings += unconfirmed(in: member.view.state) + kept(member.keptExports)
-        findings += serving(member.view.state.servingRemovedMembers)
+        if member.view.state.settings.stalenessPolicy == .refuse {
+            findings += serving(member.view.state.servingRemovedMembers)
+        }
         if member.isTestCopy { findings.append(testCopy) }
         return findings
     }

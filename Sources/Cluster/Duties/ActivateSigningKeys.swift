@@ -29,7 +29,7 @@ struct ActivateSigningKeys: Duty {
 }
 
 extension Round {
-    fileprivate func isAppliedEverywhere(_ index: LogIndex) -> Bool {
+    func isAppliedEverywhere(_ index: LogIndex) -> Bool {
         state.members.keys.allSatisfy { member in
             member == identity.id || (applied[member] ?? .zero) >= index
         }

@@ -12,7 +12,7 @@ struct Duties {
         ActivateSigningKeys(), RotateSigningKeys(), SettleSigningKeys(),
         SweepTokens(), ForgetEndedRevocations(), SweepRevocationLists(), FetchRevocationLists(), FetchIssuerKeys(),
         SweepIssuedCertificates(), SignClusterList(), EndOverlap(), RenewCertificates(), FollowFeatureLevel(),
-        ForgetReplicas(), SweepBroadRevocations(), ForgetRevokedKeys(),
+        ForgetReplicas(), SweepBroadRevocations(), ForgetRevokedKeys(), FollowStalenessPolicy(),
     ]
 
     init(term: Term) { self.term = term }

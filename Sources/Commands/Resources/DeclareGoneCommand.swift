@@ -49,8 +49,9 @@ struct DeclareGoneCommand: Verb {
         guard let remaining: [String] = body.remaining else { return }
         let arguments: String = Table.printable(remaining.map { ShellWord.quoted($0) }.joined(separator: " "))
         Terminal.error(
-            "WARNING: these verifiers have not reported to this cluster, so they were not declared gone: "
+            "WARNING: these members have not reported to this cluster, so they were not declared gone: "
                 + "\(Table.cell(.strings(remaining))). They may still accept tokens, so no revocation is confirmed "
-                + "everywhere until they follow. If they have stopped, run: credence cluster declare-gone \(arguments)")
+                + "everywhere. Verifiers can still follow. If they have stopped, run: credence cluster declare-gone \(arguments)"
+        )
     }
 }

@@ -13,6 +13,7 @@ const sentences = {
   settle_previous_members: 'updated the status of members from before a restore',
   remove_previous_verifier: 'removed the verifier {name} from before a restore',
   mark_test_copy: 'marked the cluster as a test copy',
+  confirm_staleness_policy: 'noted that every member has the staleness policy refuse',
   review_history: 'reviewed the entries of another history up to {read_through}',
   record_backup: 'downloaded a backup',
   record_key_export: 'exported the hashes of API keys',

@@ -52,8 +52,8 @@ package struct ChangeSettings: AppliedChange {
         cluster.settings = new
         let changesFreshness: Bool =
             new.maxStalenessMilliseconds != old.maxStalenessMilliseconds || new.stalenessPolicy != old.stalenessPolicy
-        if changesFreshness, old.stalenessPolicy == .serve, step.state.supports(.servingRemovedMembers) {
-            step.noteServingMembers(removedAfter: cluster.freshnessSince)
+        let endsServe: Bool = old.stalenessPolicy == .serve && new.stalenessPolicy == .refuse
+        if endsServe, step.state.supports(.servingRemovedMembers) {
             cluster.servedUntil = step.index
         }
         if changesFreshness { cluster.freshnessSince = step.index }

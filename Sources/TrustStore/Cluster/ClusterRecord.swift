@@ -21,7 +21,7 @@ package struct ClusterRecord: Sendable, Equatable {
     /// The index of the last command that changed the staleness limit or policy, or zero if there is none. A member
     /// that has not applied that command may still use the previous values.
     package var freshnessSince = LogIndex.zero
-    /// A member that lacks this entry may use the staleness policy `serve`. Zero if the cluster never left that policy.
+    /// A member that lacks this entry may use the staleness policy `serve`. Zero once every member has it.
     package var servedUntil: LogIndex = .zero
     package var createdAt: Int64 = 0
     /// The ID of the current data key. Every encrypted value starts with it. Empty for the key created at bootstrap.

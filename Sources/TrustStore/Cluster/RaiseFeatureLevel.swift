@@ -26,6 +26,9 @@ package struct RaiseFeatureLevel: AppliedChange {
         if !step.state.supports(.trustChangeRecords), level >= Feature.trustChangeRecords.level {
             step.beginRecordingTrustChanges()
         }
+        if !step.state.supports(.servingRemovedMembers), level >= Feature.servingRemovedMembers.level {
+            step.noteServingMembers()
+        }
         step.putMeta { $0.featureLevel = level }
         return step.done(String(level))
     }

@@ -45,7 +45,9 @@ package struct RemoveMember: AppliedChange {
         step.forgetRemovedMembers(leavingRoom: true)
         var removed = RemovedMemberRecord(record, at: step.now, keepUntil: keepUntil, index: step.index)
         let servedUntil: LogIndex = step.state.cluster?.servedUntil ?? .zero
-        removed.mayServe = !record.isEphemeral && max(appliedIndex, record.joinedIndex) < servedUntil
+        let mayHaveMissedEnd: Bool = max(appliedIndex, record.joinedIndex) < servedUntil
+        let mayServe: Bool = step.state.settings.stalenessPolicy == .serve || mayHaveMissedEnd
+        removed.mayServe = mayServe && !record.isEphemeral && step.state.supports(.servingRemovedMembers)
         step.put(removed)
         return step.done(member.description)
     }

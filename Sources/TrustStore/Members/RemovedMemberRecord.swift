@@ -90,10 +90,11 @@ extension TrustState {
 }
 
 extension Step {
-    /// Call this when the settings leave the policy `serve`, which the members that were removed under it never learn.
-    mutating func noteServingMembers(removedAfter start: LogIndex) {
+    /// Marks the members that were removed below `Feature.servingRemovedMembers`, if they may have the current policy `serve`.
+    mutating func noteServingMembers() {
+        guard state.settings.stalenessPolicy == .serve else { return }
         for var record in state.removedMembers.values.sorted(by: { $0.id < $1.id }) {
-            guard record.index > start, !record.isEphemeral, !record.isLeftBehind else { continue }
+            guard !record.isEphemeral, !record.isLeftBehind else { continue }
             record.mayServe = true
             put(record)
         }

@@ -33,6 +33,7 @@ enum ChangeTemplate {
         "settle_previous_members": "updated the status of members from before a restore",
         "remove_previous_verifier": "removed the verifier {name} from before a restore",
         "mark_test_copy": "marked the cluster as a test copy",
+        "confirm_staleness_policy": "noted that every member has the staleness policy refuse",
         "review_history": "reviewed the entries of another history up to {read_through}",
         "record_backup": "downloaded a backup",
         "import_key_rotations": "imported new secrets for {count} API keys",

@@ -55,7 +55,11 @@ enum PreviousMemberEndpoint {
             changes.append(SettlePreviousMembers(members.map(\.id), discardThrough: SettlePreviousMembers.allEntries))
         }
         try await exchange.propose(inOrder: changes)
-        let remaining: Set<String> = hasNames ? [] : await verifiersThatDoNotReport(to: exchange.member)
+        var remaining: Set<String> = []
+        if !hasNames {
+            remaining = await verifiersThatDoNotReport(to: exchange.member)
+            remaining.formUnion(exchange.state.servingRemovedMembers.map(\.name))
+        }
         return Body {
             $0.names = names.subtracting(remaining).sorted()
             if !remaining.isEmpty { $0.remaining = remaining.sorted() }
