@@ -78,6 +78,9 @@ struct KeyMoveTests {
                 _ = try await target.served.operate("PATCH", first.path, ["end_overlap": true])
             }
             #expect(try await target.refusesLine(lines[1]))
+            let whole: JSON = ["keys": .array(try lines.map { try JSON(parsing: Array($0.utf8)) })]
+            let differences = try await target.served.operate("POST", "/1.0/tokens/import", whole)["differences"]
+            #expect(differences?.encodedString.contains(first.id) == true)
             #expect(try await target.working([first]) == [false])
         }
     }

@@ -33,8 +33,8 @@ enum APIKeyImportEndpoint {
         guard !plan.isDryRun else { return .sync(plan.result.json) }
         if plan.result.unappliedSecrets != nil {
             throw .conflict(
-                "nothing of this request was imported, because a secret cannot be applied (the options need the CLI of 0.7.0 or "
-                    + "later; in the API, they are fields): \(plan.result.differences?.first ?? "")")
+                "nothing of this request was imported, because a secret cannot be applied (any option needs the CLI of 0.7.0 or "
+                    + "later; in the API, it is a field): \(plan.result.differences?.first ?? "")")
         }
         do throws(Problem) {
             for part in ImportAPIKeys.parts(of: plan.new, roleID: plan.role?.id) {

@@ -56,6 +56,13 @@ struct ImportDifferences: Sendable {
                 + "if the file is newer, rotate or delete the key here")
     }
 
+    mutating func noteLostOverlap(of record: NamedTokenRecord) {
+        guard others.count < Self.descriptionsMax else { return }
+        others.append(
+            "\(record.id) of \(record.subject): a replaced secret in the file is rejected here before the end of its overlap"
+        )
+    }
+
     /// Looks for earlier secrets of a rotated key that version 0.6.0 stored as keys of their own. Only their subject
     /// connects them with the key.
     mutating func noteRotatedKey(of subject: String, at now: Int64) {

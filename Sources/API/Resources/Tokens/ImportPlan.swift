@@ -177,27 +177,28 @@ struct ImportPlan: Sendable {
     private mutating func addReplaced(_ replaced: [ImportAPIKeys.Key], to record: NamedTokenRecord) {
         let expectsSecrets: Bool = mayBeDivided || record.apiKey?.awaitsCurrentSecret == true
         var added: [ImportAPIKeys.Key] = []
+        var losesOverlap: Bool = false
         for key in replaced {
             var outcome: ImportAPIKeys.Outcome = state.outcome(ofAdding: key.asPreviousSecret, to: record, at: now)
             if outcome == .imported, !expectsSecrets { outcome = .revoked }
             counts[outcome.rawValue] += 1
-            if outcome == .revoked, !mayBeDivided, mayBeValid(key, of: record) {
-                differences.noteUnappliedSecret(
-                    of: record,
-                    because:
-                        "a replaced secret came after the key's current one, and can no longer be added (remove its line)"
-                )
-            }
+            if outcome == .revoked, mayBeValid(key.asPreviousSecret, of: record) { losesOverlap = true }
             let isStoredAsCurrent: Bool = record.apiKey?.hash == key.hash && record.apiKey?.awaitsCurrentSecret == false
             if outcome == .imported || (outcome == .alreadyStored && isStoredAsCurrent) { added.append(key) }
         }
         if !added.isEmpty { rotations.append(ImportKeyRotations.Rotation(of: record, adding: added)) }
+        guard losesOverlap else { return }
+        guard !mayBeDivided else { return differences.noteLostOverlap(of: record) }
+        differences.noteUnappliedSecret(
+            of: record,
+            because: "its replaced secrets came after the current one, and are rejected here "
+                + "(give their clients the current secret, and remove the key's lines that have \"replaced\")")
     }
 
     /// Whether a replaced secret may still be in its overlap in the cluster that the key was imported from.
-    private func mayBeValid(_ key: ImportAPIKeys.Key, of record: NamedTokenRecord) -> Bool {
-        let isRevoked: Bool = state.isRevoked(apiKey: record) || state.revokedTokens.contains(key.hash.tokenID)
-        return record.apiKey?.prefix == nil && !isRevoked
+    private func mayBeValid(_ secret: StoredAPIKey.PreviousSecret, of record: NamedTokenRecord) -> Bool {
+        let isRevoked: Bool = state.isRevoked(apiKey: record) || state.revokedTokens.contains(secret.hash.tokenID)
+        return record.apiKey?.prefix == nil && !isRevoked && now < secret.expiresAt
     }
 
     /// Whether an earlier request has stored only replaced secrets of the key. The key then takes the entry's expiry.
@@ -228,6 +229,10 @@ struct ImportPlan: Sendable {
         let rotates: Bool = secret != .known
         if rotates { rotations.append(ImportKeyRotations.Rotation(of: record, to: key)) }
         count(key, as: rotates ? .imported : .alreadyStored)
+        let lacking: [StoredAPIKey.PreviousSecret] = key.secret.previousSecrets.filter {
+            record.apiKey?.hashes.contains($0.hash) == false
+        }
+        if !rotates, lacking.contains(where: { mayBeValid($0, of: record) }) { differences.noteLostOverlap(of: record) }
 
         guard edit != APIKeyEdit(of: record) else { return }
         if updates {
