@@ -2,8 +2,8 @@
 
     failover.py LEADER_PID VOTER SOCKET...
 
-Each SOCKET is the Unix socket of a member other than the leader, and VOTER is the one that takes the revocation. Prints the
-milliseconds since the kill, and the number of members that rejected a valid token within the next ten seconds.
+Each SOCKET is the Unix socket of a member other than the leader, and VOTER is the one that takes the revocation.
+Prints the milliseconds since the kill, and the number of members that rejected a valid token within ten seconds.
 """
 
 import os
