@@ -51,7 +51,7 @@ struct DeclareGoneCommand: Verb {
         Terminal.error(
             "WARNING: these members have not reported to this cluster, so they were not declared gone: "
                 + "\(Table.cell(.strings(remaining))). They may still accept tokens, so no revocation is confirmed "
-                + "everywhere. Verifiers can still follow. If they have stopped, run: credence cluster declare-gone \(arguments)"
+                + "everywhere. If they have stopped, run: credence cluster declare-gone \(arguments)"
         )
     }
 }

@@ -58,7 +58,10 @@ enum PreviousMemberEndpoint {
         var remaining: Set<String> = []
         if !hasNames {
             remaining = await verifiersThatDoNotReport(to: exchange.member)
-            remaining.formUnion(exchange.state.servingRemovedMembers.map(\.name))
+            // Under the policy `serve`, every removed member is unknown, and no declaration changes that.
+            if exchange.state.settings.stalenessPolicy == .refuse {
+                remaining.formUnion(exchange.state.servingRemovedMembers.map(\.name))
+            }
         }
         return Body {
             $0.names = names.subtracting(remaining).sorted()
