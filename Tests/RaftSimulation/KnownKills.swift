@@ -8,16 +8,16 @@ enum KnownKills {
     static let seedsWorthKeeping: Int = 50
 
     static let seeds: [Mutant: [UInt64]] = [
-        .campaignsUnsynced: [9, 143, 160],
+        .campaignsUnsynced: [9, 58, 143],
         .comparesLogsByIndexOnly: [64, 79, 81],
         .wantsTermAndIndex: [79, 107, 441],
         .onlyMembersVote: [25, 69, 78],
         .conflictSurvivesInstall: [155, 158, 283],
-        .neverOffersAgain: [128, 143, 220],
+        .neverOffersAgain: [143, 220, 279],
         .installRacesApplying: [99, 333, 524],
         .ignoresOutdatedLeaders: [42, 284, 525],
         .copiesKeepIdentity: [23, 252, 271],
-        .votesTwiceForTransfer: [18, 97, 126],
+        .votesTwiceForTransfer: [18, 126, 136],
         .forgetsVoteInPreVote: [45, 47, 63],
     ]
 }
