@@ -172,9 +172,9 @@ struct AuditBackfill {
 
     /// The reachable voters and replicas that understand `AuditMessage`, sorted by ID.
     private static func participants(_ reports: ReportTable, _ context: MemberContext) -> [MemberID] {
-        let participants = context.state.members.values.filter { member in
-            !member.isVerifier && reports.supports(featureLevel: featureLevel, member.id, now: context.now)
+        // A replica reaches only the voters, so its work does not grow with the cluster.
+        reports.reachableMembers(context).filter { member in
+            !context.isVerifier(member) && reports.supports(featureLevel: featureLevel, member, now: context.now)
         }
-        return participants.map(\.id).sorted()
     }
 }

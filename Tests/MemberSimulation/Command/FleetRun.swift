@@ -42,7 +42,7 @@ struct FleetRun {
         // The connections of the start must not count as idle cost.
         cluster.run(for: .seconds(3))
         let leader: MemberProcess = try leader()
-        leader.cost = MemberProcess.Cost()
+        for process in cluster.liveProcesses { process.cost = MemberProcess.Cost() }
         guard !cluster.run(for: .seconds(Self.idleSeconds), until: { isAnyMemberRejecting }) else {
             throw Failure(reason: "a member rejected a valid token")
         }
@@ -50,6 +50,8 @@ struct FleetRun {
         print(
             "the idle leader handled \(inputs) inputs in \(leader.cost.time.microseconds / Self.idleSeconds) µs per second"
         )
+        let costs: [Int] = cluster.liveProcesses.map(\.cost.time.microseconds).sorted()
+        print("the median idle member took \(costs[costs.count / 2] / Self.idleSeconds) µs per second")
     }
 
     private func revoke(_ tokenID: String) throws(Failure) {
