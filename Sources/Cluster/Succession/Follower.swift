@@ -19,6 +19,9 @@ actor Follower {
     private var hasLostRevocations: Bool = false
     private var isRestarting: Bool = false
     private var reportedExport: KeptExport?
+    /// The members that `memberAddresses` was computed from.
+    private var knownMembers: TreeDictionary<MemberID, MemberRecord> = TreeDictionary()
+    private var memberAddresses: [String] = []
 
     private var member: Member { query.member }
 
@@ -122,6 +125,11 @@ actor Follower {
     func saveKnowledge() {
         guard !isRestarting else { return }
         let state: TrustState = member.view.state
+        // This runs every second. Unchanged tables share their storage, so the comparison visits no member.
+        if state.members != knownMembers {
+            knownMembers = state.members
+            memberAddresses = state.joinAddresses
+        }
         let current: [String] = expectedAddresses(state)
         if !Set(file.addresses).isSuperset(of: current.prefix(VerifierFile.addressesMax)) { file.remember(current) }
         if !member.isBeforeItsJoin(member.view) {
@@ -137,7 +145,7 @@ actor Follower {
         let shared: SharedMemberState = member.shared
         let issuer: String? = state.cluster.flatMap { IssuerHost.address(of: $0.issuer) }
         let configured: [String] = shared.serviceAddresses + (shared.verifierToken?.addresses ?? [])
-        return configured + [issuer].compactMap(\.self) + state.joinAddresses
+        return configured + [issuer].compactMap(\.self) + memberAddresses
             + shared.bootstrapPeers.flatMap(\.addresses)
     }
 
