@@ -126,10 +126,8 @@ actor Follower {
         guard !isRestarting else { return }
         let state: TrustState = member.view.state
         // This runs every second. Unchanged tables share their storage, so the comparison visits no member.
-        if state.members != knownMembers {
-            knownMembers = state.members
-            memberAddresses = state.joinAddresses
-        }
+        if state.members != knownMembers { memberAddresses = state.joinAddresses }
+        knownMembers = state.members
         let current: [String] = expectedAddresses(state)
         if !Set(file.addresses).isSuperset(of: current.prefix(VerifierFile.addressesMax)) { file.remember(current) }
         if !member.isBeforeItsJoin(member.view) {
