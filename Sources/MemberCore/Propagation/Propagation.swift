@@ -138,8 +138,8 @@ struct Propagation {
         let stamp = appliedTimes.stamp(of: index)
         return progress(reports, context).map { member in
             var effect: MemberEffect = member.effect(of: index, hasBoundPassed: hasBoundPassed)
-            if effect.standing == .applied, let stamp, let record = context.state.member(named: member.member),
-                let appliedAt = appliedTimes.first(index, by: record.id)?.time
+            if effect.standing == .applied, let stamp, let id = member.id,
+                let appliedAt = appliedTimes.first(index, by: id)?.time
             {
                 effect.afterMilliseconds = max(0, appliedAt - stamp)
             }

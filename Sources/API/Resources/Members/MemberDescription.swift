@@ -7,7 +7,7 @@ import TrustStore
 /// A member as Incus shows it (docs/guides/compatible-apis.md), from its record and what is known of it now.
 struct MemberDescription {
     let record: MemberRecord
-    let status: ClusterStatus
+    let own: MemberStatus?
     /// For so long a member vouches by what it knew.
     let stalenessMax: Int64
 
@@ -30,7 +30,6 @@ struct MemberDescription {
         }
     }
 
-    private var own: MemberStatus? { status.members.first { $0.id == record.id } }
     var isVoter: Bool { own?.role == .voter }
     private var isOnline: Bool { own?.state == .online }
 

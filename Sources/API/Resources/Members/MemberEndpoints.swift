@@ -18,13 +18,14 @@ enum MemberEndpoints {
                 return .sync(.strings(members.map { "\(path)/\($0.name)" }))
             }
             let status = await exchange.member.status(), bound = exchange.state.settings.maxStalenessMilliseconds
-            return .sync(.array(members.map { MemberDescription(record: $0, status: status, stalenessMax: bound).body.json }))
+            let statusByID = Dictionary(uniqueKeysWithValues: status.members.map { ($0.id, $0) })
+            return .sync(.array(members.map { MemberDescription(record: $0, own: statusByID[$0.id], stalenessMax: bound).body.json }))
         },
         .getWaiting("\(path)/{name}", EndpointDocument(id: "getMember", tag: .members, access: .scopeOrRestricted(.read), result: MemberFields.schema, summary: "Get a member")) {
             (exchange) async throws(Problem) in
             let record = try MemberResource(exchange: exchange).memberOfPath()
-            let description = MemberDescription(
-                record: record, status: await exchange.member.status(), stalenessMax: exchange.state.settings.maxStalenessMilliseconds)
+            let own: MemberStatus? = await exchange.member.status().members.first { $0.id == record.id }
+            let description = MemberDescription(record: record, own: own, stalenessMax: exchange.state.settings.maxStalenessMilliseconds)
             var body: Body<MemberFields> = description.body
             body.removalWarning = await RemovalWarning.text(for: record, on: exchange.member)
             return Answer.sync(body.json).with(.eTag, MemberResource(exchange: exchange).entityTag(of: record, isVoter: description.isVoter))
