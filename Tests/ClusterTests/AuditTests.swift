@@ -182,7 +182,7 @@ extension ClusterTests {
                 let expected = try await first.operate("audit", "list", "--kind", "revoke", "--format", "json")
                 let second = try await cluster.join("m2", with: cluster.joinToken(for: "m2", madeOn: first))
                 try await cluster.awaitVoters(2, accordingTo: first)
-                #expect(Files.text(second.log).contains("replaced the log and state with a snapshot"))
+                try await second.awaitLog("replaced the log and state with a snapshot")
                 try await awaitAllEntries(on: second)
                 let removed = try await second.operate("cluster", "remove", "m1", "--yes")
                 #expect(removed.exitCode == 0 && !removed.errorOutput.contains("audit"), "\(removed.transcript)")
@@ -224,7 +224,7 @@ extension ClusterTests {
                 let arguments = ["--audit-keep", "5", "--log-keep", "3"]
                 let second = try await cluster.join("m2", with: cluster.joinToken(for: "m2", madeOn: first), arguments: arguments)
                 try await cluster.awaitVoters(2, accordingTo: first)
-                #expect(Files.text(second.log).contains("replaced the log and state with a snapshot"))
+                try await second.awaitLog("replaced the log and state with a snapshot")
                 let begun = try #require(try await head(second)["from_index"]?.integerValue)
                 #expect(begun > 30)
                 try await change(second, count: 30, from: 100)

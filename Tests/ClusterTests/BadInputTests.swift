@@ -130,6 +130,9 @@ extension ClusterTests {
                 _ = try await member.call("GET", "/auth/verify", token: token + "x")
                 _ = try await member.callLocally("POST", "/1.0/tokens/explain", ["token": .string(token + "x")])
                 _ = try await member.callLocally("POST", "/1.0/tokens/verify", ["token": .string(token), "surprise": .string(token)])
+                // Lines are written in order, so the log has all earlier requests once it has this one.
+                _ = try await member.call("GET", "/last-request")
+                try await member.awaitLog("/last-request")
                 let adminSignature = try #require(admin.split(separator: ".").last)
                 // Searched before the expectation, which would print what it looks at.
                 let log = Files.text(member.log)

@@ -69,7 +69,7 @@ extension ClusterTests {
                 let changed = try await Command.run("sqlite3", [log, sql])
                 try #require(changed.exitCode == 0, "\(changed.transcript)")
                 try await cluster.start(member)
-                #expect(Files.text(member.log).contains("damaged at entry"), "\(Files.tail(member.log))")
+                try await member.awaitLog("damaged at entry")
                 #expect(try await member.verdict(on: token)["reason"] == "token_revoked")
             }
         }

@@ -29,7 +29,7 @@ extension ClusterTests {
                             (try? await member.call("GET", "/auth/verify", token: good))?.status == 200 ? true : nil
                         }
                         #expect(try await member.verdict(on: revoked)["reason"] == "token_revoked")
-                        #expect(Files.text(member.log).contains("no space left"), "\(Files.tail(member.log))")
+                        try await member.awaitLog("no space left")
                     }
                 }
                 for disk in disks { try await disk.makeRoom() }
@@ -58,7 +58,7 @@ extension ClusterTests {
                 ]
                 try await cluster.launch(member, binary: "strace", leadingArguments: tracing)
                 try await cluster.awaitReady(member)
-                #expect(Files.text(member.log).contains("(INJECTED)"))
+                try await member.awaitLog("(INJECTED)")
                 #expect(try await member.verdict(on: first, from: index)["reason"] == "token_revoked")
                 #expect(try await member.revoke(second, by: admin) != nil)
             }

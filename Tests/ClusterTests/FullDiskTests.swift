@@ -35,7 +35,7 @@ extension ClusterTests {
                 #expect(try await member.call("GET", "/healthz").status == 200)
                 let refused = try #require(refusal, "a full disk must refuse a write in the end")
                 #expect(refused.status == 503 && refused.error.contains("no space left"), "\(refused.summary)")
-                #expect(Files.text(member.log).contains("no space left"), "\(Files.tail(member.log))")
+                try await member.awaitLog("no space left")
                 let (readiness, write) = try await eventually("the full disk is named to whoever asks") {
                     let readiness = try await member.callLocally("GET", "/readyz")
                     let write = try await member.callLocally("POST", "/1.0/revocations", ["token": .string(tokens[28])])

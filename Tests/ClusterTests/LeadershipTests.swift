@@ -32,7 +32,7 @@ extension ClusterTests {
                 let members = await cluster.members, admin = await cluster.adminToken
                 let leader = try await cluster.leader(accordingTo: members[0], of: members)
                 _ = try await cluster.end(leader, by: .terminate)
-                #expect(Files.text(leader.log).contains("transferred leadership before stopping"))
+                try await leader.awaitLog("transferred leadership before stopping")
                 let survivor = try #require(members.first { $0 != leader })
                 let token = try await survivor.mint("alice", by: admin)
                 #expect(try await survivor.revoke(token, by: admin) != nil, "without another try")

@@ -165,7 +165,7 @@ extension ClusterTests {
             }
             let metrics = try await leader.callLocally("GET", "/metrics").body
             #expect(metrics.contains(#"credence_crl_fetches_total{result="failed"}"#) && metrics.contains("credence_crl_fetch_failures{"))
-            #expect(Files.text(leader.log).contains("failed to fetch a CRL"))
+            try await leader.awaitLog("failed to fetch a CRL")
             for member in others { #expect(try await Self.numbers(member) == "3") }
             let unsupported = try await asked.operate("authority", "edit", below, "--crl-url", "ftp://127.0.0.1/")
             #expect(unsupported.exitCode == 1 && unsupported.errorOutput.contains("http:// or https://"), "\(unsupported.transcript)")

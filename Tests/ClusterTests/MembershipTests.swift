@@ -19,7 +19,7 @@ extension ClusterTests {
                 #expect(successor != leader)
                 let minted = try await follower.mint("alice", by: admin)
                 #expect(try await follower.revoke(minted, by: admin) != nil, "the cluster goes on")
-                try await awaitLog("was removed from the cluster", of: leader)
+                try await leader.awaitLog("was removed from the cluster")
                 _ = try await eventually("the removed member vouches for nothing") { try await leader.isReady() ? nil : true }  // its process ends
 
                 // Started again it stays out, and one line says what to do.
@@ -80,7 +80,7 @@ extension ClusterTests {
                 try await cluster.awaitVoters(5, accordingTo: rest[0])
                 // A dead member that comes back with its old directory is told so.
                 try await cluster.launch(other)
-                try await awaitLog("was removed from the cluster", of: other)
+                try await other.awaitLog("was removed from the cluster")
             }
         }
 
@@ -281,10 +281,6 @@ extension ClusterTests {
                 let roles = try await roles(accordingTo: member)
                 return roles.count == members.count && roles.filter { $0.value == "replica" }.map(\.key) == [replica.name] ? true : nil
             }
-        }
-
-        private func awaitLog(_ text: String, of member: Member) async throws {
-            _ = try await eventually("\(member.name) says: \(text)") { Files.text(member.log).contains(text) ? true : nil }
         }
     }
 }

@@ -23,7 +23,7 @@ extension ClusterTests {
                 let index = try #require(try await member.revoke(victim, by: cluster.adminToken))
                 try await restart(cluster, failing: fault, arguments: arguments)
                 try await cluster.awaitReady(member)
-                #expect(Files.text(member.log).contains("(INJECTED)"))
+                try await member.awaitLog("(INJECTED)")
                 #expect(try await member.verdict(on: victim, from: index)["reason"] == "token_revoked")
             }
         }
@@ -36,7 +36,7 @@ extension ClusterTests {
                 let member = await cluster[0]
                 try await restart(cluster, failing: "fdatasync:error=\(error)")
                 await #expect(throws: TestFailure.self) { try await cluster.awaitReady(member) }
-                #expect(Files.text(member.log).contains(advice), "\(Files.tail(member.log))")
+                try await member.awaitLog(advice)
                 try await cluster.start(member)
             }
         }

@@ -8,12 +8,6 @@ extension ClusterTests {
     struct OneClusterTests {
         private static let superseded: String = "this member has been superseded"
 
-        private func awaitLog(of member: Member, _ text: String) async throws {
-            _ = try await eventually("\(member.name) logs “\(text)”") {
-                Files.text(member.log).contains(text) ? true : nil
-            }
-        }
-
         private func awaitDoctor(of member: Member, _ text: String) async throws {
             _ = try await eventually("the doctor of \(member.name) says “\(text)”") {
                 try await member.callLocally("GET", "/1.0/doctor").body.contains(text) ? true : nil
@@ -69,7 +63,7 @@ extension ClusterTests {
                 try await cluster.start(members[0])
                 for member in members[1...] { try await cluster.launch(member) }
                 for member in members[1...] {
-                    try await awaitLog(of: member, Self.superseded)
+                    try await member.awaitLog(Self.superseded)
                     try await expectSuperseded(member, admin)
                     try await awaitDoctor(
                         of: members[0], "\(member.name) from before the restore or recovery is running, and has stopped"
@@ -109,7 +103,7 @@ extension ClusterTests {
                 try await restore(cluster, as: restored)
                 try await cluster.start(restored)
                 for member in [second, third] {
-                    try await awaitLog(of: member, Self.superseded)
+                    try await member.awaitLog(Self.superseded)
                     try await expectSuperseded(member, admin)
                 }
                 // The first member has not reported that it stopped. Its address proves nothing.
@@ -145,7 +139,7 @@ extension ClusterTests {
 
                 try await cluster.kill(original)
                 try await cluster.launch(original, arguments: ["--service-address", real.address])
-                try await awaitLog(of: original, "continues on real")
+                try await original.awaitLog("continues on real")
                 try await expectSuperseded(original, admin)
             }
         }
@@ -177,7 +171,7 @@ extension ClusterTests {
                     empty,
                     arguments: secretArguments(cluster, peers: [empty])
                         + ["--create-cluster", "false", "--service-address", first.address])
-                try await awaitLog(of: empty, "forbids a new cluster")
+                try await empty.awaitLog("forbids a new cluster")
                 try await cluster.start(first, arguments: secretArguments(cluster, peers: [first]))
                 try await cluster.awaitVoters(2, accordingTo: first)
             }
@@ -192,7 +186,7 @@ extension ClusterTests {
                 try await cluster.kill(first)
                 try await cluster.start(first, arguments: secret + ["--peer", first.address])
                 try await cluster.launch(staging, arguments: secret + ["--peer", "localhost:\(first.port)"])
-                try await awaitLog(of: staging, "belongs to a cluster without that address")
+                try await staging.awaitLog("belongs to a cluster without that address")
                 #expect(try await !first.operate("cluster", "list").output.contains("staging"))
             }
         }

@@ -33,12 +33,6 @@ extension ClusterTests {
             }
         }
 
-        private func awaitLog(of member: Member, _ text: String) async throws {
-            _ = try await eventually("\(member.name) logs “\(text)”") {
-                Files.text(member.log).contains(text) ? true : nil
-            }
-        }
-
         @Test("a verifier's export restores later changes up to a mistake, and the verifier follows")
         func fromVerifier() async throws {
             try await withCluster(["m1"]) { cluster in
@@ -58,7 +52,7 @@ extension ClusterTests {
                     """)
                 let (member, output) = try await restore("--replay export --until $(cat until)", cluster, shell)
                 #expect(output.contains(/(?s)add an administrator.*"eve".*UNDONE.*everything/), "\(output)")
-                try await awaitLog(of: verifier, "restarting to join the successor")
+                try await verifier.awaitLog("restarting to join the successor")
                 for asked in [member, verifier] {
                     try await awaitStatuses(["old": 200, "new": 200, "admin": 200, "revoked": 401], on: asked, shell)
                 }

@@ -30,7 +30,7 @@ extension ClusterTests {
 
                 let second = try await cluster.join("m2", with: cluster.joinToken(for: "m2", madeOn: first))
                 try await cluster.awaitVoters(2, accordingTo: first)
-                #expect(Files.text(second.log).contains("replaced the log and state with a snapshot"))
+                try await second.awaitLog("replaced the log and state with a snapshot")
                 #expect(try await second.verdict(on: good)["valid"] == true)
                 for token in revoked { #expect(try await second.verdict(on: token)["reason"] == "token_revoked") }
 

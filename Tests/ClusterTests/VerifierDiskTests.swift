@@ -42,7 +42,7 @@ extension ClusterTests {
             let revoked = try await voter.callLocally(
                 "POST", "/1.0/revocations", ["token": .string(tokens[0]), "wait": "everywhere"])
             #expect(revoked.metadata["members"]?.arrayValue?.last == ["name": "web", "reason": "applied"])
-            #expect(Files.text(verifier.log).contains("no space left"))
+            try await verifier.awaitLog("no space left")
             #expect(try await verifier.isReady())
             #expect(try await statuses() == [401, 200])
             let checked = try await verifier.operate("audit", "verify")

@@ -160,7 +160,7 @@ extension ClusterTests {
                 for (name, token) in tokens {
                     let member = try await cluster.newMember(name)
                     try await cluster.start(member, arguments: ["--join", token])
-                    #expect(Files.text(member.log).contains("a test copy rejected the token"), "\(name)")
+                    try await member.awaitLog("a test copy rejected the token")
                 }
                 #expect(try await copy.callLocally("GET", "/1.0/cluster/members").metadata.arrayValue?.count == 1)
             }
