@@ -1,0 +1,47 @@
+# shellcheck shell=bash
+# The benchmark that counts instructions with callgrind. Unlike times, the counts do not depend on the machine's speed. This file is sourced.
+
+# The cluster is created at full speed, and then restarted under callgrind.
+start_counted_cluster() { # side cluster profile-directory
+    local name names=("$2"{1,2,3})
+    grow_cluster "$1" "$2" 3
+    ask_member "${2}1" trust issue --name bench --out "$work/$2-client" --restricted --projects plant >/dev/null 2>&1
+    stop_servers
+    local pin=(valgrind --quiet --tool=callgrind "--callgrind-out-file=$3/%p" "--vgdb-prefix=$3/vgdb")
+    for name in "${names[@]}"; do
+        assign_ports "$name-loopback"
+        launch_member "$1" "$name" --request-loops 1 --listen-loopback "${ports[$name-loopback]}"
+    done
+    for name in "${names[@]}"; do await_member "$name"; done
+}
+
+# Each round has a new cluster, so that every round counts the same work.
+record_instructions() { # side
+    local cluster="$1-counted-$round-m" profiles="$cache/profiles/$1" leader term name members operation count has_failed=false
+    rm -rf "$profiles"
+    mkdir -p "$profiles"
+    start_counted_cluster "$1" "$cluster" "$profiles"
+    leader="$(leader_of "$cluster")"
+    term="$(metric "$leader" credence_raft_term)"
+    members=("${pids[$leader]}")
+    for name in "$cluster"{1,2,3}; do [ "$name" = "$leader" ] || members+=("${pids[$name]}"); done
+    python3 -B Benchmarks/instructions.py "$profiles" "${ports[$leader]}" "${ports[$leader-loopback]}" "$work/${cluster}1.token" \
+        "$(certificate_header "$work/$cluster-client.crt")" "${members[@]}" >"$work/instructions" || has_failed=true
+    [ "$(metric "$leader" credence_raft_term)" = "$term" ] || fail "$1 had an election or stopped during the count; use an idle machine"
+    if $has_failed; then
+        tail -n 20 "$work/$leader.log"
+        fail "the instructions of $1 could not be counted; the reason and the end of the leader's log are above"
+    fi
+    stop_servers
+    while IFS=$'\t' read -r operation count; do
+        record "$operation: thousands of instructions on three members" "$1" "$count"
+    done <"$work/instructions"
+}
+
+row_instructions() {
+    local side cases=()
+    require_packages valgrind
+    step "Instructions for each operation. The profiles of the last round stay in $cache/profiles"
+    for side in "${credence_sides[@]}"; do cases+=("record_instructions $side"); done
+    interleave "${cases[@]}"
+}
