@@ -12,7 +12,16 @@ package struct RefusalWording: Sendable {
     let stored: String
     let displayed: String
     /// The positions of the values that are stored as Unix seconds, and displayed as times.
-    var timePositions: Set<Int> = []
+    let timePositions: Set<Int>
+    /// The fixed parts of `stored`. Every refusal is compared with all rows, so they are found only once.
+    private let parts: [Substring]
+
+    init(stored: String, displayed: String, timePositions: Set<Int> = []) {
+        self.stored = stored
+        self.displayed = displayed
+        self.timePositions = timePositions
+        parts = Self.fixedParts(of: stored)
+    }
 
     /// The message to show for `refusal`. A message that has no row is shown as it is stored.
     package static func text(for refusal: CommandRefusal) -> String {
@@ -45,7 +54,6 @@ package struct RefusalWording: Sendable {
 
     /// The text that `message` has in place of each placeholder. Nil if it does not match the stored pattern.
     private func values(in message: String) -> [Substring]? {
-        let parts: [Substring] = Self.fixedParts(of: stored)
         guard parts.count > 1, let first = parts.first, let last = parts.last else {
             return message == stored ? [] : nil
         }

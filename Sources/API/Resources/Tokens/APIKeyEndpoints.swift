@@ -168,19 +168,21 @@ enum APIKeyEndpoints {
 
     /// A leaked key is often disabled or suspended first, so such a key can be rotated.
     private static func requireRotatable(_ standing: CredentialStanding) throws(Problem) {
-        var problem = Problem(CommandRefusal(.apiKeyEnded))
+        var message: String?
         switch standing {
         case .works, .blocked(.keyDisabled), .blocked(.subjectSuspended):
             return
         case .expired, .revoked:
             break
         case .blocked(.expired):
-            problem.message =
+            message =
                 "this API key has expired, so a new secret would not work; extend it with `credence token edit`, or create a new key"
         case .blocked(let reason):
-            problem.message =
+            message =
                 "this API key is rejected with \(reason.rawValue), so a new secret would not work; `credence token explain` gives the cause"
         }
+        var problem = Problem(CommandRefusal(.apiKeyEnded))
+        if let message { problem.message = message }
         throw problem
     }
 
