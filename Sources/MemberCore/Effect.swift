@@ -6,7 +6,9 @@ package import TrustStore
 ///
 /// The driver performs effects in order. Two orders are safety rules: `publish` precedes the `answer` to a change, and
 /// `withdrawFreshness` precedes the `setLifecycle` that makes a quarantine visible.
-package enum Effect: Sendable {
+///
+/// The cases are indirect, because every effect would otherwise be as large as a `TrustState`, and as costly to copy.
+package indirect enum Effect: Sendable {
     // MARK: What requests see
 
     /// Stores the changed rows and replaces the view. The new view inherits the freshness of the previous one.

@@ -13,7 +13,8 @@ package struct UnloggedUpdates<Update> {
 
     /// Removes and returns the updates that may be stored once the log on disk ends at this index.
     package mutating func take(loggedThrough last: LogIndex) -> [Update] {
-        let logged: [Update] = held.prefix { $0.index <= last }.map(\.update)
+        // A key path to a generic value would be instantiated for each call, which costs more than the rest.
+        let logged: [Update] = held.prefix { $0.index <= last }.map { $0.update }
         held.removeFirst(logged.count)
         return logged
     }

@@ -149,17 +149,18 @@ struct Propagation {
 
     /// Returns the progress of all members by name, followed by the removed members that may still accept tokens.
     private func progress(_ reports: ReportTable, _ context: MemberContext) -> [Progress] {
+        let state: TrustState = context.state
         // A member that lacks this entry may use an older staleness bound or policy.
-        let settingsIndex = context.state.cluster?.freshnessSince ?? .zero
-        let members: [Progress] = context.state.members.values.map { member in
+        let settingsIndex = state.cluster?.freshnessSince ?? .zero
+        let members: [Progress] = state.members.values.map { member in
             let reported = max(
                 reports.latest(of: member.id)?.report.appliedIndex ?? .zero, relayed.index(of: member.id))
             let index = member.id == context.id ? context.appliedIndex : reported
             let hasSettings: Bool = index >= settingsIndex || minimumIndex(of: member, reports) >= settingsIndex
-            let refuses = context.state.stalenessPolicy(of: member.id) == .refuse
+            let refuses = state.stalenessPolicy(of: member.id) == .refuse
             return Progress(member: member.name, index: index, refusesWhenStale: refuses && hasSettings, id: member.id)
         }
-        let removed: [Progress] = removals.thatMayAcceptTokens(context.state, now: context.now)
+        let removed: [Progress] = removals.thatMayAcceptTokens(state, now: context.now)
         let stale: [MemberID: LogIndex] = proof.staleMembers(context, removed: removed.compactMap(\.id))
         return (members.sorted { $0.member < $1.member } + removed).map { member in
             var member: Progress = member
