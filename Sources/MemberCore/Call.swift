@@ -13,7 +13,7 @@ package struct CallID: Hashable, Comparable, Sendable {
 /// A request that may have to wait. The core answers each call exactly once, with `Effect.answer`.
 package enum MemberCall: Sendable {
     /// Replicates a change. The result is `committed` once this member's view contains the change.
-    case propose(TrustStore.Proposal, encoded: [UInt8], timeout: Duration)
+    case propose(EncodedProposal, timeout: Duration)
     /// The result is `applied` once this member's view contains the entry.
     case waitUntilApplied(LogIndex, timeout: Duration)
     /// The result is `applied` once this member's view contains every change that was acknowledged before the call.

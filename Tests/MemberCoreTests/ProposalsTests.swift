@@ -21,7 +21,7 @@ final class ProposalsTests {
     private func propose(_ number: UInt64, call: UInt64? = nil) {
         let proposal = Fixtures.revocation(number)
         let request = Proposals.Request(
-            call: CallID(call ?? number), proposal: proposal, encoded: proposal.encode(), timeout: .seconds(5))
+            call: CallID(call ?? number), encoded: try! EncodedProposal(proposal), timeout: .seconds(5))
         proposals.begin(request, ledger, context, &effects)
     }
 

@@ -49,11 +49,10 @@ extension MemberDriver {
         guard Rehearsal.current == nil else { throw .refused(Rehearsal.unsupportedChange) }
         let proposal = TrustStore.Proposal(
             requestID: requestID, proposedAfter: shared.view.index, actor: actor, change: change)
-        let encoded = proposal.encode()
-        if let refusal = proposal.refusal(ifUndecodable: encoded) { throw .refused(refusal) }
+        let encoded = try EncodedProposal(proposal)
         let result: CallResult = await withCheckedContinuation { continuation in
             let isQueued = shared.loop.execute { [self] in
-                assumeIsolated { $0.begin(.propose(proposal, encoded: encoded, timeout: timeout), continuation) }
+                assumeIsolated { $0.begin(.propose(encoded, timeout: timeout), continuation) }
             }
             if !isQueued { continuation.resume(returning: .failed(.stopping)) }
         }

@@ -34,13 +34,11 @@ package final class Rehearsal: Sendable {
             throw .featureLevel(needed: change.featureLevel, behind: ["at least one member"])
         }
         let proposal = Proposal(requestID: .random(), proposedAfter: before.index, actor: actor, change: change)
-        let encoded: [UInt8] = proposal.encode()
-        guard encoded.count <= Proposal.encodedBytesMax else { throw .tooLarge }
-        if let undecodable = proposal.refusal(ifUndecodable: encoded) { throw .refused(undecodable) }
+        let encoded = try EncodedProposal(proposal)
 
         let index = LogIndex(before.index.rawValue + 1)
         let transition: Transition = before.state.forRehearsal.applying(
-            Command(proposal, stampedAtMilliseconds: now * 1_000), at: index)
+            Command(encoded.proposal, stampedAtMilliseconds: now * 1_000), at: index)
         switch transition.outcome {
         case .refused(let reason):
             refusal.withLock { $0 = reason.code }

@@ -7,7 +7,7 @@ import TrustStore
 struct PendingProposal {
     let id: RequestID
     let kind: ChangeKind
-    let encoded: [UInt8]
+    let encoded: EncodedProposal
     let deadline: MonotonicInstant
     private(set) var calls: [CallID]
     /// The leadership it was last offered to.
@@ -23,9 +23,9 @@ struct PendingProposal {
     /// Long enough for a slow fsync; short enough that a lost frame costs little. A repeat is harmless.
     static let offerAgainAfter: Duration = .seconds(1)
 
-    init(id: RequestID, kind: ChangeKind, encoded: [UInt8], deadline: MonotonicInstant, call: CallID) {
-        self.id = id
-        self.kind = kind
+    init(_ encoded: EncodedProposal, deadline: MonotonicInstant, call: CallID) {
+        id = encoded.proposal.requestID
+        kind = encoded.proposal.kind
         self.encoded = encoded
         self.deadline = deadline
         calls = [call]

@@ -8,9 +8,10 @@ struct Proposals {
     /// The arguments of one `MemberCall.propose`.
     struct Request {
         let call: CallID
-        let proposal: TrustStore.Proposal
-        let encoded: [UInt8]
+        let encoded: EncodedProposal
         let timeout: Duration
+
+        var proposal: TrustStore.Proposal { encoded.proposal }
     }
 
     /// What a leader needs in order to accept a proposal.
@@ -60,9 +61,6 @@ struct Proposals {
 
     /// Registers the caller, and offers its change to the leader.
     mutating func begin(_ request: Request, _ ledger: Ledger, _ context: MemberContext, _ effects: inout Effects) {
-        guard request.encoded.count <= TrustStore.Proposal.encodedBytesMax else {
-            return effects.fail(request.call, .tooLarge)
-        }
         let id = request.proposal.requestID
         if pending[id] != nil {
             // A client has retried a request that is still pending. Both calls get the result of one change.
@@ -70,9 +68,7 @@ struct Proposals {
             return
         }
         guard pending.count < Self.pendingMax else { return effects.fail(request.call, .busy) }
-        pending[id] = PendingProposal(
-            id: id, kind: request.proposal.kind, encoded: request.encoded, deadline: context.now + request.timeout,
-            call: request.call)
+        pending[id] = PendingProposal(request.encoded, deadline: context.now + request.timeout, call: request.call)
         offer(id, ledger, context, &effects)
     }
 
@@ -144,16 +140,16 @@ struct Proposals {
         guard let leadership = Self.leadership(context), let encoded = pending[id]?.encoded else { return }
         if leadership.leader == context.id {
             pending[id]?.offered(to: leadership, now: context.now)
-            accept(encoded, from: .here, ledger, context, &effects)
-        } else if context.canSend(.proposal(encoded), to: leadership.leader) {
+            accept(encoded.proposal, from: .here, ledger, context, &effects)
+        } else if context.canSend(.proposal(encoded.bytes), to: leadership.leader) {
             pending[id]?.offered(to: leadership, now: context.now)
-            effects.append(.forward(id, encoded, to: leadership.leader))
+            effects.append(.forward(id, encoded.bytes, to: leadership.leader))
         }
     }
 
     // MARK: - On the leader
 
-    /// Timestamps a proposal and adds it to the next batch.
+    /// Decodes a proposal, timestamps it and adds it to the next batch.
     mutating func accept(
         _ encoded: [UInt8], from origin: InFlightProposals.Origin, _ ledger: Ledger, _ context: MemberContext,
         _ effects: inout Effects
@@ -165,6 +161,14 @@ struct Proposals {
             // The request ID is part of the undecodable bytes, so the sender cannot be notified.
             return effects.logWarning("cannot decode a proposal", ["reason": "\(error)"])
         }
+        accept(proposal, from: origin, ledger, context, &effects)
+    }
+
+    /// - Parameter proposal: Must have been decoded, which shows that the other members can read it.
+    private mutating func accept(
+        _ proposal: TrustStore.Proposal, from origin: InFlightProposals.Origin, _ ledger: Ledger,
+        _ context: MemberContext, _ effects: inout Effects
+    ) {
         let id = proposal.requestID
         guard context.raft.isLeader else { return reject(id, origin, .notLeader, context, &effects) }
         // A member that waits for a slow disk, or is behind, repeats its offer. The existing entry answers it. A second

@@ -5,8 +5,8 @@ import TrustStore
 extension MemberCore {
     func begin(_ call: MemberCall, _ id: CallID) {
         switch call {
-        case .propose(let proposal, let encoded, let timeout):
-            propose(Proposals.Request(call: id, proposal: proposal, encoded: encoded, timeout: timeout))
+        case .propose(let encoded, let timeout):
+            propose(Proposals.Request(call: id, encoded: encoded, timeout: timeout))
         case .waitUntilApplied(let index, let timeout):
             guard admits(id) else { return }
             reads.wait(id, for: index, timeout: timeout, context, &effects)

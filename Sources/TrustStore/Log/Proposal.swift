@@ -39,17 +39,14 @@ package struct Proposal: Sendable, Equatable {
 
     package func encode() -> [UInt8] { CommandEnvelope.encode(self) }
 
-    /// The leader cannot respond to a proposal that it cannot decode, so the proposer checks first. Size is checked
-    /// separately.
-    package func refusal(ifUndecodable encoded: [UInt8]) -> CommandRefusal? {
-        guard encoded.count <= Self.encodedBytesMax else { return nil }
+    /// Reads this proposal back from its encoding. Throws if a value cannot be stored.
+    package func decoded(from encoded: [UInt8]) throws(CommandRefusal) -> Proposal {
         do throws(CommandError) {
-            _ = try Proposal(decoding: encoded)
-            return nil
-        } catch let decodingError {
+            return try Proposal(decoding: encoded)
+        } catch {
             // A violated field rule explains the problem better than the decoder's error.
-            do throws(CommandRefusal) { try applied.checkFields() } catch { return error }
-            return CommandRefusal(.invalid, "the change cannot be stored, because \(decodingError)")
+            try applied.checkFields()
+            throw CommandRefusal(.invalid, "the change cannot be stored, because \(error)")
         }
     }
 

@@ -88,7 +88,7 @@ final class TestCluster {
 
     @discardableResult func revoke(_ number: UInt64, through member: Int) -> CallID {
         let proposal = Fixtures.revocation(number, after: cores[member]?.applied.index ?? .zero)
-        return call(.propose(proposal, encoded: proposal.encode(), timeout: .seconds(5)), on: member)
+        return call(.propose(try! EncodedProposal(proposal), timeout: .seconds(5)), on: member)
     }
 
     /// Returns the index at which the call's change was committed.

@@ -155,11 +155,11 @@ final class Checker {
         case (.propose, .committed(let committed)):
             requireVisible(committed.index, open)
             if committed.index > acknowledgedIndex { acknowledgements.append((cluster.now, committed.index)) }
-        case (.propose(let proposal, _, _), .failed(let error)):
+        case (.propose(let encoded, _), .failed(let error)):
             if error == .noLeader { cluster.coverage.note(.changeFailedWithNoLeader) }
             if error == .busy { cluster.coverage.note(.changeFailedAsBusy) }
-            requests[proposal.requestID]?.error = error
-            checkOutcome(of: proposal.requestID)
+            requests[encoded.proposal.requestID]?.error = error
+            checkOutcome(of: encoded.proposal.requestID)
         case (.waitUntilApplied(let index, _), .applied): requireVisible(index, open)
         case (.readBarrier, .applied):
             cluster.coverage.note(.barrierAnswered)

@@ -22,8 +22,8 @@ final class Trace {
         hash.mix(process.core.term.rawValue)
         guard prints else { return }
         switch input {
-        case .call(let id, .propose(let proposal, _, _)):
-            note("\(process.machine.name) call \(id.rawValue): \(proposal.change)", at: process.cluster.now)
+        case .call(let id, .propose(let encoded, _)):
+            note("\(process.machine.name) call \(id.rawValue): \(encoded.proposal.change)", at: process.cluster.now)
         case .call(let id, let call):
             note("\(process.machine.name) call \(id.rawValue): \(call)", at: process.cluster.now)
         case .connectionChanged(let peer, let connection):

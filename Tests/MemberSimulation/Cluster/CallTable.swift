@@ -39,7 +39,7 @@ final class CallTable {
         let proposal = TrustStore.Proposal(
             requestID: cluster.makeRequestID(), proposedAfter: process.view.index, actor: .system, change: change)
         cluster.checker.proposed(proposal.requestID, on: process)
-        begin(.propose(proposal, encoded: proposal.encode(), timeout: timeout), on: process, then: completion)
+        begin(.propose(try! EncodedProposal(proposal), timeout: timeout), on: process, then: completion)
     }
 
     func answer(_ id: CallID, with result: CallResult, on process: MemberProcess) {
