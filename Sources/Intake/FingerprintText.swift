@@ -6,8 +6,12 @@ package enum FingerprintText {
     /// Returns the lowercase hex digits of a fingerprint or a fingerprint prefix, or nil for any other input.
     package static func digits(_ text: String) -> String? {
         let lowercased: String = PlainText.trimmed(PlainText.visible(text)).lowercased()
-        let digits: String = withoutLabel(lowercased).filter { !isSeparator($0) }
-        guard !digits.isEmpty, digits.utf8.count <= wholeCount, digits.utf8.allSatisfy(isHexDigit) else { return nil }
+        var digits: String = ""
+        for character in withoutLabel(lowercased) where !isSeparator(character) {
+            guard character.utf8.allSatisfy(isHexDigit) else { return nil }
+            digits.append(character)
+        }
+        guard (1...wholeCount).contains(digits.utf8.count) else { return nil }
         return digits
     }
 

@@ -64,12 +64,12 @@ package enum PastedToken {
 
     /// A complete JWS has three parts. The signature length of its algorithm determines where it ends.
     private static func isWholeJWS(_ text: String) -> Bool {
-        let parts = text.split(separator: ".", omittingEmptySubsequences: false)
+        let parts = text.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
         guard parts.count == 3, text.allSatisfy(isJWSCharacter) else { return false }
-        guard let headerBytes = Base64URL.decode(String(parts[0])), let header = try? JSON(parsing: headerBytes),
+        guard let headerBytes = Base64URL.decode(Array(parts[0]).span), let header = try? JSON(parsing: headerBytes),
             let algorithm = header["alg"]?.stringValue
         else { return false }
-        return signatureLengths(of: algorithm).contains(parts[2].utf8.count)
+        return signatureLengths(of: algorithm).contains(parts[2].count)
     }
 
     /// The possible numbers of base64url characters.
@@ -94,16 +94,16 @@ package enum PastedToken {
 
     /// Restores standard base64. Mail clients and address bars replace `+` and `/`, and drop the padding.
     private static func standardBase64(_ text: String) -> String {
-        let digits: [Character] = text.compactMap { character in
-            switch character {
+        let digits: [UInt8] = text.utf8.compactMap { byte in
+            switch Unicode.Scalar(byte) {
             case "=": nil
-            case "-": "+"
-            case "_": "/"
-            default: character
+            case "-": UInt8(ascii: "+")
+            case "_": UInt8(ascii: "/")
+            default: byte
             }
         }
         let paddingCount: Int = (4 - digits.count % 4) % 4
-        return String(digits) + String(repeating: "=", count: paddingCount)
+        return String(decoding: digits, as: UTF8.self) + String(repeating: "=", count: paddingCount)
     }
 
     // MARK: - Searching
@@ -119,8 +119,11 @@ package enum PastedToken {
     }
 
     private static func all(in text: String, isWhole: (String) -> Bool) -> Set<String> {
+        let visible: String = PlainText.visible(text)
+        let bytes: [UInt8] = Array(visible.utf8)
+        guard bytes.indices.contains(where: { bytes[$0...].starts(with: encodedObjectPrefix.utf8) }) else { return [] }
         // Quoted-printable email encodes `=` as `=3D`.
-        let pieces = pieces(of: PlainText.visible(text).replacing("=3D", with: "="))
+        let pieces = pieces(of: visible.replacing("=3D", with: "="))
         var found: Set<String> = []
         var index = 0
         var triesLeft = triesMax

@@ -1,11 +1,11 @@
 /// Base64 with padding (RFC 4648 §4), for formats that demand it. Tokens use `Base64URL`.
 package enum Base64 {
-    private static let lastDigits = (UInt8(ascii: "+"), UInt8(ascii: "/"))
-    private static let digitValues = Base64Coding.digitValues(last: lastDigits)
+    private static let alphabet: [UInt8] = Base64Coding.alphabet(endingIn: "+/")
+    private static let digitValues = Base64Coding.digitValues(of: alphabet)
 
     package static func encode(_ bytes: [UInt8]) -> String {
         var output: [UInt8] = []
-        Base64Coding.encode(bytes.span, last: lastDigits, into: &output)
+        Base64Coding.encode(bytes.span, alphabet: alphabet.span, into: &output)
         while output.count % 4 != 0 { output.append(UInt8(ascii: "=")) }
         return String(decoding: output, as: UTF8.self)
     }
@@ -19,26 +19,27 @@ package enum Base64 {
     }
 }
 
-/// The encoding that both alphabets share. `last` holds an alphabet's digits for 62 and 63.
+/// The encoding that both alphabets share.
 enum Base64Coding {
-    typealias LastDigits = (UInt8, UInt8)
+    /// - Parameter last: The digits for 62 and 63.
+    static func alphabet(endingIn last: String) -> [UInt8] {
+        Array(("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789" + last).utf8)
+    }
 
     /// Appends the digits without padding.
-    static func encode(_ bytes: Span<UInt8>, last: LastDigits, into output: inout [UInt8]) {
+    static func encode(_ bytes: Span<UInt8>, alphabet: Span<UInt8>, into output: inout [UInt8]) {
+        let digits: Span<UInt8> = alphabet.extracting(0..<64)
         output.append(addingCapacity: (bytes.count * 4 + 2) / 3) { (output: inout OutputSpan<UInt8>) in
-            // The lowest `bits` bits of `pending` have been read but not written yet.
-            var pending: UInt32 = 0
-            var bits = 0
-            for index in 0..<bytes.count {
-                pending = pending << 8 | UInt32(bytes[index])
-                bits += 8
-                while bits >= 6 {
-                    bits -= 6
-                    output.append(digit(for: UInt8(truncatingIfNeeded: pending >> bits) & 63, last))
-                }
-            }
-            if bits > 0 {
-                output.append(digit(for: UInt8(truncatingIfNeeded: pending << (6 - bits)) & 63, last))
+            // Three bytes become four digits. The last group can be shorter.
+            for start in stride(from: 0, to: bytes.count, by: 3) {
+                let count: Int = bytes.count - start
+                var group: Int = Int(bytes[start]) << 16
+                if count > 1 { group |= Int(bytes[start + 1]) << 8 }
+                if count > 2 { group |= Int(bytes[start + 2]) }
+                output.append(digits[group >> 18])
+                output.append(digits[group >> 12 & 63])
+                if count > 1 { output.append(digits[group >> 6 & 63]) }
+                if count > 2 { output.append(digits[group & 63]) }
             }
         }
     }
@@ -49,7 +50,7 @@ enum Base64Coding {
     /// The code does not branch on digits, because those of a token are effectively random and would cause
     /// mispredictions.
     ///
-    /// - Parameter digitValues: The result of `digitValues(last:)`.
+    /// - Parameter digitValues: The result of `digitValues(of:)`.
     static func decode(_ digits: Span<UInt8>, digitValues: Span<Int8>) -> [UInt8]? {
         guard digits.count % 4 != 1 else { return nil }
         let values = digitValues.extracting(0..<256)
@@ -88,19 +89,9 @@ enum Base64Coding {
     }
 
     /// Returns a table with the digit value of each byte, or -1 for a byte that is not a digit.
-    static func digitValues(last: LastDigits) -> [Int8] {
+    static func digitValues(of alphabet: [UInt8]) -> [Int8] {
         var values = [Int8](repeating: -1, count: 256)
-        for value in UInt8(0)..<64 { values[Int(digit(for: value, last))] = Int8(value) }
+        for (value, digit) in alphabet.enumerated() { values[Int(digit)] = Int8(value) }
         return values
-    }
-
-    private static func digit(for value: UInt8, _ last: LastDigits) -> UInt8 {
-        // Arithmetic replaces the frequent branches, which random digits would mispredict.
-        guard value < 62 else { return value == 62 ? last.0 : last.1 }
-        // Each subtraction wraps around, and so sets the highest bit, if the value is past that group of letters.
-        let isPastUppercase: UInt8 = (25 &- value) >> 7
-        let isPastLowercase: UInt8 = (51 &- value) >> 7
-        // In ASCII, `a` is 6 above the character after `Z`, and `0` is 75 below the character after `z`.
-        return UInt8(ascii: "A") &+ value &+ 6 &* isPastUppercase &- 75 &* isPastLowercase
     }
 }

@@ -1,8 +1,8 @@
 /// Unpadded base64url (RFC 7515 §2), read strictly: no padding, no line breaks, no standard
 /// alphabet, no unused bits set.
 package enum Base64URL {
-    private static let lastDigits = (UInt8(ascii: "-"), UInt8(ascii: "_"))
-    private static let digitValues = Base64Coding.digitValues(last: lastDigits)
+    private static let alphabet: [UInt8] = Base64Coding.alphabet(endingIn: "-_")
+    private static let digitValues = Base64Coding.digitValues(of: alphabet)
 
     package static func encode(_ bytes: [UInt8]) -> String {
         encode(bytes.span)
@@ -15,11 +15,11 @@ package enum Base64URL {
     }
 
     package static func encode(_ bytes: Span<UInt8>, into output: inout [UInt8]) {
-        Base64Coding.encode(bytes, last: lastDigits, into: &output)
+        Base64Coding.encode(bytes, alphabet: alphabet.span, into: &output)
     }
 
     package static func decode(_ text: String) -> [UInt8]? {
-        decode(Array(text.utf8).span)
+        decode(text.utf8.span)
     }
 
     package static func decode(_ text: Span<UInt8>) -> [UInt8]? {

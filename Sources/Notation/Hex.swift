@@ -52,19 +52,13 @@ package enum Hex {
 
     /// Accepts uppercase and lowercase digits. Returns nil for an odd length or any other character.
     package static func decode(_ text: String) -> [UInt8]? {
-        let digits = text.utf8
+        let digits: Span<UInt8> = text.utf8.span
         guard digits.count.isMultiple(of: 2) else { return nil }
         var bytes: [UInt8] = []
         bytes.reserveCapacity(digits.count / 2)
-        var high: UInt8?
-        for digit in digits {
-            guard let value = value(of: digit) else { return nil }
-            if let first = high {
-                bytes.append(first << 4 | value)
-                high = nil
-            } else {
-                high = value
-            }
+        for start in stride(from: 0, to: digits.count, by: 2) {
+            guard let high = value(of: digits[start]), let low = value(of: digits[start + 1]) else { return nil }
+            bytes.append(high << 4 | low)
         }
         return bytes
     }

@@ -2,7 +2,7 @@
 package enum PrintableText {
     /// Replaces control characters, formatting characters and line breaks with U+FFFD.
     package static func of(_ text: String) -> String {
-        if isPrintableASCII(text.utf8.span) { return text }
+        if text.isPrintableASCII { return text }
         return String(String.UnicodeScalarView(text.unicodeScalars.map(printable)))
     }
 
@@ -11,10 +11,5 @@ package enum PrintableText {
         case .control, .format, .lineSeparator, .paragraphSeparator: "\u{FFFD}"
         default: scalar
         }
-    }
-
-    private static func isPrintableASCII(_ bytes: Span<UInt8>) -> Bool {
-        for index in bytes.indices where !(0x20..<0x7F).contains(bytes[index]) { return false }
-        return true
     }
 }

@@ -144,7 +144,8 @@ extension MintRequest {
     private static func checkText(_ text: String, max: Int, _ field: String) throws(JSONFieldError) {
         guard !text.isEmpty else { throw JSONFieldError(field: field, "must not be empty") }
         guard text.utf8.count <= max else { throw JSONFieldError(field: field, "must be at most \(max) bytes long") }
-        guard text.unicodeScalars.allSatisfy({ $0.properties.generalCategory != .control }) else {
+        // Looking up the category of each scalar is slow, and ASCII does not need it.
+        guard text.isPrintableASCII || text.unicodeScalars.allSatisfy({ $0.properties.generalCategory != .control }) else {
             throw JSONFieldError(field: field, "must not contain control characters")
         }
     }

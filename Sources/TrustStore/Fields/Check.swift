@@ -1,3 +1,5 @@
+import Notation
+
 /// The rules for single fields. A field that breaks one refuses the command; it must not stop the log.
 enum Check {
     static func range(_ value: Int64, _ range: ClosedRange<Int64>, _ field: String) throws(CommandRefusal) {
@@ -11,7 +13,8 @@ enum Check {
         guard !value.isEmpty, value.utf8.count <= StateLimits.textBytesMax else {
             throw .invalid(field, "must be 1 to \(StateLimits.textBytesMax) bytes")
         }
-        guard value.utf8.allSatisfy({ $0 >= 0x20 && $0 != 0x7F }) else {
+        // The first test is only faster.
+        guard value.isPrintableASCII || value.utf8.allSatisfy({ $0 >= 0x20 && $0 != 0x7F }) else {
             throw .invalid(field, "must not contain control characters")
         }
     }
@@ -22,7 +25,7 @@ enum Check {
         guard !value.isEmpty, value.utf8.count <= bytesMax else {
             throw .invalid(field, "must be 1 to \(bytesMax) bytes")
         }
-        guard value.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) else {
+        guard value.hasOnlyBytes(in: 0x21...0x7E) else {
             throw .invalid(field, "must be visible ASCII")
         }
     }

@@ -1,4 +1,5 @@
 package import JOSE
+import Notation
 package import Raft
 
 /// The principals that issued a credential, directly or through other credentials.
@@ -78,22 +79,29 @@ extension IssuanceTrace {
     }
 
     private static func step(_ text: String) -> Step? {
-        let parts = text.utf8.split(separator: UInt8(ascii: "."), maxSplits: 3, omittingEmptySubsequences: false)
-        guard parts.count == 3, isPrincipal(parts[0]) else { return nil }
-        guard let index: Int64 = number(parts[1]), UInt64(index) <= LogIndex.max.rawValue else { return nil }
-        guard let seconds: Int64 = number(parts[2]) else { return nil }
-        let principal = String(decoding: parts[0], as: UTF8.self)
+        let bytes: Span<UInt8> = text.utf8.span
+        let period = UInt8(ascii: ".")
+        // A principal's digest has a fixed length, and consists of visible ASCII.
+        guard text.hasOnlyBytes(in: 0x21...0x7E), bytes.firstIndex(of: period, from: 0) == principalBytes,
+            let indexEnd: Int = bytes.firstIndex(of: period, from: principalBytes + 1),
+            let index: Int64 = number(bytes.extracting(principalBytes + 1..<indexEnd)),
+            let seconds: Int64 = number(bytes.extracting(droppingFirst: indexEnd + 1)),
+            UInt64(index) <= LogIndex.max.rawValue
+        else { return nil }
+        let principal = String(Substring(text.utf8.prefix(principalBytes)))
         return Step(principal: principal, index: LogIndex(UInt64(index)), seconds: seconds)
     }
 
-    /// A principal's digest has a fixed length and consists of visible ASCII.
-    private static func isPrincipal(_ bytes: Substring.UTF8View) -> Bool {
-        bytes.count == principalBytes && bytes.allSatisfy { $0 > 0x20 && $0 < 0x7F }
-    }
-
-    private static func number(_ digits: Substring.UTF8View) -> Int64? {
-        guard digits.allSatisfy({ $0 >= UInt8(ascii: "0") && $0 <= UInt8(ascii: "9") }) else { return nil }
-        return Int64(Substring(digits))
+    /// Returns nil unless the bytes are decimal digits, and their value fits.
+    private static func number(_ digits: Span<UInt8>) -> Int64? {
+        guard !digits.isEmpty else { return nil }
+        var value: Int64 = 0
+        for position in digits.indices {
+            let digit = Int64(digits[position]) - Int64(UInt8(ascii: "0"))
+            guard (0...9).contains(digit), value <= (Int64.max - digit) / 10 else { return nil }
+            value = value * 10 + digit
+        }
+        return value
     }
 }
 

@@ -21,8 +21,11 @@ package struct RequestID: Hashable, Sendable {
 
     /// Written as a member's id is.
     package init?(_ text: String) {
-        guard let id = MemberID(text) else { return nil }
-        (high, low) = (id.high, id.low)
+        let digits: Span<UInt8> = text.utf8.span
+        guard digits.count == 32, let high = Hex.number(ofLowerDigits: digits.extracting(first: 16)),
+            let low = Hex.number(ofLowerDigits: digits.extracting(last: 16))
+        else { return nil }
+        self.init(high: high, low: low)
     }
 }
 

@@ -21,7 +21,7 @@ package struct UTCDay: Hashable, Comparable, Sendable, CustomStringConvertible {
     package var start: Int64 { daysSince1970 * Self.seconds }
 
     /// The day as `YYYY-MM-DD`.
-    package var description: String { String(RFC3339.text(start).prefix(Self.textLength)) }
+    package var description: String { String(Substring(RFC3339.text(start).utf8.prefix(Self.textLength))) }
 
     package static func < (first: UTCDay, second: UTCDay) -> Bool { first.daysSince1970 < second.daysSince1970 }
 }
