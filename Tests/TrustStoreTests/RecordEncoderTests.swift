@@ -18,6 +18,17 @@ struct RecordEncoderTests {
         for change in Registry.changes.values { expectText(of: change) }
     }
 
+    @Test("a list of records encodes to the same bytes as its JSON value", arguments: [0, 1, 3])
+    func list(count: Int) {
+        let records = [ImportAPIKeys.Key](repeating: .sample, count: count)
+        let bytes = RecordEncoder.encode { encoder in
+            records.encode(as: "keys", into: &encoder)
+            true.encode(as: "next", into: &encoder)
+        }
+        let expected: JSON = ["keys": .array(records.map(\.json)), "next": true]
+        #expect(bytes == expected.encoded())
+    }
+
     @Test(
         "the outcome of a request is found in its row",
         arguments: [

@@ -33,10 +33,16 @@ extension FieldValue {
 protocol FieldElement: Equatable, Sendable {
     static func readAll(_ name: String, max: Int?, from reader: inout JSONObjectReader) throws(JSONFieldError) -> [Self]
     static func stored(_ all: [Self]) -> JSON
+    /// Writes the same value as `stored`.
+    static func encode(_ all: [Self], as name: String, into encoder: inout RecordEncoder)
     static func visitInside(_ all: inout [Self], _ visit: inout some FieldVisitor)
 }
 
 extension FieldElement {
+    static func encode(_ all: [Self], as name: String, into encoder: inout RecordEncoder) {
+        encoder.put(name, stored(all))
+    }
+
     static func visitInside(_ all: inout [Self], _ visit: inout some FieldVisitor) {}
 }
 
@@ -153,6 +159,7 @@ extension Array: FieldElement where Element == UInt8 {
 
 extension Array: FieldValue where Element: FieldElement {
     var stored: JSON? { Element.stored(self) }
+    func encode(as name: String, into encoder: inout RecordEncoder) { Element.encode(self, as: name, into: &encoder) }
     static func read(_ name: String, max: Int?, from reader: inout JSONObjectReader) throws(JSONFieldError) -> [Element]
     {
         try Element.readAll(name, max: max, from: &reader)
@@ -165,6 +172,7 @@ extension Array: FieldValue where Element: FieldElement {
 extension Optional: FieldValue where Wrapped: FieldValue {
     var ruled: Wrapped.Ruled? { self?.ruled }
     var stored: JSON? { self?.stored }
+    func encode(as name: String, into encoder: inout RecordEncoder) { self?.encode(as: name, into: &encoder) }
     static func read(_ name: String, max: Int?, from reader: inout JSONObjectReader) throws(JSONFieldError) -> Wrapped?
     {
         guard reader.has(name) else { return nil }
@@ -191,9 +199,10 @@ extension RecordCodable {
     @inline(never) @_semantics("optimize.sil.specialize.generic.never")
     static func readAll(_ name: String, max: Int?, from reader: inout JSONObjectReader) throws(JSONFieldError) -> [Self]
     {
+        let path: String = reader.path(name)
         var records: [Self] = []
         for element in try reader.array(name, max: max ?? JSONObjectReader.stringsCountMax) {
-            records.append(try Self(json: element, context: reader.path(name)))
+            records.append(try Self(json: element, context: path))
         }
         return records
     }

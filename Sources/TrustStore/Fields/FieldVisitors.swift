@@ -8,14 +8,20 @@ struct FieldReader: FieldVisitor {
 
     init(_ reader: JSONObjectReader) { self.reader = reader }
 
+    /// Inlined, so that the rule of the field is never constructed.
+    @inline(__always)
     mutating func visit<Value: FieldValue>(_ field: Field<Value>, _ value: inout Value) {
+        read(field.name, absent: field.absent, max: field.max, into: &value)
+    }
+
+    private mutating func read<Value: FieldValue>(_ name: String, absent: Value?, max: Int?, into value: inout Value) {
         guard error == nil else { return }
-        if let absent = field.absent, !reader.has(field.name) {
+        if let absent, !reader.has(name) {
             value = absent
             return
         }
         do throws(JSONFieldError) {
-            value = try Value.read(field.name, max: field.max, from: &reader)
+            value = try Value.read(name, max: max, from: &reader)
         } catch {
             self.error = error
         }
@@ -47,7 +53,7 @@ struct RecordWriter: FieldVisitor {
     }
 
     /// Summarizes a change to many tokens with their number and the first IDs.
-    mutating func putTokenIDs(_ ids: [String]) {
+    mutating func putTokenIDs(_ ids: some Collection<String>) {
         put("count", Int64(ids.count))
         put("token_ids", Array(ids.prefix(Self.tokenIDsShownMax)))
     }

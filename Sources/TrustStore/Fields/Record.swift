@@ -22,6 +22,8 @@ protocol Record: RecordCodable {
     /// No record overrides this. As a protocol requirement it is specialized for each record, which makes it five times
     /// faster when the concrete type is not known.
     func checkFields() throws(CommandRefusal)
+    /// No record overrides this. It is a requirement for the same reason as `checkFields`.
+    func encodeFields(into encoder: inout RecordEncoder)
 }
 
 extension Record {
@@ -39,6 +41,17 @@ extension Record {
         var writer = RecordWriter()
         record.fields(&writer)
         return .object(JSONObject(uniqueMembers: writer.members))
+    }
+
+    func encodeFields(into encoder: inout RecordEncoder) {
+        var record = self
+        record.fields(&encoder)
+    }
+
+    func encode(as name: String, into encoder: inout RecordEncoder) { encoder.put(name, record: self) }
+
+    static func encode(_ all: [Self], as name: String, into encoder: inout RecordEncoder) {
+        encoder.put(name, records: all)
     }
 
     mutating func visitInside(_ visit: inout some FieldVisitor) {

@@ -10,10 +10,7 @@ struct RecordEncoder: FieldVisitor {
     /// The byte that precedes the next field: `{` for the first field of an object, otherwise `,`.
     private var separator = UInt8(ascii: "{")
 
-    static func encode(_ record: some Record) -> [UInt8] {
-        var record = record
-        return encode { record.fields(&$0) }
-    }
+    static func encode(_ record: some Record) -> [UInt8] { encode { record.encodeFields(into: &$0) } }
 
     static func encode(_ members: (inout RecordEncoder) -> Void) -> [UInt8] {
         var encoder = RecordEncoder()
@@ -32,9 +29,18 @@ struct RecordEncoder: FieldVisitor {
         value.encode(into: &bytes)
     }
 
-    mutating func put(_ name: String, record: some Record) {
-        var record = record
-        put(name) { record.fields(&$0) }
+    mutating func put(_ name: String, record: some Record) { put(name) { record.encodeFields(into: &$0) } }
+
+    /// Compiled once instead of being specialized for each record type, few of which appear in lists.
+    @inline(never) @_semantics("optimize.sil.specialize.generic.never")
+    mutating func put(_ name: String, records: [some Record]) {
+        begin(name)
+        bytes.append(UInt8(ascii: "["))
+        for position in records.indices {
+            if position > 0 { bytes.append(UInt8(ascii: ",")) }
+            object { records[position].encodeFields(into: &$0) }
+        }
+        bytes.append(UInt8(ascii: "]"))
     }
 
     mutating func put(_ name: String, _ members: (inout RecordEncoder) -> Void) {

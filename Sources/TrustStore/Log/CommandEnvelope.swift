@@ -10,12 +10,7 @@ enum CommandEnvelope {
             proposal.requestID.encode(as: "request_id", into: &encoder)
             proposal.proposedAfter.encode(as: "proposed_after", into: &encoder)
             encoder.put("actor", record: proposal.actor)
-            // Token revocations come in large numbers, so they use code that is specialized for their type.
-            if let revocation = proposal.change(RevokeToken.self) {
-                encoder.put("body", record: revocation)
-            } else {
-                encoder.put("body", record: proposal.applied)
-            }
+            encoder.put("body", record: proposal.applied)
         }
     }
 
