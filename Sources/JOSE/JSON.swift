@@ -13,6 +13,10 @@ package enum JSON: Equatable, Sendable {
 }
 
 extension JSON {
+    package var isNull: Bool {
+        if case .null = self { true } else { false }
+    }
+
     package var boolValue: Bool? {
         if case .bool(let value) = self { value } else { nil }
     }

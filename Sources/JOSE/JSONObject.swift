@@ -16,6 +16,9 @@ package struct JSONObject: Equatable, Sendable {
         }
     }
 
+    /// Most objects have at most this many members, and then their array is allocated once.
+    static let usualCount: Int = 8
+
     package private(set) var members: [Member]
 
     package init() {
@@ -47,7 +50,9 @@ package struct JSONObject: Equatable, Sendable {
             switch (position(of: name), newValue) {
             case (let position?, let value?): members[position].value = value
             case (let position?, nil): members.remove(at: position)
-            case (nil, let value?): members.append(Member(name: name, value: value))
+            case (nil, let value?):
+                if members.isEmpty { members.reserveCapacity(Self.usualCount) }
+                members.append(Member(name: name, value: value))
             case (nil, nil): break
             }
         }

@@ -66,9 +66,11 @@ package struct JSONObjectReader: Sendable {
     }
 
     package mutating func value(_ name: String) throws(JSONFieldError) -> JSON {
-        try required(optionalValue(name), name)
+        let value = optionalValue(name)
+        return try required(value, name)
     }
 
+    /// Read the value first. As an argument, a mutating call makes the caller copy the reader.
     private func required<Value>(_ value: Value?, _ name: String) throws(JSONFieldError) -> Value {
         guard let value else { throw error(name, "is required") }
         return value
@@ -101,7 +103,8 @@ extension JSONObjectReader {
     package mutating func string(
         _ name: String, min: Int = 0, max: Int = stringBytesMax
     ) throws(JSONFieldError) -> String {
-        try required(optionalString(name, min: min, max: max), name)
+        let value = try optionalString(name, min: min, max: max)
+        return try required(value, name)
     }
 
     /// An array of at most `max` strings, each of at most `each` UTF-8 bytes.
@@ -123,7 +126,8 @@ extension JSONObjectReader {
     package mutating func strings(
         _ name: String, max: Int = stringsCountMax, each: Int = stringBytesMax
     ) throws(JSONFieldError) -> [String] {
-        try required(optionalStrings(name, max: max, each: each), name)
+        let value = try optionalStrings(name, max: max, each: each)
+        return try required(value, name)
     }
 
     /// Bytes written as unpadded base64url.
@@ -136,7 +140,8 @@ extension JSONObjectReader {
     }
 
     package mutating func base64URL(_ name: String, maxBytes: Int) throws(JSONFieldError) -> [UInt8] {
-        try required(optionalBase64URL(name, maxBytes: maxBytes), name)
+        let value = try optionalBase64URL(name, maxBytes: maxBytes)
+        return try required(value, name)
     }
 }
 
@@ -157,7 +162,8 @@ extension JSONObjectReader {
     package mutating func integer(
         _ name: String, in range: ClosedRange<Int64> = Int64.min...Int64.max
     ) throws(JSONFieldError) -> Int64 {
-        try required(optionalInteger(name, in: range), name)
+        let value = try optionalInteger(name, in: range)
+        return try required(value, name)
     }
 
     package mutating func optionalBool(_ name: String) throws(JSONFieldError) -> Bool? {
@@ -167,7 +173,8 @@ extension JSONObjectReader {
     }
 
     package mutating func bool(_ name: String) throws(JSONFieldError) -> Bool {
-        try required(optionalBool(name), name)
+        let value = try optionalBool(name)
+        return try required(value, name)
     }
 
     package mutating func optionalArray(_ name: String, max: Int) throws(JSONFieldError) -> [JSON]? {
@@ -178,7 +185,8 @@ extension JSONObjectReader {
     }
 
     package mutating func array(_ name: String, max: Int) throws(JSONFieldError) -> [JSON] {
-        try required(optionalArray(name, max: max), name)
+        let value = try optionalArray(name, max: max)
+        return try required(value, name)
     }
 
     /// A reader for a member that is itself an object; its own `finish` must be called too.
@@ -188,6 +196,7 @@ extension JSONObjectReader {
     }
 
     package mutating func object(_ name: String) throws(JSONFieldError) -> JSONObjectReader {
-        try required(optionalObject(name), name)
+        let value = try optionalObject(name)
+        return try required(value, name)
     }
 }

@@ -110,9 +110,9 @@ struct JSONParser {
     }
 
     private mutating func literal(
-        _ word: StaticString, _ value: JSON, _ bytes: Span<UInt8>
+        _ word: String, _ value: JSON, _ bytes: Span<UInt8>
     ) throws(JSONError) -> JSON {
-        for expected in word.description.utf8 {
+        for expected in word.utf8 {
             guard try peek(bytes) == expected else { throw error(.unexpectedByte) }
             advance()
         }
@@ -170,9 +170,7 @@ struct JSONParser {
 /// The members read so far. Names are searched one by one while few and hashed when many, so that
 /// neither a small object pays for a table nor a large one for a quadratic search. They are their bytes, as in `JSONObject`.
 private struct UniqueMembers {
-    private static let searchedCountMax = 16
-    /// Claims of a token and stored records mostly have so many, and then the list does not grow.
-    private static let usualCount = 8
+    private static let searchedCountMax = 32
 
     private(set) var list: [JSONObject.Member] = []
     private var names: Set<Name> = []
@@ -194,7 +192,7 @@ private struct UniqueMembers {
     }
 
     mutating func append(_ name: String, _ value: consuming JSON) {
-        if list.isEmpty { list.reserveCapacity(Self.usualCount) }
+        if list.isEmpty { list.reserveCapacity(JSONObject.usualCount) }
         list.append(JSONObject.Member(name: name, value: value))
         if !names.isEmpty {
             names.insert(Name(text: name))

@@ -88,7 +88,7 @@ package struct Body<Declaration: Fields>: Sendable, Equatable {
         }
         set {
             let field: OptionalField<Value> = fields[key]
-            object[field.name] = newValue.map(field.kind.write)
+            object[field.name] = if let newValue { field.kind.write(newValue) } else { nil }
         }
     }
 
@@ -99,7 +99,7 @@ package struct Body<Declaration: Fields>: Sendable, Equatable {
         }
         set {
             let field: NullableField<Value> = fields[key]
-            object[field.name] = newValue.map(field.kind.write) ?? .null
+            object[field.name] = if let newValue { field.kind.write(newValue) } else { .null }
         }
     }
 
@@ -109,7 +109,7 @@ package struct Body<Declaration: Fields>: Sendable, Equatable {
     }
 
     private func read<Value>(_ name: String, _ kind: FieldKind<Value>) -> Value? {
-        guard let value = object[name], value != .null else { return nil }
+        guard let value = object[name], !value.isNull else { return nil }
         return kind.read(value)
     }
 }

@@ -55,8 +55,8 @@ package struct Included<Other: Fields>: Sendable, FieldSource {
     var definitions: [FieldDefinition] { FieldList<Other>.shared.all }
 }
 
-/// The properties of a field that do not depend on its Swift type.
-struct FieldDefinition: Sendable {
+/// The properties of a field that do not depend on its Swift type. It is a class, because a copy would retain each of them.
+final class FieldDefinition: Sendable {
     let name: String
     let form: FieldForm
     let summary: String?
@@ -93,7 +93,7 @@ struct FieldDefinition: Sendable {
     }
 
     func accepts(response object: JSONObject) -> Bool {
-        guard let value = object[name], value != .null else { return !isRequired }
+        guard let value = object[name], !value.isNull else { return !isRequired }
         return form.accepts(value)
     }
 }
