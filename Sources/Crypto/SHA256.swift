@@ -5,10 +5,9 @@ package enum SHA256 {
     package static let byteCount = 32
 
     package static func hash(_ message: Span<UInt8>) -> [UInt8] {
-        unsafe [UInt8](unsafeUninitializedCapacity: byteCount) { buffer, initialized in
-            unsafe digest(message, with: FetchedAlgorithms.shared.sha256, into: buffer)
-            initialized = byteCount
-        }
+        var stream = SHA256Stream()
+        stream.update(message)
+        return stream.finalize()
     }
 
     package static func hash(_ message: [UInt8]) -> [UInt8] {
