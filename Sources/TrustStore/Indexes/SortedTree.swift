@@ -68,6 +68,25 @@ struct SortedTree<Element: Equatable & Sendable>: Sendable {
         /// The unvisited children of each branch above that leaf.
         fileprivate var pending: [ArraySlice<Node>] = []
 
+        /// The records of the elements, until one is not included. The sequence is lazy.
+        ///
+        /// An `AnySequence` of `lazy.compactMap` would run generic code, which is several times slower.
+        ///
+        /// - Parameter isIncluded: Once it is false, it must be false for every later element.
+        func records<Record>(
+            while isIncluded: @escaping (Element) -> Bool = { _ in true }, _ read: @escaping (Element) -> Record?
+        ) -> AnySequence<Record> {
+            AnySequence {
+                var walk: Walk = self
+                return AnyIterator<Record> {
+                    while let element: Element = walk.next(), isIncluded(element) {
+                        if let record: Record = read(element) { return record }
+                    }
+                    return nil
+                }
+            }
+        }
+
         mutating func next() -> Element? {
             while run.isEmpty, var siblings: ArraySlice<Node> = pending.popLast() {
                 guard let node: Node = isAscending ? siblings.popFirst() : siblings.popLast() else { continue }

@@ -14,7 +14,10 @@ struct TableIndex<Record: TableRow>: Sendable {
         self.rank = rank
     }
 
-    func entry(of record: Record) -> IndexEntry? { rank(record).map { IndexEntry(rank: $0, key: record.rowKey) } }
+    func entry(of record: Record?) -> IndexEntry? {
+        guard let record, let rank: IndexRank = rank(record) else { return nil }
+        return IndexEntry(rank: rank, key: record.rowKey)
+    }
 }
 
 /// The sort value of a record in an index. Records with the same `major` form a group, which `minor` sorts.
@@ -69,14 +72,14 @@ extension TrustState {
         let tree: SortedTree<IndexEntry> = indexes[index.name]
         let table: TreeDictionary<String, Record> = self[Record.self]
         let walk = isDescending ? tree.descending(from: isIncluded) : tree.ascending(from: isIncluded)
-        return AnySequence(walk.lazy.compactMap { table[$0.key] })
+        return walk.records { table[$0.key] }
     }
 
     /// The records that follow `last` in the index, or all records if it is nil.
     func records<Record: TableRow>(_ index: TableIndex<Record>, after last: Record?, isDescending: Bool = false)
         -> AnySequence<Record>
     where Record.Key == String {
-        guard let edge: IndexEntry = last.flatMap(index.entry) else {
+        guard let edge: IndexEntry = index.entry(of: last) else {
             return records(index, isDescending: isDescending)
         }
         return records(index, isDescending: isDescending) { isDescending ? $0 < edge : edge < $0 }
@@ -85,13 +88,17 @@ extension TrustState {
     /// The records with exactly this rank, sorted by key.
     func records<Record: TableRow>(_ index: TableIndex<Record>, at rank: IndexRank) -> [Record]
     where Record.Key == String {
-        Array(records(index) { $0.rank >= rank }.lazy.prefix { index.rank($0) == rank })
+        let table: TreeDictionary<String, Record> = self[Record.self]
+        let walk = indexes[index.name].ascending { $0.rank >= rank }
+        return Array(walk.records(while: { $0.rank == rank }, { table[$0.key] }))
     }
 
     /// The records whose rank has this major part.
     func records<Record: TableRow>(_ index: TableIndex<Record>, inGroup major: Int64) -> AnySequence<Record>
     where Record.Key == String {
-        AnySequence(records(index) { $0.rank.major >= major }.lazy.prefix { index.rank($0)?.major == major })
+        let table: TreeDictionary<String, Record> = self[Record.self]
+        let walk = indexes[index.name].ascending { $0.rank.major >= major }
+        return walk.records(while: { $0.rank.major == major }, { table[$0.key] })
     }
 
     /// Counts the records with exactly this rank without reading them, and stops at `limit`.

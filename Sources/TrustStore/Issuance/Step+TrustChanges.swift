@@ -20,8 +20,9 @@ extension Step {
         record.changedAt = now
         record.changedBy = author
         record.index = index
-        let sameHash = state.records(TrustChangeRecord.byResource, at: IndexRank(hashing: record.identity))
-        for earlier in sameHash where earlier.identity == record.identity {
+        let identity: String = record.identity
+        let sameHash = state.records(TrustChangeRecord.byResource, at: IndexRank(hashing: identity))
+        for earlier in sameHash where earlier.identity == identity {
             record.trace = record.trace.merging(earlier.trace)
             remove(TrustChangeRecord.self, earlier.key)
         }

@@ -53,7 +53,7 @@ extension TrustChangeRecord: TableRow {
 
     var key: String { "\(kind.rawValue):\(index.rawValue)" }
     /// A later change replaces an earlier one that the same principals made to the same resource.
-    var identity: String { ([kind.rawValue, id] + trace.steps.map(\.principal)).joined(separator: " ") }
+    var identity: String { trace.steps.reduce("\(kind.rawValue) \(id)") { "\($0) \($1.principal)" } }
 
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("kind", &kind)

@@ -64,11 +64,17 @@ extension TrustState {
     /// Nil removes the record. This is compiled once for all tables, because specializing the tree code takes the
     /// optimizer seconds for each record type.
     @inline(never) @_semantics("optimize.sil.specialize.generic.never")
-    mutating func set<Record: TableRow>(_ record: Record?, for key: Record.Key) {
+    mutating func set<Record: TableRow>(_ record: Record?, for key: Record.Key) { update(record, for: key) }
+
+    /// Only the tables that change with each suspension get specialized code. Swift 6.3 crashes if `set` asks for that.
+    @inline(never)
+    @specialized(where Record == SuspensionRecord)
+    @specialized(where Record == TrustChangeRecord)
+    private mutating func update<Record: TableRow>(_ record: Record?, for key: Record.Key) {
         if !Record.indexes.isEmpty {
             let old: Record? = self[Record.self][key]
             for index in Record.indexes {
-                indexes.replace(old.flatMap(index.entry), with: record.flatMap(index.entry), in: index.name)
+                indexes.replace(index.entry(of: old), with: index.entry(of: record), in: index.name)
             }
         }
         self[Record.self][key] = record

@@ -95,7 +95,7 @@ package struct TokenTable: Sendable {
             return last.id.utf8.lexicographicallyPrecedes(key.id)
         }
         let walk = isDescending ? tree(index).descending(from: isReached) : tree(index).ascending(from: isReached)
-        return AnySequence(walk.lazy.prefix { ranks.contains($0.rank) }.compactMap { packed[$0.slot] })
+        return walk.records(while: { ranks.contains($0.rank) }, { [packed] in packed[$0.slot] })
     }
 
     /// The records that follow this rank and ID in an index that `ignoresCreation`. The sequence is lazy.
@@ -104,7 +104,7 @@ package struct TokenTable: Sendable {
             guard entry.rank == rank else { return entry.rank > rank }
             return id.utf8.lexicographicallyPrecedes(packed.sortKey(of: entry.slot).id)
         }
-        return AnySequence(walk.lazy.compactMap { packed[$0.slot] })
+        return walk.records { [packed] in packed[$0.slot] }
     }
 
     func has(_ index: TokenIndex, in ranks: ClosedRange<Int64>) -> Bool {
@@ -135,7 +135,7 @@ package struct TokenTable: Sendable {
 
     private func slot(of id: String) -> UInt32? {
         let rank: Int64 = TokenIndex.rank(id)
-        let found: TokenIndex.Entry? = tree(.id).first { entry in
+        let found: TokenIndex.Entry? = tree(.id).first { [packed] entry in
             guard entry.rank == rank else { return entry.rank > rank }
             return !packed.sortKey(of: entry.slot).id.lexicographicallyPrecedes(id.utf8)
         }
