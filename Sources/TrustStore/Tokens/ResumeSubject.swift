@@ -2,6 +2,7 @@
 /// subject. A role lifts only its own hold, and an administrator lifts all holds.
 package struct ResumeSubject: AppliedChange {
     static let kind = ChangeKind("resume_subject", event: "subject-resumed", since: 5)
+    static let refusesFirst: Bool = true
     var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .recorded(.resumption)) }
     private(set) var subject: String = ""
     private var reason: String?

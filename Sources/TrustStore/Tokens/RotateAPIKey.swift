@@ -6,6 +6,7 @@ import HashTreeCollections
 /// Without an overlap, all earlier secrets are rejected immediately.
 package struct RotateAPIKey: AppliedChange, ConditionalTokenChange {
     static let kind = ChangeKind("rotate_api_key", event: "token-rotated", since: Feature.apiKeys.level)
+    static let refusesFirst: Bool = true
     var facts: ChangeFacts { .removal }
     var recordsTrace: Bool { true }
 

@@ -2,6 +2,7 @@
 /// administrators share one. Repeating the change has no effect.
 package struct SuspendSubject: AppliedChange {
     static let kind = ChangeKind("suspend_subject", event: "subject-suspended", since: 5)
+    static let refusesFirst: Bool = true
     var facts: ChangeFacts { ChangeFacts(access: .edited(narrows: narrows), trust: .unchanged) }
 
     private(set) var subject: String = ""
