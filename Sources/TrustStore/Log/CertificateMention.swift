@@ -32,16 +32,17 @@ package struct CertificateMention: Sendable {
 
 extension Change {
     package var certificateMention: CertificateMention? {
-        switch self {
-        case is NewCertificate, is IssueCertificate, is ChangeCertificate, is RenewCertificate, is NoteRenewalConflict,
-            is RemoveCertificate, is NewAddToken, is RedeemAddToken, is WithdrawRevocation:
-            CertificateMention(summary: summary)
-        case is NewAuthority, is ChangeAuthority, is RemoveAuthority, is BeginRevocationList, is CommitRevocationList,
-            is NoteRevocationListFetch:
-            CertificateMention(summary: summary)
-        case let revocation as Revoke:
-            if case .certificate = revocation.target { CertificateMention(summary: summary) } else { nil }
-        default: nil
-        }
+        let type: any Change.Type = type(of: self)
+        if certificateChanges.contains(where: { $0 == type }) { return CertificateMention(summary: summary) }
+        guard let revocation = self as? Revoke, case .certificate = revocation.target else { return nil }
+        return CertificateMention(summary: summary)
     }
 }
+
+/// The changes that are always about a certificate or a CA.
+private let certificateChanges: [any Change.Type] = [
+    NewCertificate.self, IssueCertificate.self, ChangeCertificate.self, RenewCertificate.self, NoteRenewalConflict.self,
+    RemoveCertificate.self, NewAddToken.self, RedeemAddToken.self, WithdrawRevocation.self,
+    NewAuthority.self, ChangeAuthority.self, RemoveAuthority.self, BeginRevocationList.self, CommitRevocationList.self,
+    NoteRevocationListFetch.self,
+]

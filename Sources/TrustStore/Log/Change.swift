@@ -109,8 +109,9 @@ extension Change {
 
     /// The subjects whose tokens the change names.
     package func subjects(in state: TrustState) -> [String] {
-        let shown: JSONObject = summary
-        var subjects: [String] = applied.tokenSubjects(in: state)
+        let change: any AppliedChange = applied
+        let shown: JSONObject = change.shownFields
+        var subjects: [String] = change.tokenSubjects(in: state)
         if let subject: String = shown["subject"]?.stringValue {
             subjects.append(subject)
         } else if let id: String = shown["token_id"]?.stringValue, let token = state.namedTokens[id] {

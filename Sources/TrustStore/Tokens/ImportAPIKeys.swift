@@ -166,8 +166,9 @@ package struct ImportAPIKeys: AppliedChange {
 
     /// Decides what an import at `now` does with the key.
     package static func outcome(of key: Key, in state: TrustState, at now: Int64) -> Outcome {
-        let stored: NamedTokenRecord? = state.apiKey(withHash: key.hash) ?? state.namedTokens[key.id]
-        let id: String = stored?.id ?? key.id
+        let keyID: String = key.id
+        let stored: NamedTokenRecord? = state.apiKey(withHash: key.hash) ?? state.namedTokens[keyID]
+        let id: String = stored?.id ?? keyID
         if state.revokedTokens.contains(id) { return .revoked }
         if let stored {
             // The outcomes are replicated, and earlier versions count a key under a broader revocation as already stored.
@@ -212,7 +213,7 @@ package struct ImportAPIKeys: AppliedChange {
         }
     }
 
-    func summarize(to writer: inout RecordWriter) { writer.putTokenIDs(keys.map(\.id)) }
+    func summarize(to writer: inout RecordWriter) { writer.putTokenIDs(keys.lazy.map(\.id)) }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("tokens") }
 

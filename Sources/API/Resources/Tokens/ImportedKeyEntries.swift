@@ -66,7 +66,7 @@ struct ImportedKeyEntries: Sendable {
             current = entry
         }
         // The first secret is current only until the first rotation.
-        if current?.key.id == id, !replaced.isEmpty { throw mixedExports(at: entry) }
+        if !replaced.isEmpty, current?.key.id == id { throw mixedExports(at: entry) }
         guard replaced.count <= StateLimits.previousSecretsMax else {
             throw entry.problem("the key \(id) has more than \(StateLimits.previousSecretsMax) replaced secrets")
         }
