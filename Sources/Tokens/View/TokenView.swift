@@ -10,7 +10,8 @@ package final class TokenView: Sendable {
     package let state: TrustState
     package let keys: KeyRing
     private let signingKeyLives: [SigningKeyLife]
-    let tracksUse: Bool
+    /// Nil if the cluster does not track use.
+    package let useTracking: UseTracking?
     let hasAPIKeys: Bool
     let hasSHA512Keys: Bool
     let issuer: String?
@@ -19,12 +20,14 @@ package final class TokenView: Sendable {
     package init(state: TrustState, keys: KeyRing) {
         self.state = state
         self.keys = keys
-        tracksUse = state.tracksUse
+        useTracking = UseTracking(state)
         hasAPIKeys = state.hasAPIKeys
         hasSHA512Keys = state.hasSHA512Keys
         issuer = state.cluster?.issuer
         signingKeyLives = state.signingKeys.values.map(SigningKeyLife.init)
     }
+
+    var tracksUse: Bool { useTracking != nil }
 
     /// By its bytes: a stranger's `kid` that only reads the same names no key, and takes no time to be compared with all of them.
     func signingKeyLife(named keyID: String) -> SigningKeyLife? {

@@ -34,7 +34,7 @@ struct CertificateDescription: Sendable {
         status = CertificateStatus(standing)
         if standing.obstacle != nil { statusDetail = AuthorityWords(in: view, at: now).cause(ofRejecting: record) }
         roleName = record.roleID.flatMap { view.state.roles[$0]?.name }
-        lastUse = UseTracking(view.state)?.lastUse(of: record)
+        lastUse = view.useTracking?.lastUse(of: record)
         renewalSeconds = CertificateRenewalRules.lifetime(of: record, in: view.state)
     }
 

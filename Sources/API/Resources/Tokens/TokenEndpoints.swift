@@ -76,7 +76,7 @@ enum TokenEndpoints {
             let standing = view.standing(of: token, at: now)
             let status = TokenStatus(standing)
             $0.revoked = status == .revoked
-            $0.use = Body(UseTracking(view.state)?.lastUse(of: token))
+            $0.use = Body(view.useTracking?.lastUse(of: token))
             $0.audience = token.audiences
             if let key: StoredAPIKey = token.apiKey { $0.key = APIKeyEndpoints.describe(key, of: token, at: now) }
             $0.status = status.rawValue
