@@ -5,38 +5,27 @@ package import JOSE
 package enum CSVText {
     /// The names are those of the table, in lower case and with underscores.
     package static func of<Row>(_ columns: [Table.Column<Row>], rows: [Row]) -> String {
-        let names = columns.map { CSVCell.of($0.title.lowercased().replacing(" ", with: "_")) }
-        return lines([names] + rows.map { row in columns.map { cell($0.value(row)) } })
+        let names = columns.map { CSVCell.of(.string($0.title.lowercased().replacing(" ", with: "_"))) }
+        return lines([names] + rows.map { row in columns.map { CSVCell.of($0.value(row)) } })
     }
-
-    static func line<Row>(_ columns: [Table.Column<Row>], _ row: Row) -> String { lines([columns.map { cell($0.value(row)) }]) }
 
     /// An object is one row, a list of objects one row each with the names that any of them has; anything else is one cell.
     package static func of(_ value: JSON) -> String {
         switch value {
-        case .object(let object): lines([object.names.map(CSVCell.of), object.members.map { cell($0.value) }])
+        case .object(let object): lines([object.names.map { CSVCell.of(.string($0)) }, object.members.map { CSVCell.of($0.value) }])
         case .array(let rows):
-            if rows.allSatisfy({ $0.objectValue != nil }) { table(rows) } else { lines(rows.map { [cell($0)] }) }
-        default: cell(value)
+            if rows.allSatisfy({ $0.objectValue != nil }) { table(rows) } else { lines(rows.map { [CSVCell.of($0)] }) }
+        default: CSVCell.of(value)
         }
     }
 
     private static func table(_ rows: [JSON]) -> String {
         var names: [String] = []
         for row in rows { for name in row.objectValue?.names ?? [] where !names.contains(name) { names.append(name) } }
-        return lines([names.map(CSVCell.of)] + rows.map { row in names.map { cell(row[$0]) } })
+        return lines([names.map { CSVCell.of(.string($0)) }] + rows.map { row in names.map { CSVCell.of(row[$0]) } })
     }
 
     private static func lines(_ rows: [[String]]) -> String {
         rows.map { $0.joined(separator: ",") }.joined(separator: "\n")
-    }
-
-    private static func cell(_ value: JSON?) -> String {
-        switch value {
-        case nil, .null: ""
-        case .string(let text): CSVCell.of(text)
-        case .array(let elements) where elements.allSatisfy { $0.stringValue != nil }: CSVCell.of(elements.compactMap(\.stringValue).joined(separator: ","))
-        case let other?: CSVCell.of(other.encodedString)
-        }
     }
 }

@@ -6,22 +6,27 @@ import Notation
 extension Table.Column {
     /// The day of a credential's last use. For a client, it has the later day of its two secrets.
     static func lastUse<Item>() -> Self where Row == Body<Item> {
-        Self("LAST USED") { row in LastUseText.of(row.json).map(JSON.string) }
+        let isTerminal: Bool = Terminal.isOutputTerminal
+        return Self("LAST USED") { row in LastUseText.of(row.object, isTerminal: isTerminal).map(JSON.string) }
     }
 }
 
 private enum LastUseText {
     private static let secondsPerDay: Int64 = 86_400
+    private static let lastUsedOn: String = Body<LastUseFields>.name(of: \.lastUsedOn)
+    private static let trackedSince: String = Body<LastUseFields>.name(of: \.useTrackedSince)
+    private static let previousLastUsedOn: String = Body<ClientUseFields>.name(of: \.previousSecretLastUsedOn)
 
     /// Returns the day of the last use, or what is known instead. Nil if the member does not track the use of this
     /// credential.
-    static func of(_ credential: JSON) -> String? {
-        guard let use = try? Body<ClientUseFields>(response: credential) else { return nil }
-        let days = [use.current.lastUsedOn, use.previousSecretLastUsedOn].compactMap(\.self)
-        if let latest = days.max() { return latest }
+    static func of(_ credential: JSONObject, isTerminal: Bool) -> String? {
+        let current: String? = credential[lastUsedOn]?.stringValue
+        let previous: String? = credential[previousLastUsedOn]?.stringValue
+        if let current, let previous { return max(current, previous) }
+        if let day: String = current ?? previous { return day }
 
-        guard let trackedSince = use.current.useTrackedSince else { return nil }
-        guard Terminal.isOutputTerminal, let createdAt = credential["created_at"]?.stringValue,
+        guard let trackedSince: String = credential[trackedSince]?.stringValue else { return nil }
+        guard isTerminal, let createdAt = credential["created_at"]?.stringValue,
             createdAt.hasPrefix(trackedSince)
         else { return "not since \(trackedSince)" }
 

@@ -1,4 +1,5 @@
 import Bodies
+import Intake
 import JOSE
 
 /// The output of a list that can have a million items. Each item is kept as one string, which is a tenth of its JSON value.
@@ -7,19 +8,21 @@ struct ListText<Item: Fields> {
 
     private let format: OutputFormat
     private let columns: [Table.Column<Body<Item>>]
+    private let values: [(Body<Item>) -> JSON?]
     /// The items, each as `row` has formatted it.
     var rows: [String] = []
 
     init(_ format: OutputFormat, columns: [Table.Column<Body<Item>>]) {
         self.format = format
         self.columns = columns
+        values = columns.map(\.value)
     }
 
     func row(_ item: Body<Item>) -> String {
         switch format {
         case .json: item.json.encodedString
         case .yaml: BlockYAML.of(.array([item.json]))
-        case .csv: CSVText.line(columns, item)
+        case .csv: CSVCell.line(of: item, columns: values)
         case .table: Table.line(columns, item)
         }
     }

@@ -10,6 +10,8 @@ enum StatusText {
 
     /// Scripts read the other formats and piped tables, so only a terminal gets the cause.
     static func cell(_ status: String, blockedBy reason: String?, in format: OutputFormat) -> String {
-        format == .table && Terminal.isOutputTerminal ? of(status, blockedBy: reason) : status
+        // Testing for a terminal is a system call, and most rows have no cause.
+        guard reason != nil else { return status }
+        return format == .table && Terminal.isOutputTerminal ? of(status, blockedBy: reason) : status
     }
 }
