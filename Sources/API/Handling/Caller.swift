@@ -1,8 +1,8 @@
 import Tokens
 import TrustStore
 
-/// Who sent a request, as far as it was proven.
-enum Caller: Sendable {
+/// Who sent a request, as far as it was proven. The cases are indirect, so that a copy retains one reference.
+indirect enum Caller: Sendable {
     /// No credential, or one that was refused: `refused` says why, for the log and, in part, for the caller.
     case untrusted(refused: RejectionReason?)
     /// Root or the daemon's own user, on the Unix socket.
@@ -15,7 +15,7 @@ enum Caller: Sendable {
     /// The holder of one of type metrics, on a route for that.
     case metrics(TrustedCertificateRecord)
     /// One of the others, after `RoleAccess` has chosen the role for its request.
-    indirect case roleHolder(Caller, actingAs: RoleRecord)
+    case roleHolder(Caller, actingAs: RoleRecord)
 
     var isTrusted: Bool {
         if case .untrusted = self { false } else { true }

@@ -4,13 +4,23 @@ import JOSE
 
 /// One route: who may use it, what it reads, and the work that only it does. Everything else
 /// (parsing, authentication, authorisation, waiting for an index, headers, errors) is `APIHandler`'s.
-struct Endpoint: Sendable {
+///
+/// It is a class, because copying its document retains dozens of references that all request loops share.
+final class Endpoint: Sendable {
     let method: HTTPRequest.Method
     let path: PathPattern
     let document: EndpointDocument
     /// Of a body that an administrator announces, when the usual bound is too low.
-    var adminBodyBytesMax: Int?
+    let adminBodyBytesMax: Int?
     let work: Work
+
+    init(method: HTTPRequest.Method, path: PathPattern, document: EndpointDocument, adminBodyBytesMax: Int? = nil, work: Work) {
+        self.method = method
+        self.path = path
+        self.document = document
+        self.adminBodyBytesMax = adminBodyBytesMax
+        self.work = work
+    }
 
     var access: Access { document.access }
 
@@ -175,9 +185,7 @@ extension Endpoint {
     var tokenPlacement: BearerToken.Placement { isUnderAPI ? .underAPI : isRPC ? .rpc : .headerOnly }
 
     func acceptingLongBodies(_ bytesMax: Int) -> Endpoint {
-        var copy = self
-        copy.adminBodyBytesMax = bytesMax
-        return copy
+        Endpoint(method: method, path: path, document: document, adminBodyBytesMax: bytesMax, work: work)
     }
 }
 

@@ -68,7 +68,7 @@ struct EndpointTable: Sendable {
             ConsoleProviderSignIn.all,
         ].flatMap(\.self))
 
-    /// This is a class because a route is passed around often, and copying an `Endpoint` retains dozens of references.
+    /// An endpoint, and the values of the parameters in its path.
     final class Route: Sendable {
         let endpoint: Endpoint
         let parameters: [String: String]

@@ -75,7 +75,7 @@ enum LoggedTarget {
     /// Blanks each path segment and parameter value that is an API key. Only as much as can be logged is searched.
     static func withoutKeys(_ target: ArraySlice<UInt8>, isKey: (String) -> Bool) -> ArraySlice<UInt8> {
         var output: ArraySlice<UInt8> = target.prefix(4 * bytesMax)
-        for word in output.split(whereSeparator: "/?&=".utf8.contains).reversed() where word.count >= keyBytesMin {
+        for word in output.split(whereSeparator: isSeparator).reversed() where word.count >= keyBytesMin {
             if isKey((try? PercentEncoding.decode(word, plusIsSpace: false)) ?? String(decoding: word, as: UTF8.self)) {
                 output.replaceSubrange(word.indices, with: "REDACTED".utf8)
             }
@@ -111,6 +111,13 @@ enum LoggedTarget {
             }
         }
         return output
+    }
+
+    private static func isSeparator(_ byte: UInt8) -> Bool {
+        switch Unicode.Scalar(byte) {
+        case "/", "?", "&", "=": true
+        default: false
+        }
     }
 
     private static func isTokenByte(_ byte: UInt8) -> Bool {

@@ -182,13 +182,13 @@ struct TypedRevocation: Sendable {
         let remainder: Remainder
         switch pending.target {
         case .tokenList(let tokens):
-            response.confirmed = tokens.confirmedCount(in: view.state)
-            response.stored = tokens.storedCount(in: view.state)
+            response.confirmed = tokens.confirmedCount(in: view)
+            response.stored = tokens.storedCount(in: view)
             remainder = Remainder(stillWorks: nil)
         case .token(let match, let tokens):
-            response.confirmed = tokens.confirmedCount(in: view.state)
+            response.confirmed = tokens.confirmedCount(in: view)
             let isGivenByID = match.token == nil
-            if isGivenByID { response.stored = tokens.storedCount(in: view.state) }
+            if isGivenByID { response.stored = tokens.storedCount(in: view) }
             remainder = self.remainder(of: match, in: view, at: now, mayScan: mayScan)
         case .credential(let match):
             remainder = self.remainder(of: match, in: view, at: now, mayScan: mayScan)
@@ -237,12 +237,12 @@ struct TypedRevocation: Sendable {
 }
 
 extension TypedRevocationChanges.Tokens {
-    /// How many are revoked in this state. An ambiguous text does not count, because it may have meant other tokens.
-    fileprivate func confirmedCount(in state: TrustState) -> Int64 {
-        Int64(ids.count(where: state.revokedTokens.contains) - ambiguousCount)
+    /// How many are revoked in this view. An ambiguous text does not count, because it may have meant other tokens.
+    fileprivate func confirmedCount(in view: TokenView) -> Int64 {
+        Int64(ids.count { view.state.revokedTokens.contains($0) } - ambiguousCount)
     }
 
-    fileprivate func storedCount(in state: TrustState) -> Int64 {
-        Int64(ids.count(where: state.namedTokens.contains))
+    fileprivate func storedCount(in view: TokenView) -> Int64 {
+        Int64(ids.count { view.state.namedTokens.contains($0) })
     }
 }
