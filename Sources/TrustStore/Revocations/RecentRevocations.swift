@@ -21,10 +21,12 @@ struct RecentRevocations: Sendable {
 
     subscript(key: RevocationKey) -> CompactRevocation? {
         guard mayContain(key), let id = key.compact else { return nil }
-        for run in runs {
+        // A revocation is usually looked up right after it was stored.
+        if let found = newest.first(where: { $0.key == id }) { return found.value }
+        for run in runs.reversed() {
             if let found = run.first(where: { $0.key == id }) { return found.value }
         }
-        return newest.first { $0.key == id }?.value
+        return nil
     }
 
     /// The buffer must not be full, and the ID must not be stored anywhere yet.
