@@ -79,7 +79,7 @@ package struct DelimitedRows: Sendable {
                 cells.append(try cell(ofRowAt: start))
             }
             if position < bytes.count { skipLineEnd() }
-            isRowValidUTF8 = String(validating: bytes[start..<position], as: UTF8.self) != nil
+            isRowValidUTF8 = (try? UTF8Span(validating: bytes.span.extracting(start..<position))) != nil
             let isBlank: Bool = cells.allSatisfy { cell in cell.utf8.allSatisfy { $0 == Self.space } }
             if !isBlank { return cells }
         }
