@@ -123,9 +123,8 @@ private struct ProviderSignInFlow {
     /// Returns this request with the ID token as its caller. Throws if the token is rejected or its sign-in was
     /// revoked. If the token may have been signed with a new key, the provider's keys are fetched first.
     private func authenticated(by idToken: String, continuing history: SignInHistory?) async throws -> Exchange {
-        var later = exchange
         // The state may have changed during the request to the provider.
-        later.view = exchange.member.view
+        var later: Exchange = exchange.with(view: exchange.member.view)
         var expectation = Expectation(
             clientCertificateThumbprint: exchange.request.connection.clientCertificate?.fingerprint)
         if let issuer = exchange.state.cluster?.issuer { expectation.audience = .namedIfAny(issuer) }
@@ -139,7 +138,7 @@ private struct ProviderSignInFlow {
             let issuer = TokenVerifier.issuerOfUnknownKey(Array(idToken.utf8).span, in: later.view.tokens)
         {
             try await IssuerKeyRefresh(exchange: exchange).refreshKeys(of: issuer)
-            later.view = exchange.member.view
+            later = later.with(view: exchange.member.view)
         }
         let result = verdict()
         if let rejection = SignInRejection(of: idToken, verdict: result, member: exchange.member, view: later.view) {
@@ -148,7 +147,7 @@ private struct ProviderSignInFlow {
         switch result {
         case .accepted(let token) where history?.isRevoked(renewedBy: token, in: later.view.tokens) == true:
             throw Problem.badRequest("the sign-in was revoked; sign in again")
-        case .accepted(let token): later.caller = .token(token)
+        case .accepted(let token): later = later.with(caller: .token(token))
         // Such a reason means that this member cannot decide, for example because it is stale.
         case .rejected(let reason, _) where reason.isOfMember: throw Problem(ofMember: reason)
         case .rejected(let reason, _):

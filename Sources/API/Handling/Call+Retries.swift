@@ -16,9 +16,7 @@ extension Call {
             guard isDeleted || isChanged, try await exchange.earlierResult() != nil else { throw error }
             if isDeleted { return .sync(.object([:])) }
             // The log does not repeat the change of the first attempt, but returns its result.
-            var retry: Exchange = exchange
-            retry.hasMetCondition = true
-            return try await handler(retry)
+            return try await handler(exchange.with(hasMetCondition: true))
         }
     }
 }

@@ -10,15 +10,17 @@ import TrustStore
 
 /// One request on its way through its endpoint: who calls, what the path and query said, and the one
 /// view that everything is answered from.
-struct Exchange: Sendable {
+///
+/// It is a class, because a copy would retain dozens of references, many of which all request loops share.
+final class Exchange: Sendable {
     /// Ten times as many JSON values as the largest bulk revocation has.
     private static let authenticatedValuesMax: Int = 1_000_000
     /// The largest unauthenticated request, a batch of JSON-RPC calls, has fewer than 1,500 values.
     private static let unauthenticatedValuesMax: Int = 4_096
 
     let member: Member
-    var view: MemberView
-    var caller: Caller
+    let view: MemberView
+    let caller: Caller
     /// What the operation needs.
     let access: Access
     let request: IncomingRequest
@@ -30,7 +32,31 @@ struct Exchange: Sendable {
     let workspace: LoopBound<Workspace>
     let settings: APISettings
     /// True if an earlier attempt of this request has passed its `If-Match`.
-    var hasMetCondition = false
+    let hasMetCondition: Bool
+
+    init(
+        member: Member, view: MemberView, caller: Caller, access: Access, request: IncomingRequest, parameters: [String: String],
+        query: QueryParameters, conditions: Conditions, workspace: LoopBound<Workspace>, settings: APISettings, hasMetCondition: Bool = false
+    ) {
+        self.member = member
+        self.view = view
+        self.caller = caller
+        self.access = access
+        self.request = request
+        self.parameters = parameters
+        self.query = query
+        self.conditions = conditions
+        self.workspace = workspace
+        self.settings = settings
+        self.hasMetCondition = hasMetCondition
+    }
+
+    /// The same request, with the given values replaced.
+    func with(view: MemberView? = nil, caller: Caller? = nil, hasMetCondition: Bool? = nil) -> Exchange {
+        Exchange(
+            member: member, view: view ?? self.view, caller: caller ?? self.caller, access: access, request: request, parameters: parameters,
+            query: query, conditions: conditions, workspace: workspace, settings: settings, hasMetCondition: hasMetCondition ?? self.hasMetCondition)
+    }
 
     /// The value of `If-Match`, if it remains to be checked.
     var ifMatch: String? { hasMetCondition ? nil : request.head.value(of: .ifMatch) }

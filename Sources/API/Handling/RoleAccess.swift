@@ -38,9 +38,7 @@ struct RoleAccess {
             _ = try? await exchange.member.readBarrier(timeout: Self.catchUpTimeout)
             choice = choose(permission, in: exchange.member.view.tokens, check: check)
         }
-        var acting: Exchange = exchange
-        acting.caller = .roleHolder(exchange.caller, actingAs: try choice.get())
-        return acting
+        return exchange.with(caller: .roleHolder(exchange.caller, actingAs: try choice.get()))
     }
 
     /// The change that revokes a token whose signature is valid. For a role, it also names the token's subject.

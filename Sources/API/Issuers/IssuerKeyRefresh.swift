@@ -16,9 +16,7 @@ struct IssuerKeyRefresh {
             let issuer = TokenVerifier.issuerOfUnknownKey(token.span, in: exchange.view.tokens)
         else { return exchange }
         try await refreshKeys(of: issuer)
-        var later = exchange
-        later.view = exchange.member.view
-        return later
+        return exchange.with(view: exchange.member.view)
     }
 
     /// Afterwards, `member.view` has the keys that the issuer returned.

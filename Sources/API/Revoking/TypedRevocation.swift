@@ -60,9 +60,7 @@ struct TypedRevocation: Sendable {
         }
         guard mayBeUnknown else { return exchange }
         _ = try await exchange.latestView()
-        var current: Exchange = exchange
-        current.view = exchange.member.view
-        return current
+        return exchange.with(view: exchange.member.view)
     }
 
     private init(_ request: RevocationRequest, _ exchange: Exchange) throws(Problem) {
