@@ -27,11 +27,11 @@ record_instructions() { # side
     for name in "$cluster"{1,2,3}; do [ "$name" = "$leader" ] || members+=("${pids[$name]}"); done
     python3 -B Benchmarks/instructions.py "$profiles" "${ports[$leader]}" "${ports[$leader-loopback]}" "$work/${cluster}1.token" \
         "$(certificate_header "$work/$cluster-client.crt")" "${members[@]}" >"$work/instructions" || has_failed=true
-    [ "$(metric "$leader" credence_raft_term)" = "$term" ] || fail "$1 had an election or stopped during the count; use an idle machine"
     if $has_failed; then
         tail -n 20 "$work/$leader.log"
         fail "the instructions of $1 could not be counted; the reason and the end of the leader's log are above"
     fi
+    [ "$(metric "$leader" credence_raft_term)" = "$term" ] || fail "$1 had an election during the count; use an idle machine"
     stop_servers
     while IFS=$'\t' read -r operation count; do
         record "$operation: thousands of instructions on three members" "$1" "$count"
