@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The benchmark that counts instructions with callgrind. Unlike times, the counts do not depend on the machine's speed. This file is sourced.
+# The benchmark that counts instructions with callgrind. The counts vary much less than times do. This file is sourced.
 
 # The cluster is created at full speed, and then restarted under callgrind.
 start_counted_cluster() { # side cluster profile-directory
