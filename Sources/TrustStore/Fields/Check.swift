@@ -13,7 +13,7 @@ enum Check {
         guard !value.isEmpty, value.utf8.count <= StateLimits.textBytesMax else {
             throw .invalid(field, "must be 1 to \(StateLimits.textBytesMax) bytes")
         }
-        // The first test is only faster.
+        // `isPrintableASCII` is a fast path. The second condition alone gives the same result.
         guard value.isPrintableASCII || value.utf8.allSatisfy({ $0 >= 0x20 && $0 != 0x7F }) else {
             throw .invalid(field, "must not contain control characters")
         }
