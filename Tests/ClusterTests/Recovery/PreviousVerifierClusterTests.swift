@@ -69,7 +69,7 @@ extension ClusterTests {
                 try await site.restore("first", as: "r1", isReachable: false)
                 try await site.expectUnconfirmedRevocation()
 
-                try await site.cluster.kill(site.verifier)
+                try await site.cluster.killAfterWriting(site.verifier)
                 try await site.run("credence cluster declare-gone web; credence revoke subject a --wait everywhere")
             }
         }
@@ -79,7 +79,7 @@ extension ClusterTests {
             try await withSite { site in
                 try await site.run(
                     "credence config set staleness_policy=serve; \(ClusterShell.settle); \(Self.save("first"))")
-                try await site.cluster.kill(site.verifier)
+                try await site.cluster.killAfterWriting(site.verifier)
                 try await site.restore("first", as: "r1")
                 try await site.run("credence cluster declare-gone m1 web; \(Self.save("second"))")
                 try await site.letFollow()
@@ -92,7 +92,7 @@ extension ClusterTests {
         func report() async throws {
             try await withSite { site in
                 try await site.run(Self.save("first"))
-                try await site.cluster.kill(site.verifier)
+                try await site.cluster.killAfterWriting(site.verifier)
                 try await site.restore("first", as: "r1")
 
                 let voter = site.voter
@@ -109,7 +109,7 @@ extension ClusterTests {
         func advice() async throws {
             try await withSite { site in
                 try await site.run("\(ClusterShell.settle); \(Self.save("first"))")
-                try await site.cluster.kill(site.verifier)
+                try await site.cluster.killAfterWriting(site.verifier)
                 try await site.restore("first", as: "r1", isReachable: false)
                 // The successor lacks this address, so the verifier is noticed but does not follow.
                 try await site.cluster.launch(site.verifier, arguments: ["--peer", "localhost:\(site.voter.port)"])
@@ -123,11 +123,11 @@ extension ClusterTests {
         func crash() async throws {
             try await withSite { site in
                 try await site.run("\(ClusterShell.settle); \(Self.save("first"))")
-                try await site.cluster.kill(site.verifier)
+                try await site.cluster.killAfterWriting(site.verifier)
                 try await site.run("mkdir earlier; cp \(site.verifier.data)/state.db* earlier")
                 try await site.cluster.start(site.verifier)
                 try await site.run("credence revoke - < key")
-                try await site.cluster.kill(site.verifier)
+                try await site.cluster.killAfterWriting(site.verifier)
                 try await site.run("rm \(site.verifier.data)/state.db*; cp earlier/* \(site.verifier.data)")
                 try await site.restore("first", as: "r1")
                 try await site.cluster.launch(site.verifier)
@@ -139,7 +139,7 @@ extension ClusterTests {
                 #expect(
                     Files.text(site.verifier.log).contains(/\(revoke\w*\) may have taken access away; it was stored/))
 
-                try await site.cluster.kill(site.verifier)
+                try await site.cluster.killAfterWriting(site.verifier)
                 try await site.run("credence audit export export --from-directory \(site.verifier.data)")
                 try await site.restore("first --replay export", as: "r2")
                 try await site.letFollow()
@@ -158,12 +158,12 @@ extension ClusterTests {
                     for n in $(seq 30); do credence token create --api-key --audience api --subject b; done
                     credence audit export export
                     """)
-                try await site.cluster.kill(site.verifier)
+                try await site.cluster.killAfterWriting(site.verifier)
                 try await site.restore("first --replay export --until $(cat until)", as: "r1")
                 try await site.run("credence cluster declare-gone m1 web; \(Self.save("second"))")
                 try await site.letFollow()
                 try await site.run("credence revoke - < key")
-                try await site.cluster.kill(site.verifier)
+                try await site.cluster.killAfterWriting(site.verifier)
                 try await site.restore("second", as: "r2")
                 try await site.cluster.launch(site.verifier)
                 try await site.awaitDoctor("web has revocations")
@@ -184,7 +184,7 @@ extension ClusterTests {
                             + "-ge $(credence snapshot inspect second --format json | jq .index) ]")
                 }
                 for (backup, name) in [("second", "r1"), ("first", "r2")] {
-                    try await site.cluster.kill(site.verifier)
+                    try await site.cluster.killAfterWriting(site.verifier)
                     try await site.restore(backup, as: name)
                     try await site.letFollow()
                 }

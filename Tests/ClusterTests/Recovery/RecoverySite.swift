@@ -154,6 +154,19 @@ struct RecoverySite {
     }
 }
 
+extension TestCluster {
+    /// Kills a verifier once its log has every entry that it has applied. A verifier acknowledges an entry before it
+    /// writes it, so `kill` can lose the newest entries.
+    func killAfterWriting(_ verifier: Member) async throws {
+        // The verifier writes its backlog before it responds.
+        let head = try await verifier.callLocally("GET", "/1.0/audit/head")
+        guard head.status == 200, head.metadata["unstored"] == nil else {
+            throw TestFailure("\(verifier.name) has not written its entries: \(head.summary)")
+        }
+        try await kill(verifier)
+    }
+}
+
 extension Member {
     /// Whether this verifier is a member of the voter's cluster, and has all of its entries since the last rebuild.
     func follows(_ voter: Member) async throws -> Bool {

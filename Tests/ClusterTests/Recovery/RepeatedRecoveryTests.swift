@@ -48,7 +48,7 @@ extension ClusterTests {
                 try await site.expectEverywhere(accepted: ["a"])
 
                 // The permanent verifier gets this change in a snapshot, and no timer saves it.
-                try await site.cluster.kill(site.permanent)
+                try await site.cluster.killAfterWriting(site.permanent)
                 try await site.stopMembers(keepingDisks: true)
                 try await site.restore("backups")
                 try await site.run("credence cluster declare-gone web; credence token edit a --disable")
@@ -72,7 +72,7 @@ extension ClusterTests {
         func absentVerifier() async throws {
             try await RecoverySite.with { site in
                 try await site.run("key a; \(ClusterShell.settle)")
-                try await site.cluster.kill(site.permanent)
+                try await site.cluster.killAfterWriting(site.permanent)
                 try await site.stopMembers(keepingDisks: true)
                 try await site.recoverReplica()
                 try await site.awaitFollowing([site.ephemeral])
@@ -89,7 +89,7 @@ extension ClusterTests {
 
                 let job = try await site.attempt("CREDENCE_ADDRESS=unix:\(site.permanent.socket) timer export")
                 #expect(job.exitCode == 1 && job.errorOutput.contains("superseded"), "\(job.transcript)")
-                try await site.cluster.kill(site.permanent)
+                try await site.cluster.killAfterWriting(site.permanent)
                 try await site.run(
                     """
                     credence member wipe --data \(site.permanent.data) --yes
