@@ -1,6 +1,6 @@
 """Counts the instructions that the members of a cluster execute for each operation, for cluster/bench.
 
-    instructions.py DIRECTORY PORT LOOPBACK-PORT TOKEN-FILE CERTIFICATE-HEADER PID...
+    instructions.py DIRECTORY PORT LOOPBACK-PORT CREDENTIALS-FILE PID...
 
 The members run under callgrind, which writes their profiles to DIRECTORY. The ports and the first PID belong to the
 leader. Each line of the output has an operation and its count in thousands, separated by a tab.
@@ -75,6 +75,15 @@ class Profiler:
         return instructions - self.idle_rate * seconds
 
 
+class Credentials(NamedTuple):
+    admin_token: str
+    # A JWT that a client has signed with the key of its trusted certificate.
+    client_token: str
+    # The certificates are values of the Client-Cert header. One is trusted individually, and a CA issued the other.
+    trusted_certificate: str
+    issued_certificate: str
+
+
 class Request(NamedTuple):
     path: str
     headers: dict[str, str]
@@ -84,7 +93,7 @@ class Request(NamedTuple):
 class Leader:
     """Each operation sends one burst, and checks the responses. Its argument is the number of the burst."""
 
-    def __init__(self, pid: int, port: int, loopback_port: int, admin_token: str, certificate: str) -> None:
+    def __init__(self, pid: int, port: int, loopback_port: int, credentials: Credentials) -> None:
         unverified = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         unverified.check_hostname = False
         unverified.verify_mode = ssl.CERT_NONE
@@ -96,8 +105,7 @@ class Leader:
         self.loopback = [
             http.client.HTTPConnection("127.0.0.1", loopback_port, timeout=TIMEOUT_SECONDS) for _ in range(CONNECTIONS)
         ]
-        self.admin_headers = {"Authorization": f"Bearer {admin_token}", "Content-Type": "application/json"}
-        self.certificate = certificate
+        self.admin_headers = {"Authorization": f"Bearer {credentials.admin_token}", "Content-Type": "application/json"}
         self.key_ids: dict[int, list[str]] = {}
         key = {"api_key": True, "name": "verified", "subject": "verified", **GRANT}
         issued = self.post([("tokens", {"subject": "verified", **GRANT}), ("tokens", key)])
@@ -127,12 +135,12 @@ class Leader:
         requests = [Request(f"/1.0/{route}", self.admin_headers, body) for route, body in calls]
         return [json.loads(body)["metadata"] for body in self.send(self.tls, requests)]
 
-    def verify(self, credential: str) -> None:
-        path = "/auth/verify?scope=orders:read&audience=api.example"
+    def verify(self, credential: str, query: str = "?scope=orders:read&audience=api.example") -> None:
+        path = f"/auth/verify{query}"
         self.send(self.tls, [Request(path, {"Authorization": f"Bearer {credential}"})] * CONNECTIONS)
 
-    def verify_certificate(self, _: int) -> None:
-        request = Request("/auth/certificate/client-cert", {"Client-Cert": self.certificate})
+    def verify_certificate(self, certificate: str) -> None:
+        request = Request("/auth/certificate/client-cert", {"Client-Cert": certificate})
         self.send(self.loopback, [request] * CONNECTIONS)
 
     def issue(self, burst: int) -> None:
@@ -180,20 +188,23 @@ def measure(profiler: Profiler, name: str, operation: Callable[[int], None], bur
 
 
 def main() -> None:
-    directory, port, loopback_port, token_file, certificate, *pids = sys.argv[1:]
-    leader = Leader(int(pids[0]), int(port), int(loopback_port), Path(token_file).read_text().strip(), certificate)
+    directory, port, loopback_port, credentials_file, *pids = sys.argv[1:]
+    credentials = Credentials(**json.loads(Path(credentials_file).read_text()))
+    leader = Leader(int(pids[0]), int(port), int(loopback_port), credentials)
     profiler = Profiler(Path(directory), pids)
     profiler.measure_idle_rate()
     operations = [
         ("verify a token", lambda _: leader.verify(leader.token), READ_BURSTS),
+        ("verify a client-signed token", lambda _: leader.verify(credentials.client_token, query=""), READ_BURSTS),
         ("verify a key", lambda _: leader.verify(leader.key), READ_BURSTS),
         ("issue a token", leader.issue, WRITE_BURSTS),
         ("revoke a token", leader.revoke, WRITE_BURSTS),
         ("create a key", leader.create_key, WRITE_BURSTS),
         ("rotate a key", leader.rotate_key, WRITE_BURSTS),
         ("suspend and resume a subject", leader.suspend_and_resume, WRITE_BURSTS),
-        # This is last, because the member closes the TLS connections when they are idle for too long.
-        ("verify a certificate", leader.verify_certificate, READ_BURSTS),
+        # These are last, because the member closes the TLS connections when they are idle for too long.
+        ("verify a certificate", lambda _: leader.verify_certificate(credentials.trusted_certificate), READ_BURSTS),
+        ("verify a CA client", lambda _: leader.verify_certificate(credentials.issued_certificate), READ_BURSTS),
     ]
     for name, operation, bursts in operations:
         measure(profiler, name, operation, bursts)
