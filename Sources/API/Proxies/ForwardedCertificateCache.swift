@@ -1,4 +1,5 @@
 import Crypto
+import Notation
 
 /// The parsed certificates that one request loop accepted recently, by the bytes of their header. It holds no
 /// verdicts: trust, revocation and time are checked on every request.
@@ -21,7 +22,9 @@ struct ForwardedCertificateCache {
     var count: Int { entries.count }
 
     func certificate(for value: ArraySlice<UInt8>) -> Certificate? {
-        guard let entry = entries[Self.key(of: value)], entry.value[...] == value else { return nil }
+        guard let entry = entries[Self.key(of: value)], entry.value.span.hasSameBytes(as: value.span) else {
+            return nil
+        }
         return entry.certificate
     }
 
