@@ -12,6 +12,8 @@ internal import Notation
     package let fingerprint: String
     /// Unix seconds; both ends belong to the validity period.
     package let notBeforeAt, notAfterAt: Int64
+    /// The most specific common name of the subject; nil when there is none or it is not text.
+    package let subjectCommonName: String?
     /// +1, returned in `deinit`.
     private let x509: OpaquePointer
     private let names: CertificateNames
@@ -59,6 +61,7 @@ internal import Notation
         self.notAfterAt = notAfterAt
         unsafe self.x509 = x509
         names = unsafe Self.readNames(x509)
+        subjectCommonName = unsafe X509_get_subject_name(x509).flatMap { unsafe DistinguishedName.commonName(of: $0) }
         // Reading extensions of a stranger's certificate may fail; a failure means "not there".
         OpenSSLErrorQueue.clear()
     }
@@ -82,12 +85,6 @@ internal import Notation
 
     package var publicKey: PublicKey {
         get throws(CryptoError) { try PublicKey(spki: subjectPublicKeyInfo) }
-    }
-
-    /// The most specific common name of the subject; nil when there is none or it is not text.
-    package var subjectCommonName: String? {
-        guard let subject = unsafe X509_get_subject_name(x509) else { return nil }
-        return unsafe DistinguishedName.commonName(of: subject)
     }
 
     /// That of its issuer, for people.
