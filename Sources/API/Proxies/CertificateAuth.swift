@@ -70,7 +70,7 @@ struct CertificateAuth {
         else {
             throw Self.problem(.unauthorized, detail: "no readable certificate in header \(header.rawName)")
         }
-        guard !Self.isOfMember(certificate, in: view.state) else {
+        guard !Self.isOfMember(certificate, in: view) else {
             throw refusal(.insufficientScope, certificate, "it belongs to a member")
         }
         // `authority` is the trusted CA that admitted the certificate, or nil if it has its own trust store entry.
@@ -103,9 +103,9 @@ struct CertificateAuth {
 
     /// Whether this is the certificate of a cluster member. Every member certificate has a URI name, so most clients
     /// need no search.
-    private static func isOfMember(_ certificate: Certificate, in state: TrustState) -> Bool {
+    private static func isOfMember(_ certificate: Certificate, in view: MemberView) -> Bool {
         certificate.uriNames.contains { $0.hasPrefix("credence://") }
-            && state.members.values.contains { $0.certificate == certificate.der }
+            && view.state.members.values.contains { $0.certificate == certificate.der }
     }
 
     /// Every header is sent even if it is empty, so that a proxy always replaces a client's header of that name.

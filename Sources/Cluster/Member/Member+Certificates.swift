@@ -37,7 +37,7 @@ extension Member {
     package func authenticate(
         _ certificate: Certificate, sent: [Certificate], in view: MemberView, paths: PathCache, asLastKnown: Bool = false
     ) throws(RejectionReason) -> TrustedCertificateRecord {
-        guard view.state.certificateEntry(presented: certificate.fingerprint) == nil else { return try authenticate(certificate, in: view, asLastKnown: asLastKnown) }
+        guard !view.tokens.hasEntry(for: certificate) else { return try authenticate(certificate, in: view, asLastKnown: asLastKnown) }
         if asLastKnown, let known = try? CertificateVerifier.vouched(certificate, sent: sent, in: view.tokens, now: time.roughSeconds, paths: paths) {
             return known
         }

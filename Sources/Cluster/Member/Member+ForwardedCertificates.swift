@@ -12,7 +12,7 @@ extension Member {
         certificate: Certificate, in view: MemberView, paths: PathCache
     ) throws(RejectionReason) -> (record: TrustedCertificateRecord, authority: String?, freshness: Freshness) {
         guard let now = time.seconds else { throw .clockUnsure }
-        let hasEntry = view.state.certificateEntry(presented: certificate.fingerprint) != nil
+        let hasEntry: Bool = view.tokens.hasEntry(for: certificate)
         let record: TrustedCertificateRecord
         do throws(RejectionReason) {
             if hasEntry {

@@ -15,19 +15,21 @@ package struct AudienceLimit: Sendable {
     /// Whether the limit comes from a role. Such a limit also applies after an exchange has changed the audience.
     package private(set) var isOfRole: Bool = false
 
+    // An initializer consumes its arguments by default, so each call would copy the state.
+
     /// - Parameter list: the audiences of an OAuth client or of an issuer rule. Nil allows any audience, or only the
     ///   cluster itself if the cluster's settings require a list.
-    package init?(listed list: [String]?, in state: TrustState) {
+    package init?(listed list: [String]?, in state: borrowing TrustState) {
         guard list != nil || state.requiresClientAudiences else { return nil }
         patterns = list ?? []
         includesCluster = list == nil
     }
 
     /// A certificate can always get a token for the cluster, because that token grants nothing that the certificate lacks.
-    package init?(of certificate: TrustedCertificateRecord, in state: TrustState) {
+    package init?(of certificate: TrustedCertificateRecord, in state: borrowing TrustState) {
         guard certificate.isRestricted, certificate.roleID != nil || state.requiresClientAudiences else { return nil }
         // After the role has been removed, only the cluster is left.
-        let limits: RoleLimits? = certificate.roleID.flatMap { state.roles[$0]?.limits }
+        let limits: RoleLimits? = if let id = certificate.roleID { state.roles[id]?.limits } else { nil }
         patterns = limits?.audiences ?? []
         includesCluster = true
         isOfRole = certificate.roleID != nil

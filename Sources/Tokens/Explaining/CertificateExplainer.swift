@@ -36,7 +36,7 @@ package enum CertificateExplainer {
     private static func verify(_ certificate: Certificate, sent: [Certificate], in view: TokenView, now: Int64)
         throws(RejectionReason) -> TrustedCertificateRecord
     {
-        let hasEntry = view.state.certificateEntry(presented: certificate.fingerprint) != nil
+        let hasEntry = view.hasEntry(for: certificate)
         if hasEntry { return try CertificateVerifier.entry(of: certificate, in: view, now: now) }
         return try CertificateVerifier.vouched(certificate, sent: sent, in: view, now: now, paths: nil)
     }

@@ -1,3 +1,4 @@
+package import Crypto
 internal import HashTreeCollections
 internal import TrustStore
 
@@ -27,6 +28,11 @@ extension TokenView {
         // There is no limit if the client lists no audiences and the cluster does not require any.
         guard let limit = AudienceLimit(listed: client.audiences, in: state) else { return nil }
         return limit.allows(token.audiences(obtainedBy: id), in: self) ? nil : .audienceMismatch
+    }
+
+    /// Whether the certificate has its own entry in the trust store. The entry then decides, and not a CA.
+    package func hasEntry(for certificate: Certificate) -> Bool {
+        state.certificateEntry(presented: certificate.fingerprint) != nil
     }
 
     /// Whether a client through which a token was obtained is still a client of the cluster.

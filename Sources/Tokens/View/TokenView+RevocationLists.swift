@@ -26,7 +26,7 @@ extension TokenView {
 
     /// A CA has several active CRLs only if they are partitions, or were imported before `sharedRevocationLists`.
     func activeLists(ofIssuer issuer: String) -> [RevocationListRecord] {
-        keys.authorities.fingerprints(ofIssuer: issuer).compactMap(state.revocationList(ofAuthority:))
+        keys.authorities.fingerprints(ofIssuer: issuer).compactMap { state.revocationList(ofAuthority: $0) }
     }
 
     func retainedLists(ofIssuer issuer: String) -> [RevocationListRecord] {

@@ -13,7 +13,7 @@ struct RehearsalChecker: CredentialChecker {
     }
 
     func entry(for certificate: Certificate, sent: [Certificate]) throws(RejectionReason) -> TrustedCertificateRecord {
-        guard view.state.certificateEntry(presented: certificate.fingerprint) == nil else {
+        guard !view.hasEntry(for: certificate) else {
             return try CertificateVerifier.entry(of: certificate, in: view, now: now)
         }
         // A certificate without a trust store entry is accepted only if a trusted CA issued it.
