@@ -9,6 +9,7 @@ package enum StreamSafeText {
     package static let marksMax = 30
 
     package static func isSafe(_ text: String) -> Bool {
+        if text.isPrintableASCII { return true }
         var marks = 0
         for scalar in text.unicodeScalars {
             marks = isMark(scalar) ? marks + 1 : 0

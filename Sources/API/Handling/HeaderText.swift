@@ -2,7 +2,7 @@
 /// becomes a percent escape. A subject that holds a line break must not become a second header.
 enum HeaderText {
     static func append(_ text: String, to output: inout [UInt8]) {
-        if text.utf8.allSatisfy(standsForItself) {
+        if standsForItself(text.utf8.span) {
             output.append(contentsOf: text.utf8)
             return
         }
@@ -21,6 +21,11 @@ enum HeaderText {
         var bytes: [UInt8] = []
         append(text, to: &bytes)
         return String(decoding: bytes, as: UTF8.self)
+    }
+
+    private static func standsForItself(_ bytes: Span<UInt8>) -> Bool {
+        for position in bytes.indices where !standsForItself(bytes[position]) { return false }
+        return true
     }
 
     private static func standsForItself(_ byte: UInt8) -> Bool { byte > 0x20 && byte < 0x7F && byte != UInt8(ascii: "%") }

@@ -45,7 +45,7 @@ package struct QueryItems: Sendable {
     package subscript(name: String) -> String? { items.first { $0.name == name }?.value }
 
     /// The values of all items of that name; a caller for whom a repeated item is ambiguous refuses more than one.
-    package func values(_ name: String) -> [String] { items.filter { $0.name == name }.map(\.value) }
+    package func values(_ name: String) -> [String] { items.compactMap { $0.name == name ? $0.value : nil } }
 
     private static func text(_ bytes: ArraySlice<UInt8>) throws(Failure) -> String {
         do throws(PercentEncodingError) {

@@ -55,7 +55,8 @@ package enum PercentEncoding {
     }
 
     private static func text(_ bytes: ArraySlice<UInt8>) throws(PercentEncodingError) -> String {
-        guard let text = String(validating: bytes, as: UTF8.self) else { throw .notUTF8 }
+        guard let valid = try? UTF8Span(validating: bytes.span) else { throw .notUTF8 }
+        let text = String(copying: valid)
         guard StreamSafeText.isSafe(text) else { throw .tooManyMarks }
         return text
     }
