@@ -58,7 +58,9 @@ package struct ProcessLimits {
         return line.split(whereSeparator: \.isWhitespace).dropFirst().first
     }
 
-    private func lines(of path: String) -> [Substring] { (read(path) ?? "").split(separator: "\n") }
+    private func lines(of path: String) -> [Substring] {
+        (read(path) ?? "").utf8.split(separator: UInt8(ascii: "\n")).map(Substring.init)
+    }
 
     // MARK: - Cgroups
 
