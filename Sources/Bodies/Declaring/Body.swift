@@ -70,7 +70,7 @@ package struct Body<Declaration: Fields>: Sendable, Equatable {
         get {
             let field: Field<Value> = fields[key]
             // Both readers reject a body without the field, so only our own code can read it before it is set.
-            guard let value = read(field.name, field.kind) ?? field.absent else {
+            guard let value = read(field.name, with: field.kind.read) ?? field.absent else {
                 preconditionFailure("the field \(field.name) has not been set")
             }
             return value
@@ -84,7 +84,7 @@ package struct Body<Declaration: Fields>: Sendable, Equatable {
     package subscript<Value>(dynamicMember key: KeyPath<Declaration, OptionalField<Value>>) -> Value? {
         get {
             let field: OptionalField<Value> = fields[key]
-            return read(field.name, field.kind)
+            return read(field.name, with: field.kind.read)
         }
         set {
             let field: OptionalField<Value> = fields[key]
@@ -95,7 +95,7 @@ package struct Body<Declaration: Fields>: Sendable, Equatable {
     package subscript<Value>(dynamicMember key: KeyPath<Declaration, NullableField<Value>>) -> Value? {
         get {
             let field: NullableField<Value> = fields[key]
-            return read(field.name, field.kind)
+            return read(field.name, with: field.kind.read)
         }
         set {
             let field: NullableField<Value> = fields[key]
@@ -108,9 +108,9 @@ package struct Body<Declaration: Fields>: Sendable, Equatable {
         set { for member in newValue.object.members { object[member.name] = member.value } }
     }
 
-    private func read<Value>(_ name: String, _ kind: FieldKind<Value>) -> Value? {
+    private func read<Value>(_ name: String, with reader: (JSON) -> Value?) -> Value? {
         guard let value = object[name], !value.isNull else { return nil }
-        return kind.read(value)
+        return reader(value)
     }
 }
 

@@ -50,10 +50,11 @@ package struct APIKeyHash: Sendable, Hashable {
 
     var digest: InlineArray<32, UInt8> {
         let allWords: InlineArray<4, UInt64> = [words.0, words.1, words.2, words.3]
-        return InlineArray { position in
-            let shift = UInt64(56 - (position % 8) * 8)
-            return UInt8(truncatingIfNeeded: allWords[position / 8] >> shift)
+        var bytes = InlineArray<32, UInt8>(repeating: 0)
+        for position in bytes.indices {
+            bytes[position] = UInt8(truncatingIfNeeded: allWords[position / 8] &>> (56 - position % 8 * 8))
         }
+        return bytes
     }
 
     /// Reads a SHA-256 or SHA-512 hash in hexadecimal or base64, with the prefix that a database or Django gives it.
