@@ -1,9 +1,10 @@
 internal import JOSE
+internal import TrustStore
 
 /// What a token permits. `read` < `write` < `sign` < `admin`, each including those before it; any
 /// other name is a custom scope, permits exactly itself, and is included in nothing, `admin` least of all.
 package struct ScopeSet: Sendable, Equatable {
-    package static let ladder = ["read", "write", "sign", "admin"]
+    package static let ladder = BuiltInScopes.all
 
     /// The scope that includes all others of the ladder.
     package static let administration = "admin"

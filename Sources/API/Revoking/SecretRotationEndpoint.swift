@@ -95,7 +95,7 @@ enum SecretRotationEndpoint {
     /// Issues a new admin token, because the rotation has invalidated all tokens that the cluster signed.
     private static func adminToken(_ exchange: Exchange) async throws(Problem) -> String {
         let state: TrustState = exchange.member.view.state
-        var request = MintRequest(subject: "admin", scopes: ["read", "write", "sign", "admin"])
+        var request = MintRequest(subject: "admin", scopes: BuiltInScopes.all)
         request.lifetimeSeconds = state.settings.tokenSecondsMax
         if state.settings.apiAudience == ClusterSettings.audienceRequired, let issuer = state.cluster?.issuer {
             request.audiences = [issuer]

@@ -96,7 +96,7 @@ enum OAuthEndpoints {
             $0.revocationEndpointAuthMethodsSupported = bySecret + byCertificate
             // OpenID Connect Discovery §3 wants openid here, authorization_endpoint and a response type, and RS256 for id tokens, of
             // which there are none.
-            $0.scopesSupported = ["openid", "read", "write", "sign", "admin"]
+            $0.scopesSupported = ["openid"] + BuiltInScopes.all
             $0.authorizationEndpoint = place + authorizationPath
             $0.responseTypesSupported = ["none"]
             $0.subjectTypesSupported = ["public"]

@@ -89,7 +89,7 @@ struct Founding {
         }
         let founded = try entries.filter { $0.kind == .command }.reduce(TrustState()) { try applied($1, to: $0) }
         let keys = identity.custody.ring(of: founded)
-        var request = MintRequest(subject: Self.adminSubject, scopes: ["read", "write", "sign", "admin"])
+        var request = MintRequest(subject: Self.adminSubject, scopes: BuiltInScopes.all)
         request.lifetimeSeconds = founded.settings.tokenSecondsMax
         let draft = try TokenMinter.draft(request, in: TokenView(state: founded, keys: keys), now: now)
         let record = Self.entry(

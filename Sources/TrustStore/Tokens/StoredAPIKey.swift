@@ -64,7 +64,7 @@ package struct StoredAPIKey: Sendable, Equatable {
 
     /// Whether the scope grants access to Credence's own API. An API key never has such a scope.
     package static func isForbidden(scope: String) -> Bool {
-        ["read", "write", "sign", "admin"].contains(scope) || RoleScope.isRole(scope)
+        BuiltInScopes.all.contains(scope) || RoleScope.isRole(scope)
     }
 
     /// Throws unless there is at least one audience, and none of the scopes is forbidden for an API key.
