@@ -34,7 +34,7 @@ enum AccessEndpoints {
             groupID: RevocationRun.newGroupID(in: view.state))
         let earlierUndoIDs: [String]? = try await RevocationRun.earlierUndoIDs(exchange)
         let isRetry: Bool = earlierUndoIDs != nil
-        let run = try await RevocationRun(revocation, mode: isRetry ? .retry : .whole, exchange)
+        let run = try await RevocationRun.perform(revocation, mode: isRetry ? .retry : .whole, exchange)
         let undoIDs: [String] = earlierUndoIDs ?? run.undoIDs
 
         let after: MemberView = exchange.member.view

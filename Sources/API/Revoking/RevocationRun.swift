@@ -55,8 +55,10 @@ struct RevocationRun {
     /// The refusal of a subject's revocation for lack of room. Later rounds then revoke its stored tokens by their IDs.
     private var capacityProblem: Problem?
 
-    /// Performs the whole run.
-    init(_ revocation: AccessRevocation, mode: Mode, _ exchange: Exchange) async throws(Problem) {
+    /// Plans the revocation, and commits it unless the mode is `dryRun` or `retry`.
+    static func perform(_ revocation: AccessRevocation, mode: Mode, _ exchange: Exchange) async throws(Problem)
+        -> RevocationRun
+    {
         guard revocation.since <= exchange.member.time.roughSeconds else {
             throw .field("since", "is in the future, so nothing was revoked")
         }
@@ -65,22 +67,28 @@ struct RevocationRun {
             throw .badRequest("this is an API key and not an owner, so nothing was revoked; use `credence revoke KEY`")
         }
         if revocation.holder.kind == .certificate {
-            try Self.requireRevocable(revocation.holder.id, in: exchange.state)
+            try requireRevocable(revocation.holder.id, in: exchange.state)
         }
-        var round: Round = try await Self.round(of: revocation, isApplied: mode == .retry, exchange)
-        self.revocation = revocation
-        self.exchange = exchange
-        before = round.plan
-        after = round.plan
-        guard mode != .retry else { return }
-        guard mode != .dryRun else {
-            for action in round.actions where Self.revokesSubject(action) {
-                if await lacksRoom(for: action) { warnings = [Self.noRoomWarning] }
-            }
-            return
+        let first: Round = try await round(of: revocation, isApplied: mode == .retry, exchange)
+        var run = RevocationRun(exchange: exchange, revocation: revocation, before: first.plan, after: first.plan)
+        switch mode {
+        case .retry: break
+        case .dryRun: await run.checkRoom(for: first)
+        case .whole, .part: try await run.commit(from: first, isWholeRequest: mode == .whole)
         }
+        return run
+    }
+
+    private mutating func checkRoom(for round: Round) async {
+        for action in round.actions where Self.revokesSubject(action) {
+            if await lacksRoom(for: action) { warnings = [Self.noRoomWarning] }
+        }
+    }
+
+    private mutating func commit(from first: Round, isWholeRequest: Bool) async throws(Problem) {
+        var round: Round = first
         // The usual offboarding is one change. A retry then finds it even if its outcome was unknown.
-        var isOnlyChange: Bool = mode == .whole && round.isCompleteWithOneChange
+        var isOnlyChange: Bool = isWholeRequest && round.isCompleteWithOneChange
         for _ in 0..<Self.roundsMax {
             // The limit applies only to the changes of stored items.
             for action in round.actions where action.items.isEmpty || hasRoomForItemChange {

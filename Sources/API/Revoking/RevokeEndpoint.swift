@@ -72,7 +72,7 @@ enum RevokeEndpoint {
             let revocation = AccessRevocation(
                 of: match, extent: extent, since: request.since ?? 0, reason: request.reason, roles: roles,
                 groupID: RevocationRun.newGroupID(in: exchange.member.view.state))
-            runs.append(try await RevocationRun(revocation, mode: mode, exchange))
+            runs.append(try await RevocationRun.perform(revocation, mode: mode, exchange))
         }
         return runs
     }
