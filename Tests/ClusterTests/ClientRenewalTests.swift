@@ -7,7 +7,7 @@ extension ClusterTests {
     struct ClientRenewalTests {
         @Test(
             "certificates renew by command and by curl, survive crashes, and are revoked together", .long,
-            .needsFakeTime,
+            .needsFakeTime, .needsStrace,
             .enabled("no nginx: see cluster/test") { CertificateProxy.Kind.nginx.isInstalled })
         func certificates() async throws {
             try await withCluster(hoursAhead: -80) { cluster in
@@ -182,15 +182,13 @@ private struct Run {
 
     func resumeAfterCrashes() async throws {
         var crashes = [("hook", "\(renew("hook")) --then 'kill -9 $PPID'")]
-        if GuardProgram.path("strace") != nil {
-            for (position, name) in Self.crashes.enumerated() {
-                // strace counts for each thread, so the path selects the call.
-                let path = ["\(name).key.next.staged", "\(name).crt.staged", "\(name).key.staged", "\(name).key.next"][
-                    position]
-                let call: String = path.hasSuffix(".staged") ? "rename" : "unlink"
-                let onlyThatCall = "-e trace=/^\(call) -e inject=/^\(call):signal=KILL"
-                crashes.append((name, "strace -f -o /dev/null -P \(path) \(onlyThatCall) \(renew(name))"))
-            }
+        for (position, name) in Self.crashes.enumerated() {
+            // strace counts for each thread, so the path selects the call.
+            let path = ["\(name).key.next.staged", "\(name).crt.staged", "\(name).key.staged", "\(name).key.next"][
+                position]
+            let call: String = path.hasSuffix(".staged") ? "rename" : "unlink"
+            let onlyThatCall = "-e trace=/^\(call) -e inject=/^\(call):signal=KILL"
+            crashes.append((name, "strace -f -o /dev/null -P \(path) \(onlyThatCall) \(renew(name))"))
         }
         for (name, command) in crashes {
             let killed = try await shell.attempt("\(command) || exit $?")

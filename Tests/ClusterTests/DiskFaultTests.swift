@@ -40,9 +40,8 @@ extension ClusterTests {
 
         @Test(
             "a killed member starts with one unreadable block and has lost nothing",
-            .enabled("no strace, or it may not trace: see cluster/test") {
-                (try? await Command.run("strace", ["-D", "-o", "/dev/null", "true"]))?.exitCode == 0
-            }, arguments: [("log.db.journal", 1), ("log.db.journal", 200), ("log.db.mark", 1), ("log.db.mark", 2)])
+            .needsStrace,
+            arguments: [("log.db.journal", 1), ("log.db.journal", 200), ("log.db.mark", 1), ("log.db.mark", 2)])
         func unreadableBlock(file: String, block: Int) async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]

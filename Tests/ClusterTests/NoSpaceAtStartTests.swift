@@ -5,9 +5,7 @@ extension ClusterTests {
     /// A real btrfs produces these errors too rarely for a test, so strace injects them.
     @Suite(
         "Startup when fdatasync reports a full disk",
-        .enabled("no strace, or it may not trace: see cluster/test") {
-            (try? await Command.run("strace", ["-D", "-o", "/dev/null", "true"]))?.exitCode == 0
-        })
+        .needsStrace)
     struct NoSpaceAtStartTests {
         @Test(
             "the member retries, with or without a disk reserve, and loses no data",

@@ -90,9 +90,7 @@ extension ClusterTests {
 
         @Test(
             "a backup is saved where hard links and syncing a directory are not supported",
-            .enabled("no strace, or it may not trace: see cluster/test") {
-                (try? await Command.run("strace", ["-D", "-o", "/dev/null", "true"]))?.exitCode == 0
-            })
+            .needsStrace)
         func networkShare() async throws {
             try await check(
                 """
