@@ -9,6 +9,7 @@ package enum TimeText {
 
     package enum Flaw: Error, Equatable, Sendable {
         case unreadable
+        case noSuchDate
         case ambiguous(String)
     }
 
@@ -61,6 +62,7 @@ package enum TimeText {
         if let seconds = try unixSeconds(text) { return seconds...seconds }
         if text.utf8.count == dateLength, let seconds = midnight(of: text) { return wholeDay(seconds) }
         if let seconds = try TimestampText.seconds(text) { return seconds...seconds }
+        if isShapedLikeDate(text) { throw .noSuchDate }
         if isDateOfUnknownOrder(text) {
             throw .ambiguous("the order of day and month is ambiguous; write the year first, as in 2026-01-31")
         }
@@ -97,6 +99,12 @@ package enum TimeText {
             throw .ambiguous("write a date as \(date); as Unix seconds, this number is a time in 1970")
         }
         return seconds
+    }
+
+    /// Whether the text has the form `2026-01-31`, even if the calendar has no such day.
+    private static func isShapedLikeDate(_ text: String) -> Bool {
+        let numbers: [Substring] = text.split(separator: "-", omittingEmptySubsequences: false)
+        return numbers.map(\.utf8.count) == [4, 2, 2] && numbers.allSatisfy(isNumber)
     }
 
     /// `31.1.2026`, `1/31/2026`, `31/01/26`.
@@ -137,6 +145,7 @@ extension TimeText.Flaw: CustomStringConvertible {
         switch self {
         case .unreadable:
             "must be a timestamp (2026-01-31T12:00:00Z), a UTC date (2026-01-31, today, tomorrow), Unix seconds, or a duration relative to now (12h, 30d)"
+        case .noSuchDate: "is not a date in the calendar; check the month and the day"
         case .ambiguous(let why): why
         }
     }

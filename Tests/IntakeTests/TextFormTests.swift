@@ -166,6 +166,11 @@ struct TimeTextTests {
         #expect(try #require(error).description.contains(word))
     }
 
+    @Test("a date that does not exist is not called ambiguous", arguments: ["2030-02-30", "2030-13-01", "2030-00-10"])
+    func missingDate(text: String) {
+        #expect(throws: TimeText.Flaw.noSuchDate) { try TimeText.seconds(text, now: Self.now, .future) }
+    }
+
     @Test(
         "a malformed time is rejected",
         arguments: ["", "soon", "2027-02-30", "2027-01-15T25:00Z", "2027-01-15T08:00+99:00", "-", "in ", "１"])
