@@ -129,6 +129,19 @@ struct APIKeyRequestTests {
         }
     }
 
+    @Test("the plan for a replaced secret says how to keep the current one")
+    func replacedSecret() async throws {
+        try await ServedMember.with { served async throws in
+            let kit = KeyKit(served: served)
+            let replaced = try await kit.create()
+            let current = try await kit.rotate(replaced, overlap: 3_600)
+            for (text, isReplaced) in [(replaced.secret, true), (current.secret, false), (current.id, false)] {
+                let plan = try await served.operate("POST", "/1.0/revoke", ["text": .string(text), "dry_run": true])
+                #expect(plan.encodedString.contains("--end-overlap") == isReplaced, "\(plan)")
+            }
+        }
+    }
+
     @Test("a name never chooses between the keys of two subjects", arguments: ["expires_at", "disabled"])
     func namesakes(field: String) async throws {
         try await ServedMember.with { served async throws in

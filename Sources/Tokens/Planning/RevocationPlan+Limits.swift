@@ -67,7 +67,12 @@ extension RevocationPlan {
             return ["The cluster has no record of this credential, so it cannot detect a typing error."]
         }
         if holder.kind == .owner { return warnings(aboutOwner: holder.id, in: view.state) }
-        return holder.standing.hasEnded ? ["This credential was already revoked or expired."] : []
+        if holder.standing.hasEnded { return ["This credential was already revoked or expired."] }
+        guard holder.token?.apiKey?.previousSecret != nil else { return [] }
+        return [
+            "A rotation has replaced this secret, and revoking it also ends the key's current secret. "
+                + "To end only the replaced secrets, run `credence token edit --end-overlap -- \(holder.id)` instead."
+        ]
     }
 
     /// A name identifies the current token, so the revocation leaves earlier tokens of that name alone. Some of them can
