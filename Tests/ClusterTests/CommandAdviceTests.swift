@@ -22,6 +22,38 @@ extension ClusterTests {
             }
         }
 
+        @Test("lists of certificates and a key rotation are shorter on a terminal, and unchanged in a pipe")
+        func terminalForms() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let member = await cluster[0]
+                func onTerminal(_ arguments: String) async throws -> String {
+                    let command = "stty cols 80; \(Binary.path) \(arguments) --data \(member.data)"
+                    return try await Command.run("script", ["-qec", command, "/dev/null"]).output
+                }
+                func names(in list: String) -> [Substring] { list.matches(of: /sensor\d/).map(\.output) }
+
+                for number in 1...6 {
+                    _ = try await member.operate(
+                        "trust", "issue", "--name", "sensor\(number)", "--out", "\(cluster.directory)/\(number)",
+                        "--restricted", "--expires-in", "\(10 - number)d")
+                }
+                let byName = names(in: try await onTerminal("trust list"))
+                #expect(byName.count == 6 && byName == byName.sorted())
+                #expect(names(in: try await onTerminal("trust list --expires-before 30d")) == byName.reversed())
+                let fingerprints = try await member.operate("trust", "list").output.matches(of: /\n[0-9a-f]{12}/)
+                #expect(fingerprints.count == 7 && fingerprints.map(\.output) == fingerprints.map(\.output).sorted())
+
+                _ = try await member.operate("revoke", "sensor1")
+                let revocations = try await onTerminal("revoke list")
+                #expect(revocations.contains(/certificate +[0-9a-f]{12}\s/), "\(revocations)")
+                #expect(try await member.operate("revoke", "list").output.contains(/[0-9a-f]{64}/))
+
+                let rotation = try await onTerminal("key rotate")
+                #expect(rotation.contains("Created the ES256 key") && !rotation.contains("BEGIN"), "\(rotation)")
+                #expect(try await member.operate("key", "rotate", "--algorithm", "EdDSA").output.contains("BEGIN"))
+            }
+        }
+
         @Test("audit list has sentences on a terminal of 80 columns, and not in a pipe")
         func auditList() async throws {
             try await withCluster(["m1"]) { cluster in

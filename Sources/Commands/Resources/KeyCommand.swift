@@ -3,6 +3,7 @@ import Bodies
 import HTTP
 import HTTPTypes
 import JOSE
+import Notation
 import TrustStore
 
 struct KeyCommand: Noun {
@@ -67,12 +68,24 @@ extension KeyCommand {
                 try await ExistingResources(remote: connection.remote()).signingKey(algorithm: algorithm)
             }
             if exists { return }
-            connection.format.show(try await connection.remote().post("/1.0/keys", body.object))
+            let response: JSON = try await connection.remote().post("/1.0/keys", body.object)
+            if connection.format.isTableOnTerminal, let key = try? Body<KeyFields>(response: response) {
+                Terminal.out(Self.summary(of: key))
+            } else {
+                connection.format.show(response)
+            }
             guard self.algorithm == nil else { return }
             let keys: [Body<KeyFields>] = (try? await connection.remote().getAll("/1.0/keys", of: KeyFields.self)) ?? []
             let others: [String] = Set(keys.filter { $0.state == "active" && $0.algorithm != algorithm }.map(\.algorithm)).sorted()
             guard !others.isEmpty else { return }
             Terminal.error("NOTE: This replaces only the \(Table.printable(algorithm)) key. To replace the key for \(Table.printable(others.joined(separator: " or "))), pass --algorithm.")
+        }
+
+        private static func summary(of key: Body<KeyFields>) -> String {
+            let created: String = Table.printable("Created the \(key.algorithm) key \(key.id).")
+            guard key.state == "pending" else { return "\(created) It signs new tokens." }
+            let earliest: String = key.activateAfter.map { ", but not before \(RFC3339.text($0))" } ?? ""
+            return "\(created)\nIt starts signing once every member has it\(earliest)."
         }
 
         /// With the setting `automatic`, an ES256 key signs as soon as it is active.

@@ -43,9 +43,10 @@ extension TrustCommand {
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
+            let entries = try await ListFilter(expiresBefore: expiresBefore, unusedFor: unusedFor).list(
+                "/1.0/certificates?recursion=1", by: \CertificateFields.fingerprint, at: connection)
             connection.format.show(
-                try await ListFilter(expiresBefore: expiresBefore, unusedFor: unusedFor).list(
-                    "/1.0/certificates?recursion=1", by: \CertificateFields.fingerprint, at: connection),
+                connection.format.isTableOnTerminal ? sortedForReading(entries) : entries,
                 columns: [
                     .init("FINGERPRINT") { .string(String($0.fingerprint.prefix(12))) },
                     .init("TYPE", \.type).optional(priority: 1), .init("NAME", \.name),
@@ -55,6 +56,15 @@ extension TrustCommand {
                     .lastUse().optional(priority: 2),
                     .init("EXPIRES", Self.expiry).shortened(to: .date), .init("STATUS", \.status),
                 ])
+        }
+
+        /// Sorts by expiry if the list is about expiries, and otherwise by name.
+        private func sortedForReading(_ entries: [Body<CertificateFields>]) -> [Body<CertificateFields>] {
+            let keys: [String] = entries.map { entry in
+                let key: JSON? = expiresBefore == nil ? entry[\.name] : Self.expiry(of: entry)
+                return key?.stringValue ?? ""
+            }
+            return zip(keys, entries).sorted { $0.0 < $1.0 }.map(\.1)
         }
 
         private static func expiry(of entry: Body<CertificateFields>) -> JSON? {
