@@ -145,7 +145,7 @@ extension TimeText.Flaw: CustomStringConvertible {
         switch self {
         case .unreadable:
             "must be a timestamp (2026-01-31T12:00:00Z), a UTC date (2026-01-31, today, tomorrow), Unix seconds, or a duration relative to now (12h, 30d)"
-        case .noSuchDate: "is not a date in the calendar; check the month and the day"
+        case .noSuchDate: "this date does not exist; check the month and the day"
         case .ambiguous(let why): why
         }
     }
