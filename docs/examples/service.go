@@ -1,6 +1,6 @@
 // A service that verifies each request with Credence (docs/guides/protect-your-service.md).
 //
-//	CREDENCE_URLS=https://10.0.0.1:8443,https://10.0.0.2:8443 CREDENCE_CA=ca.crt go run service.go
+//	CREDENCE_URLS=https://10.0.0.1:8443,https://10.0.0.2:8443 CREDENCE_CA=authority.crt go run service.go
 package main
 
 import (

@@ -1,6 +1,6 @@
 // A service that verifies each request with Credence (docs/guides/protect-your-service.md). It needs Node.js 18 or later.
 //
-//   CREDENCE_URLS=https://10.0.0.1:8443,https://10.0.0.2:8443 CREDENCE_CA=ca.crt node service.mjs
+//   CREDENCE_URLS=https://10.0.0.1:8443,https://10.0.0.2:8443 CREDENCE_CA=authority.crt node service.mjs
 import { readFileSync } from "node:fs";
 import http from "node:http";
 import https from "node:https";

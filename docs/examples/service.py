@@ -1,7 +1,7 @@
 # A service that verifies each request with Credence (docs/guides/protect-your-service.md).
 # It opens a connection per request. For a busy service, use an HTTP client with a connection pool.
 #
-#   CREDENCE_URLS=https://10.0.0.1:8443,https://10.0.0.2:8443 CREDENCE_CA=ca.crt python3 service.py
+#   CREDENCE_URLS=https://10.0.0.1:8443,https://10.0.0.2:8443 CREDENCE_CA=authority.crt python3 service.py
 import os, ssl, sys
 from collections import namedtuple
 from contextlib import closing, contextmanager, suppress

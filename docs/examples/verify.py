@@ -6,7 +6,7 @@ import base64, json, ssl, sys, urllib.request, zlib
 import jwt
 
 ISSUER = "https://10.0.0.1:8443"
-TRUST = ssl.create_default_context(cafile="ca.crt")
+TRUST = ssl.create_default_context(cafile="authority.crt")
 
 class Keys(jwt.PyJWKClient):
     def fetch_data(self):  # PyJWT before 2.8 has no ssl_context parameter.

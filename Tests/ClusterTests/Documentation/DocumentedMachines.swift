@@ -15,7 +15,7 @@ struct DocumentedMachines {
     /// The blocks of `setup` run first. Of their working files, the page gets only the CA certificate.
     func script(of page: DocumentationPage, after setup: DocumentationPage? = nil) -> String {
         var parts: [String] = [Self.preamble.replacing("@folder@", with: folder).replacing("@loopback@", with: placed("8451", on: "m1")).replacing("@root@", with: DocumentationPage.root).replacing("@port@", with: placed("8443", on: "m1"))]
-        if let setup { parts += steps(of: setup) + ["find \"$FOLDER/work\" -type f ! -name ca.crt -delete"] }
+        if let setup { parts += steps(of: setup) + ["find \"$FOLDER/work\" -type f ! -name authority.crt -delete"] }
         return (parts + steps(of: page)).joined(separator: "\n") + "\n"
     }
 
