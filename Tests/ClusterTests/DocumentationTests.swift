@@ -38,7 +38,10 @@ extension ClusterTests {
             defer { try? Files.remove(folder) }
             let machines = DocumentedMachines(folder: folder, ports: [:], programs: [])
             let outputs = [("1\n3", true), ("3\n1", false), ("4", false)].map { ("```sh run m1\nseq 3\n```\n```text output\n\($0.0)\n```", $0.1) }
-            for (box, isGood) in outputs + [("```sh run m1\nfalse\ntrue\n```", false), ("```sh run m1 exit=4\ntrue\n```", false), ("```sh run m1 exit=1\nfalse\n```", true)] {
+            let samples = [("m2  voter  7", true), ("m2  replica  7", false), ("m2  voter", false)].map {
+                ("```sh run m1\necho m1 voter 12 >&2\n```\n```text sample\n\($0.0)\n```", $0.1)
+            }
+            for (box, isGood) in outputs + samples + [("```sh run m1\nfalse\ntrue\n```", false), ("```sh run m1 exit=4\ntrue\n```", false), ("```sh run m1 exit=1\nfalse\n```", true)] {
                 let page = DocumentationPage(path: "docs/x.md", text: box)
                 try Files.write(machines.script(of: page), to: "\(folder)/script")
                 let done = try await Command.run("bash", ["\(folder)/script"], environment: ["CREDENCE_UNDER_TEST": Binary.path], input: "")

@@ -25,6 +25,7 @@ struct DocumentedMachines {
         for box in page.boxes.filter({ $0.words.contains("first") }) + page.boxes.filter({ !$0.words.contains("first") }) {
             if let name = box.value("file") { parts.append(saving(box.text, as: name)) }
             if box.words == ["text", "output"], !isSkipped { parts.append("printed <<'END_OF_BOX'\n\(box.text)\nEND_OF_BOX") }
+            if box.words == ["text", "sample"], !isSkipped { parts.append("resembled <<'END_OF_BOX'\n\(box.text)\nEND_OF_BOX") }
             guard let machine = box.machine else { continue }
             if machine == "tarball" {
                 // RunningExampleTests runs these blocks, which continue from one page to the next.
@@ -38,6 +39,9 @@ struct DocumentedMachines {
                 continue
             }
             parts.append("echo '##### \(place)' >&2\non \(machine)\nexec >\"$FOLDER/output\"")
+            // A terminal shows both streams, and so does a sample.
+            let isSampled: Bool = page.boxes.first { $0.line > box.line }?.words == ["text", "sample"]
+            if isSampled { parts.append("exec 3>&2 2>&1") }
             if let path = box.value("uses"), let name = path.split(separator: "/").last {
                 parts.append(saving(Files.text("\(DocumentationPage.root)/\(path)"), as: String(name)))
             }
@@ -48,6 +52,7 @@ struct DocumentedMachines {
             } else {
                 parts.append(text)
             }
+            if isSampled { parts.append("exec 2>&3 3>&-") }
             if box.text.contains("credence serve") { parts.append("served") }
             for other in box.value("also")?.split(separator: ",") ?? [] { parts.append("on \(other)\n\(placed(box.text, on: String(other)))") }
         }
@@ -125,7 +130,8 @@ struct DocumentedMachines {
         export PATH=$FOLDER/bin:$PATH:/usr/sbin
         cd "$FOLDER/work"
         trap 'exit 143' TERM
-        trap 'tail -n 20 "$FOLDER/output" >&2; kill $(jobs -p) 2>/dev/null || true; xargs --no-run-if-empty kill -KILL <"$FOLDER/pids" 2>/dev/null || true' EXIT
+        exec 4>&2
+        trap 'tail -n 20 "$FOLDER/output" >&4; kill $(jobs -p) 2>/dev/null || true; xargs --no-run-if-empty kill -KILL <"$FOLDER/pids" 2>/dev/null || true' EXIT
 
         on() {
             [ "$MACHINE" != "$1" ] || return 0
@@ -153,6 +159,13 @@ struct DocumentedMachines {
                 [[ $rest = *$'\n'"$line$end"* ]] || { echo "the output lacks the line: $line" >&2; exit 1; }
                 rest=$'\n'${rest#*$'\n'"$line$end"}
             done
+        }
+        # Masks what differs between runs: words with a digit, IDs, which member leads, and the widths of columns.
+        masked() { sed -E 's/[^ ]*[0-9][^ ]*|[A-Za-z_-]{22,}|\<(yes|no)\>/#/g; s/ +/ /g; s/ $//'; }
+        resembled() {
+            masked <"$FOLDER/output" >"$FOLDER/masked"
+            cp "$FOLDER/masked" "$FOLDER/output"
+            masked | printed
         }
         served() {
             until curl --silent --fail --output /dev/null --unix-socket "$CREDENCE_DATA/credence.sock" http://localhost/readyz; do
