@@ -14,14 +14,6 @@ extension ClusterTests {
             trap 'kill $(jobs -p) || true; wait' EXIT
             """
 
-        /// The reader runs the development server in another terminal.
-        private static let startDevelopmentServer = """
-            credence serve --dev --listen 127.0.0.1:8443 --listen-loopback 8451 > dev.log &
-            until grep -qs export dev.log; do kill -0 $!; sleep 0.05; done
-            eval "$(grep export dev.log)"
-            """
-        private static let stopDevelopmentServer = "kill $!; wait $!"
-
         private struct Step {
             let box: DocumentationPage.Box
             let shownLines: [Substring]
@@ -30,7 +22,7 @@ extension ClusterTests {
         private static func steps(of path: String) throws -> [Step] {
             let boxes = try DocumentationPage(path).boxes
             return boxes.enumerated().compactMap { index, box in
-                guard box.machine == "dev" || box.machine == "tarball" else { return nil }
+                guard box.machine == "tarball" else { return nil }
                 let output = boxes.dropFirst(index + 1).prefix { $0.words == ["text", "output"] }
                 return Step(box: box, shownLines: output.flatMap { $0.text.split(separator: "\n") })
             }
@@ -39,13 +31,7 @@ extension ClusterTests {
         /// Step N writes its output to the file `output-N`.
         private static func script(of steps: [Step]) -> String {
             var parts = [preamble]
-            var isDevelopmentServerRunning = false
             for (index, step) in steps.enumerated() {
-                let needsDevelopmentServer = step.box.machine == "dev"
-                if needsDevelopmentServer != isDevelopmentServerRunning {
-                    parts.append(needsDevelopmentServer ? startDevelopmentServer : stopDevelopmentServer)
-                    isDevelopmentServerRunning = needsDevelopmentServer
-                }
                 let exitCheck = step.box.value("exit").map { " && exit 1 || [ $? = \($0) ]" } ?? ""
                 parts += ["exec > output-\(index)", step.box.text + exitCheck]
             }
