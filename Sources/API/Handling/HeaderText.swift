@@ -2,7 +2,7 @@
 /// becomes a percent escape. A subject that holds a line break must not become a second header.
 enum HeaderText {
     static func append(_ text: String, to output: inout [UInt8]) {
-        if standsForItself(text.utf8.span) {
+        if needsNoEscapes(text.utf8.span) {
             output.append(contentsOf: text.utf8)
             return
         }
@@ -23,7 +23,7 @@ enum HeaderText {
         return String(decoding: bytes, as: UTF8.self)
     }
 
-    private static func standsForItself(_ bytes: Span<UInt8>) -> Bool {
+    private static func needsNoEscapes(_ bytes: Span<UInt8>) -> Bool {
         for position in bytes.indices where !standsForItself(bytes[position]) { return false }
         return true
     }

@@ -52,7 +52,8 @@ package struct APIKeyHash: Sendable, Hashable {
         let allWords: InlineArray<4, UInt64> = [words.0, words.1, words.2, words.3]
         var bytes = InlineArray<32, UInt8>(repeating: 0)
         for position in bytes.indices {
-            bytes[position] = UInt8(truncatingIfNeeded: allWords[position / 8] &>> (56 - position % 8 * 8))
+            let shift = UInt64(56 - (position % 8) * 8)
+            bytes[position] = UInt8(truncatingIfNeeded: allWords[position / 8] >> shift)
         }
         return bytes
     }
