@@ -468,6 +468,14 @@ paths:
                   type:
                     - string
                     - "null"
+                  anyOf:
+                    -
+                      type: string
+                      format: date-time
+                    -
+                      type:
+                        - string
+                        - "null"
                   description: "The expiry time of the API key, instead of expires_in."
                 wait:
                   type:
@@ -1002,6 +1010,14 @@ paths:
                   type:
                     - string
                     - "null"
+                  anyOf:
+                    -
+                      type: string
+                      format: date-time
+                    -
+                      type:
+                        - string
+                        - "null"
                   description: "The new expiry time. Null means that the key does not expire."
                 expires_in:
                   type:
@@ -8178,6 +8194,10 @@ paths:
       requestBody:
         content:
           "application/pkix-crl":
+            schema:
+              type: string
+              format: binary
+          "application/octet-stream":
             schema:
               type: string
               format: binary

@@ -1,6 +1,7 @@
 """Generates a client from docs/openapi.yaml with openapi-python-client, and uses its typed results to issue, verify and revoke a token."""
 import datetime
 import importlib
+import io
 import json
 import pathlib
 import subprocess
@@ -19,11 +20,13 @@ with tempfile.TemporaryDirectory() as directory:
     sys.path.insert(0, directory)
     importlib.invalidate_caches()
     from credence_api import AuthenticatedClient, models
+    from credence_api.api.authorities import create_authority, import_crl
     from credence_api.api.certificates import list_certificates
     from credence_api.api.cluster import get_cluster_status
     from credence_api.api.members import get_member
     from credence_api.api.revocations import create_revocation
     from credence_api.api.tokens import create_token, get_token, list_tokens, verify_token
+    from credence_api.types import File
 
     client = AuthenticatedClient(base_url=given["issuer"], token=given["token"], verify_ssl=given["ca"], raise_on_unexpected_status=True)
 
@@ -43,6 +46,16 @@ with tempfile.TemporaryDirectory() as directory:
     assert revocation.effective_everywhere is True and revocation.confirmed == 1, revocation
     rejected = verify_token.sync(client=client, body=verification).metadata
     assert rejected.valid is False and rejected.reason == "token_revoked", rejected
+
+    expiry = datetime.datetime.now(datetime.timezone.utc).replace(microsecond=0) + datetime.timedelta(days=1)
+    body = models.CreateTokenBody(api_key=True, name="key", subject="bob", scopes=["orders"], audience=["api"], expires_at=expiry)
+    assert create_token.sync(client=client, body=body).metadata.expires_at == expiry
+
+    arguments = "openssl req -x509 -newkey ed25519 -nodes -subj /CN=office -keyout /dev/null -addext keyUsage=keyCertSign,cRLSign"
+    pem = subprocess.run(arguments.split(), check=True, capture_output=True, text=True).stdout
+    authority = create_authority.sync(client=client, body=models.CreateAuthorityBody(certificate=pem, restricted=True)).metadata
+    upload = import_crl.sync(authority.fingerprint, client=client, body=File(payload=io.BytesIO(b"not a CRL")))
+    assert upload.error.startswith("the CRL was rejected"), upload
 
     error = get_token.sync("unknown", client=client)
     assert isinstance(error, models.ErrorResponse) and error.error_code == 404, error

@@ -133,7 +133,10 @@ package enum OpenAPIDocument {
         if !required.isEmpty { schema["required"] = .strings(required) }
         var media: JSONObject = ["schema": .object(schema)]
         media["example"] = OperationExample.all[document.id]?.request
-        var body: JSONObject = ["content": .object([document.bodyType.rawValue: .object(media)])]
+        var content: JSONObject = [document.bodyType.rawValue: .object(media)]
+        // Client generators omit an operation if they know none of its media types.
+        if document.bodyType == .crl { content["application/octet-stream"] = .object(media) }
+        var body: JSONObject = ["content": .object(content)]
         if !required.isEmpty { body["required"] = true }
         return .object(body)
     }
@@ -144,6 +147,8 @@ package enum OpenAPIDocument {
         // In JSON null stands for a field that is left out, unless its description says otherwise.
         var schema: JSONObject = ["type": field.isRequired || type != .json ? name(of: field.schema) : [name(of: field.schema), "null"]]
         if case .array(let element) = field.schema { schema["items"] = ["type": name(of: element)] }
+        // A generated client then takes a time object too. Other strings stay valid, because the server also accepts dates.
+        if field.schema == .time { schema["anyOf"] = [.object(field.schema.json), ["type": schema["type"] ?? "string"]] }
         schema["description"] = field.summary.map(JSON.string)
         return schema
     }
