@@ -14,6 +14,7 @@ struct DeclareGoneCommand: Verb {
             A permanent verifier may accept tokens without its voters, so --all waits up to 10 seconds for it to report that it has stopped. \
             If it does not report, make sure that it has stopped, and pass its name. Verifiers can still join again automatically. \
             Also pass the name of a removed member that may still use staleness_policy=serve, once it has stopped.
+
             Example:
               credence cluster declare-gone --all
             """)

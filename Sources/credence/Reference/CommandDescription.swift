@@ -32,7 +32,8 @@ struct CommandDescription {
         hasDefaultSubcommand = json["defaultSubcommand"]?.stringValue != nil
         abstract = json["abstract"]?.stringValue ?? ""
         discussion = json["discussion"]?.stringValue ?? ""
-        arguments = (json["arguments"]?.arrayValue ?? []).filter(Self.isShown).map(ArgumentDescription.init)
+        let shown = (json["arguments"]?.arrayValue ?? []).filter(Self.isShown).map(ArgumentDescription.init)
+        arguments = shown.map { $0.describingNegation(among: shown) }
         // `help` is ArgumentParser's; it stands beside our nouns and says nothing of its own.
         subcommands = (json["subcommands"]?.arrayValue ?? []).filter { Self.isShown($0) && $0["commandName"] != "help" }
             .map { CommandDescription($0, below: path) }
@@ -76,7 +77,7 @@ struct ArgumentDescription {
     /// With hyphens, the preferred one first.
     let names: [String]
     let valueName: String
-    let abstract: String
+    private(set) var abstract: String
     let isOptional: Bool
     let isRepeating: Bool
     let defaultValue: String?
@@ -102,6 +103,14 @@ struct ArgumentDescription {
 
     /// One of `ConnectionOptions`; a value without a name may be called as one of them.
     var isForConnecting: Bool { kind == .option && Self.connection.contains(name) }
+
+    /// ArgumentParser gives `--no-flag` the text of `--flag`.
+    func describingNegation(among others: [ArgumentDescription]) -> ArgumentDescription {
+        guard let positive = others.first(where: { name == "no-\($0.name)" && abstract == $0.abstract }) else { return self }
+        var negation: ArgumentDescription = self
+        negation.abstract = "The opposite of --\(positive.name)."
+        return negation
+    }
 
     /// `--name VALUE`, `--flag` or `VALUE`.
     var signature: String {
