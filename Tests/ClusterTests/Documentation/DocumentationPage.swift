@@ -11,6 +11,7 @@ struct DocumentationPage {
         func value(_ name: String) -> String? { words.first { $0.hasPrefix("\(name)=") }.map { String($0.dropFirst(name.count + 1)) } }
         /// Nil for a box that is not run. `clone` is a clone of the sources after `cluster/up`.
         var machine: String? { words.starts(with: ["sh", "run"]) && words.count > 2 ? words[2] : nil }
+        var isSample: Bool { words.starts(with: ["text", "sample"]) }
     }
 
     static let root = URL(filePath: #filePath).resolvingSymlinksInPath().deletingLastPathComponent().appending(path: "../../..").standardized.path

@@ -25,7 +25,7 @@ struct DocumentedMachines {
         for box in page.boxes.filter({ $0.words.contains("first") }) + page.boxes.filter({ !$0.words.contains("first") }) {
             if let name = box.value("file") { parts.append(saving(box.text, as: name)) }
             if box.words == ["text", "output"], !isSkipped { parts.append("printed <<'END_OF_BOX'\n\(box.text)\nEND_OF_BOX") }
-            if box.words == ["text", "sample"], !isSkipped { parts.append("resembled <<'END_OF_BOX'\n\(box.text)\nEND_OF_BOX") }
+            if box.isSample, !isSkipped { parts.append("resembled <<'END_OF_BOX'\n\(box.text)\nEND_OF_BOX") }
             guard let machine = box.machine else { continue }
             if machine == "tarball" {
                 // RunningExampleTests runs these blocks, which continue from one page to the next.
@@ -40,7 +40,7 @@ struct DocumentedMachines {
             }
             parts.append("echo '##### \(place)' >&2\non \(machine)\nexec >\"$FOLDER/output\"")
             // A terminal shows both streams, and so does a sample.
-            let isSampled: Bool = page.boxes.first { $0.line > box.line }?.words == ["text", "sample"]
+            let isSampled: Bool = page.boxes.first { $0.line > box.line }?.isSample == true
             if isSampled { parts.append("exec 3>&2 2>&1") }
             if let path = box.value("uses"), let name = path.split(separator: "/").last {
                 parts.append(saving(Files.text("\(DocumentationPage.root)/\(path)"), as: String(name)))
