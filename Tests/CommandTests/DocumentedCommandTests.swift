@@ -3,7 +3,9 @@ import Testing
 
 @Suite("Commands in the manual and the examples")
 struct DocumentedCommandTests {
-    private static let root = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../..").standardized
+    private static let root = URL(filePath: #filePath).resolvingSymlinksInPath().deletingLastPathComponent().appending(
+        path: "../.."
+    ).standardized
         .path
 
     private func files(below directory: String) throws -> [String] {
