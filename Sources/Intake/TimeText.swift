@@ -110,7 +110,8 @@ package enum TimeText {
     /// `31.1.2026`, `1/31/2026`, `31/01/26`.
     private static func isDateOfUnknownOrder(_ text: String) -> Bool {
         let numbers = text.prefix { $0 != " " }.split(omittingEmptySubsequences: false) { "./-".contains($0) }
-        return numbers.count == 3 && numbers.allSatisfy { (1...4).contains($0.utf8.count) && Int64($0) != nil }
+        guard numbers.count == 3, numbers[0].utf8.count < "2026".utf8.count else { return false }
+        return numbers.allSatisfy { (1...4).contains($0.utf8.count) && Int64($0) != nil }
     }
 
     /// `12h`, `in 3 days`, `3 days ago`, `+30d`, `-30d`.
@@ -145,7 +146,7 @@ extension TimeText.Flaw: CustomStringConvertible {
         switch self {
         case .unreadable:
             "must be a timestamp (2026-01-31T12:00:00Z), a UTC date (2026-01-31, today, tomorrow), Unix seconds, or a duration relative to now (12h, 30d)"
-        case .noSuchDate: "this date does not exist; check the month and the day"
+        case .noSuchDate: "this date does not exist, or is before 1970"
         case .ambiguous(let why): why
         }
     }

@@ -171,6 +171,11 @@ struct TimeTextTests {
         #expect(throws: TimeText.Flaw.noSuchDate) { try TimeText.seconds(text, now: Self.now, .future) }
     }
 
+    @Test("a malformed date that begins with the year is not called ambiguous", arguments: ["2030-2-3", "2030/02/03"])
+    func yearFirst(text: String) {
+        #expect(throws: TimeText.Flaw.unreadable) { try TimeText.seconds(text, now: Self.now, .future) }
+    }
+
     @Test(
         "a malformed time is rejected",
         arguments: ["", "soon", "2027-02-30", "2027-01-15T25:00Z", "2027-01-15T08:00+99:00", "-", "in ", "１"])
