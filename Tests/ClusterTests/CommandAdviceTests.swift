@@ -22,7 +22,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("lists of certificates and a key rotation are shorter on a terminal, and unchanged in a pipe")
+        @Test("a terminal gets sorted certificates and a sentence for a rotation, and a pipe does not")
         func terminalForms() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
@@ -42,11 +42,6 @@ extension ClusterTests {
                 #expect(names(in: try await onTerminal("trust list --expires-before 30d")) == byName.reversed())
                 let fingerprints = try await member.operate("trust", "list").output.matches(of: /\n[0-9a-f]{12}/)
                 #expect(fingerprints.count == 7 && fingerprints.map(\.output) == fingerprints.map(\.output).sorted())
-
-                _ = try await member.operate("revoke", "sensor1")
-                let revocations = try await onTerminal("revoke list")
-                #expect(revocations.contains(/certificate +[0-9a-f]{12}\s/), "\(revocations)")
-                #expect(try await member.operate("revoke", "list").output.contains(/[0-9a-f]{64}/))
 
                 let rotation = try await onTerminal("key rotate")
                 #expect(rotation.contains("Created the ES256 key") && !rotation.contains("BEGIN"), "\(rotation)")

@@ -246,9 +246,7 @@ struct RevocationCommand: Noun {
         static let configuration = CommandConfiguration(abstract: "List revocations, oldest first.")
         @OptionGroup var connection: ConnectionOptions
 
-        /// - Parameter namesToken: true on a terminal, where a fingerprint is also shortened as in `trust list`.
         static func target(of revocation: Body<RevocationFields>, namesToken: Bool) -> String? {
-            if namesToken, let fingerprint = revocation.certificate { return String(fingerprint.prefix(12)) }
             if namesToken, let id = revocation.tokenID, let name = revocation.label.tokenName, let subject = revocation.label.tokenSubject {
                 return "\(id) (\(name) of \(subject))"
             }
