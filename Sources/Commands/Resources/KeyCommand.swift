@@ -83,9 +83,9 @@ extension KeyCommand {
 
         private static func summary(of key: Body<KeyFields>) -> String {
             let created: String = Table.printable("Created the \(key.algorithm) key \(key.id).")
-            guard key.state == "pending" else { return "\(created) It signs new tokens." }
+            guard key.state == "pending" else { return "\(created) It is active." }
             let earliest: String = key.activateAfter.map { ", but not before \(RFC3339.text($0))" } ?? ""
-            return "\(created)\nIt starts signing once every member has it\(earliest)."
+            return "\(created)\nIt becomes active once every member has it\(earliest)."
         }
 
         /// With the setting `automatic`, an ES256 key signs as soon as it is active.

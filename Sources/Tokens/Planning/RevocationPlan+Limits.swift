@@ -70,8 +70,9 @@ extension RevocationPlan {
         if holder.standing.hasEnded { return ["This credential was already revoked or expired."] }
         guard holder.token?.apiKey?.previousSecret != nil else { return [] }
         return [
-            "A rotation has replaced this secret, and revoking it also ends the key's current secret. "
-                + "To end only the replaced secrets, run `credence token edit --end-overlap -- \(holder.id)` instead."
+            "This is an earlier secret of a rotated key. A revocation also ends the current secret, so the owner then needs a new key. "
+                + "Before that, anyone who may edit the key can end only its earlier secrets, "
+                + "with `credence token edit --end-overlap -- \(holder.id)`."
         ]
     }
 
