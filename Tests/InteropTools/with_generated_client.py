@@ -1,9 +1,11 @@
 """Generates a client from docs/openapi.yaml with openapi-python-client, and uses its typed results to issue, verify and revoke a token."""
 import datetime
+import hashlib
 import importlib
 import io
 import json
 import pathlib
+import ssl
 import subprocess
 import sys
 import tempfile
@@ -53,8 +55,9 @@ with tempfile.TemporaryDirectory() as directory:
 
     arguments = "openssl req -x509 -newkey ed25519 -nodes -subj /CN=office -keyout /dev/null -addext keyUsage=keyCertSign,cRLSign"
     pem = subprocess.run(arguments.split(), check=True, capture_output=True, text=True).stdout
-    authority = create_authority.sync(client=client, body=models.CreateAuthorityBody(certificate=pem, restricted=True)).metadata
-    upload = import_crl.sync(authority.fingerprint, client=client, body=File(payload=io.BytesIO(b"not a CRL")))
+    create_authority.sync(client=client, body=models.CreateAuthorityBody(certificate=pem, restricted=True))
+    fingerprint = hashlib.sha256(ssl.PEM_cert_to_DER_cert(pem)).hexdigest()
+    upload = import_crl.sync(fingerprint, client=client, body=File(payload=io.BytesIO(b"not a CRL")))
     assert upload.error.startswith("the CRL was rejected"), upload
 
     error = get_token.sync("unknown", client=client)
