@@ -70,9 +70,8 @@ extension RevocationPlan {
         if holder.standing.hasEnded { return ["This credential was already revoked or expired."] }
         guard holder.token?.apiKey?.previousSecret != nil else { return [] }
         return [
-            "This is an earlier secret of a rotated key. A revocation also ends the current secret, so the owner then needs a new key. "
-                + "Before that, anyone who may edit the key can end only its earlier secrets, "
-                + "with `credence token edit --end-overlap -- \(holder.id)`."
+            "This is an earlier secret of a rotated key. Revoking it also revokes the current secret. "
+                + "If the key is not revoked yet, `credence token edit --end-overlap -- \(holder.id)` expires only the earlier secrets."
         ]
     }
 
