@@ -219,7 +219,10 @@ extension TrustCommand {
 
     struct Remove: Verb {
         static let configuration = CommandConfiguration(
-            abstract: "Remove a certificate from the trust store. Tokens signed with its key are rejected too.")
+            abstract: "Remove a certificate from the trust store. Tokens signed with its key are rejected too.",
+            discussion:
+                "The certificate is rejected even if a trusted CA issued it. To trust it again, use `credence trust add-certificate`."
+        )
         @Argument(
             help: "Name, fingerprint or fingerprint prefix of the certificate.",
             completion: Completion.names("certificates"))
