@@ -142,11 +142,17 @@ final class Exchange: Sendable {
 
     /// Of the `Idempotency-Key`, when the caller sent one.
     var requestID: RequestID? {
-        get throws(Problem) { try requestID(actingAs: caller.actingRole) }
+        get throws(Problem) {
+            try IdempotencyKey.requireValid(in: request.head)
+            return uncheckedRequestID
+        }
     }
 
-    func requestID(actingAs role: RoleRecord?) throws(Problem) -> RequestID? {
-        try IdempotencyKey.requestID(request, callerID: caller.id + (role.map { "\0" + $0.id } ?? ""))
+    /// Like `requestID`, but accepts any key.
+    var uncheckedRequestID: RequestID? { uncheckedRequestID(actingAs: caller.actingRole) }
+
+    func uncheckedRequestID(actingAs role: RoleRecord?) -> RequestID? {
+        IdempotencyKey.requestID(request, callerID: caller.id + (role.map { "\0" + $0.id } ?? ""))
     }
 
     func propose(_ body: any Change) async throws(Problem) -> Committed {
@@ -171,10 +177,10 @@ final class Exchange: Sendable {
     func propose(inOrder commands: [any Change]) async throws(Problem) {
         if commands.count > 1, try await earlierResult() != nil { return }
         for command in commands.dropLast() { _ = try await proposeNext(command) }
-        if let last = commands.last { _ = try await propose(last) }
+        if let last = commands.last { _ = try await propose(last, uncheckedRequestID) }
     }
 
-    private func propose(_ body: any Change, _ requestID: RequestID?) async throws(Problem) -> Committed {
+    func propose(_ body: any Change, _ requestID: RequestID?) async throws(Problem) -> Committed {
         do throws(ProposeError) {
             return try await member.propose(body, by: actor, requestID: requestID, timeout: conditions.timeout)
         } catch {

@@ -184,7 +184,7 @@ struct RevocationRun {
     private mutating func apply(_ action: AccessRevocation.Action, withIdempotencyKey: Bool) async throws(Problem) {
         if !action.items.isEmpty { itemChangesCount += 1 }
         let acting: Exchange = try await RoleAccess(exchange: exchange).acting(.revoke, making: [action.change])
-        let requestID: RequestID? = if withIdempotencyKey { try acting.requestID } else { nil }
+        let requestID: RequestID? = if withIdempotencyKey { acting.uncheckedRequestID } else { nil }
         do throws(ProposeError) {
             let committed: Committed = try await exchange.member.propose(
                 action.change, by: acting.actor, requestID: requestID)

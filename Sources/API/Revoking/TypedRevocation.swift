@@ -111,7 +111,7 @@ struct TypedRevocation: Sendable {
                 if pending.changes.count > 1 {
                     results.append(try await acting.propose(part: batch))
                 } else {
-                    results.append(try await acting.propose(batch))
+                    results.append(try await acting.propose(batch, acting.uncheckedRequestID))
                 }
             } catch {
                 let revokedCount = min(tokenCount, results.count * RevokeTokens.countMax)
@@ -125,7 +125,9 @@ struct TypedRevocation: Sendable {
     private func commitInOrder(as acting: Exchange) async throws(Problem) -> [Committed] {
         var results: [Committed] = []
         var preparations: [any Change] = pending.changes.dropLast()
-        if !preparations.isEmpty, try await exchange.earlierResult() != nil { preparations = [] }
+        if !preparations.isEmpty, try exchange.requestID != nil, try await exchange.earlierResult() != nil {
+            preparations = []
+        }
         for change in preparations {
             results.append(try await acting.propose(part: change))
         }
