@@ -66,13 +66,15 @@ struct RetryTests {
             #expect((200...201).contains(first.status), "\(first)")
             #expect(try await !kit.works(old.secret))
             let later = try await laterKey(kit)
-            #expect(try await kit.send("POST", request.path, request.body, fields: fields).status == first.status)
+            let retry = try await kit.send("POST", request.path, request.body, fields: fields)
+            #expect(retry.status == first.status)
+            #expect(retry.text.contains("An earlier request") && !first.text.contains("An earlier request"))
             #expect(try await kit.works(later.secret))
         }
     }
 
     @Test(
-        "the requests that ignored the header in 0.6.0 succeed with any value",
+        "requests that ignored the header in 0.6.0 are not rejected for its value",
         arguments: [
             ["Idempotency-Key: "], ["Idempotency-Key: a", "Idempotency-Key: b"], ["Idempotency-Key: müller"],
         ])
@@ -142,7 +144,8 @@ struct RetryTests {
             let body: JSON = ["subject": "customer/42"]
             #expect(try await kit.send("POST", "/1.0/subjects/resume", body, fields: Self.fields).status == 200)
             _ = try await served.operate("POST", "/1.0/subjects/suspend", body)
-            #expect(try await kit.send("POST", "/1.0/subjects/resume", body, fields: Self.fields).status == 409)
+            let retry = try await kit.send("POST", "/1.0/subjects/resume", body, fields: Self.fields)
+            #expect(retry.status == 409 && retry.error.contains("new Idempotency-Key"), "\(retry)")
             #expect(try await !kit.works(key.secret))
         }
     }

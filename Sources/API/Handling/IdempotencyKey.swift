@@ -7,7 +7,7 @@ import TrustStore
 enum IdempotencyKey {
     static let bytesMax = 255
 
-    /// The requests that ignored the header before 0.7.0 omit this check, so that their callers keep working.
+    /// Routes that could ignore the header before 0.7.0 omit this check, so that their callers keep working.
     static func requireValid(in head: HTTPHead) throws(Problem) {
         guard let key = head.value(of: .idempotencyKey) else { return }
         guard head.count(of: .idempotencyKey) == 1 else {

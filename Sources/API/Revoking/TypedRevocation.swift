@@ -22,6 +22,8 @@ struct TypedRevocation: Sendable {
         /// The number of tokens that the list has newly revoked.
         let count: Int64
         let index: LogIndex
+        /// True if an earlier request with the same `Idempotency-Key` has revoked the list.
+        let isRetry: Bool
     }
 
     private let exchange: Exchange
@@ -94,13 +96,14 @@ struct TypedRevocation: Sendable {
     /// A list can contain names, so a retry must not revoke the tokens that have received these names since.
     private func commitList(tokenCount: Int, as acting: Exchange) async throws(Problem) -> ListResult {
         if let earlier: [String] = try await exchange.earlierResult() {
-            return ListResult(count: earlier.first.flatMap { Int64($0) } ?? 0, index: exchange.member.view.index)
+            let count: Int64 = earlier.first.flatMap { Int64($0) } ?? 0
+            return ListResult(count: count, index: exchange.member.view.index, isRetry: true)
         }
         let results: [Committed] = try await commitBatches(tokenCount: tokenCount, as: acting)
         // The result of a batch has a count in place of an ID.
         let count: Int64 = results.reduce(0) { $0 + (Int64($1.result.id) ?? 0) }
         if results.count > 1 { await exchange.noteCompletion([String(count)]) }
-        return ListResult(count: count, index: Self.lastIndex(of: results))
+        return ListResult(count: count, index: Self.lastIndex(of: results), isRetry: false)
     }
 
     /// If a list has several batches, they give way to heartbeats and to other changes.
@@ -125,8 +128,10 @@ struct TypedRevocation: Sendable {
     private func commitInOrder(as acting: Exchange) async throws(Problem) -> [Committed] {
         var results: [Committed] = []
         var preparations: [any Change] = pending.changes.dropLast()
-        if !preparations.isEmpty, try exchange.requestID != nil, try await exchange.earlierResult() != nil {
-            preparations = []
+        if !preparations.isEmpty {
+            // The last change rejects an invalid key, which would leave the request half done.
+            try IdempotencyKey.requireValid(in: exchange.request.head)
+            if try await exchange.earlierResult() != nil { preparations = [] }
         }
         for change in preparations {
             results.append(try await acting.propose(part: change))
@@ -142,7 +147,9 @@ struct TypedRevocation: Sendable {
     private func answer(forList result: ListResult) async -> Answer {
         var response = await responseWithEffect(id: String(result.index.rawValue), index: result.index)
         response.count = result.count
-        return .created(await checkedOffLoop(response).json, location: "/1.0/revocations")
+        response = await checkedOffLoop(response)
+        if result.isRetry { response.warnings = (response.warnings ?? []) + [Notice.repeatedRequest] }
+        return .created(response.json, location: "/1.0/revocations")
     }
 
     private func answer(for results: [Committed], match: Match?) async -> Answer {

@@ -73,7 +73,7 @@ enum SuspensionEndpoints {
             // Without the note, a retry would reverse what another caller has done since.
             if needsChange { _ = try await acting.propose(change) } else { await exchange.noteCompletion() }
         }
-        try require(subject, isSuspended: isSuspended, in: exchange.member.view.state)
+        try require(subject, isSuspended: isSuspended, isRetry: isRetry, in: exchange.member.view.state)
         var result = Body<SuspensionResultFields> {
             $0.subject = subject
             $0.suspended = isSuspended
@@ -104,13 +104,21 @@ enum SuspensionEndpoints {
     }
 
     /// Throws unless the newest state has the result that the request wanted.
-    private static func require(_ subject: String, isSuspended: Bool, in state: TrustState) throws(Problem) {
+    private static func require(_ subject: String, isSuspended: Bool, isRetry: Bool, in state: TrustState)
+        throws(Problem)
+    {
         let hasSuspension = state.suspension(of: subject) != nil
         guard hasSuspension != isSuspended else { return }
-        var problem: Problem = .conflict(
-            isSuspended
-                ? "the subject has been resumed since; send a new request"
-                : "your suspension is lifted, but an administrator or another role has also suspended this subject")
+        let message: String
+        if isSuspended {
+            message = "the subject has been resumed since; send a new request"
+        } else if isRetry {
+            message =
+                "this Idempotency-Key has already been used, and the subject is suspended; to resume it, retry with a new Idempotency-Key"
+        } else {
+            message = "your suspension is lifted, but an administrator or another role has also suspended this subject"
+        }
+        var problem: Problem = .conflict(message)
         // This stops the API handler from catching up with the leader and trying the request again.
         problem.isNewest = true
         throw problem
