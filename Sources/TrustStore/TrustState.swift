@@ -15,8 +15,9 @@ package struct TrustState: Sendable, Equatable {
     /// tokens of other issuers; verifiers, and join tokens for several.
     /// 3: revocation of everything that a credential issued, and the other changes that are declared with `since: 3`.
     /// 4: stacked revocations, records of changes to trust, earlier fingerprints, and revocation of imported secrets.
-    /// 5: version 0.5.0. 6: version 0.6.0. 7: version 0.7.0. `Tests/Released/README.md` lists what each level enables.
-    package static let featureLevel: Int64 = 7
+    /// 5: version 0.5.0. 6: version 0.6.0. 7: version 0.7.0. 8: version 0.8.0.
+    /// `Tests/Released/README.md` lists what each level enables.
+    package static let featureLevel: Int64 = 8
 
     /// For so long a token must be over before its revocation may be forgotten.
     package static let endedSecondsMin: Int64 = ForgetRevocations.endedSecondsMin
