@@ -55,6 +55,30 @@ extension ClusterTests {
             }
         }
 
+        @Test(
+            "in a long log, neither the cluster's CA nor a secret outside the role keeps a later batch from being revoked"
+        )
+        func unrevocableItems() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
+                try await shell.run(
+                    """
+                    key() { credence token create --api-key --name $1 --subject $2 --prefix $1 --scope orders --audience api > $1; }
+                    key aaa billing; key yyy customer/1; key zzz customer/2
+                    seq -f 'm-request-%012g' 25000 > requests
+                    cat ca.crt requests zzz | credence revoke - 2> said
+                    credence token verify - --audience api < zzz && exit 1
+
+                    credence role create support --allow revoke --subject 'customer/*'
+                    role=$(credence token create --subject support --scope role:support)
+                    cat aaa requests yyy | credence revoke - --token "$role" --address \(await cluster[0].address) --ca ca.crt 2> said && exit 1
+                    grep 'your role cannot revoke' said
+                    credence token verify - --audience api < yyy && exit 1
+                    credence token verify - --audience api < aaa
+                    """)
+            }
+        }
+
         @Test("a long log is sent in batches, and binary input or a file name gets advice")
         func leak() async throws {
             try await withCluster(["m1"]) { cluster in

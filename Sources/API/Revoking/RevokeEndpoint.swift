@@ -41,9 +41,15 @@ enum RevokeEndpoint {
         let resolution: RevokeResolution = try await resolve(request, exchange)
         guard !resolution.targets.isEmpty else { return resolution.response }
 
-        var mode: RevocationRun.Mode = resolution.targets.count == 1 ? .whole : .part
+        let isOnlyRevocation: Bool = resolution.targets.count == 1 && resolution.roleRefusal == nil
+        var mode: RevocationRun.Mode = isOnlyRevocation ? .whole : .part
         if request.dryRun { mode = .dryRun }
-        let runs: [RevocationRun] = try await run(request, on: resolution.targets, mode: mode, exchange)
+        let results: RevocationRuns = try await run(request, on: resolution.targets, mode: mode, exchange)
+        if let failure: Problem = results.failure(besides: resolution.roleRefusal) {
+            if !results.completed.isEmpty { _ = await exchange.effect(wait: request.wait, default: .everywhere) }
+            throw failure
+        }
+        let runs: [RevocationRun] = results.completed
         // After an incomplete run, a retry must continue.
         if !request.dryRun, runs.allSatisfy({ $0.after.isEnforced && !$0.hasIdempotencyKey }) {
             await exchange.noteCompletion(runs.flatMap(\.undoIDs))
@@ -63,18 +69,16 @@ enum RevokeEndpoint {
 
     private static func run(
         _ request: Body<RevokeRequestFields>, on targets: [Match], mode: RevocationRun.Mode, _ exchange: Exchange
-    ) async throws(Problem) -> [RevocationRun] {
+    ) async throws(Problem) -> RevocationRuns {
         let extent: AccessRevocation.Extent = request.withDescendants ? .ownAndDescendants : .own
         let roles: [RoleRecord]? = roles(of: exchange)
-        var runs: [RevocationRun] = []
-        for match in targets {
+        let revocations: [AccessRevocation] = targets.map { match in
             // Without `since`, the time is zero, so that descendants of any age are covered.
-            let revocation = AccessRevocation(
+            AccessRevocation(
                 of: match, extent: extent, since: request.since ?? 0, reason: request.reason, roles: roles,
                 groupID: RevocationRun.newGroupID(in: exchange.member.view.state))
-            runs.append(try await RevocationRun.perform(revocation, mode: mode, exchange))
         }
-        return runs
+        return try await RevocationRuns(revocations, mode: mode, exchange)
     }
 
     /// Reports the earlier revocation, and what works now. That includes credentials which were issued since.
@@ -87,10 +91,10 @@ enum RevokeEndpoint {
         response.warnings = [Notice.repeatedRequest]
         // The text no longer matches anything if the revocation has removed its credential.
         if let resolution: RevokeResolution = try? await resolve(request, exchange),
-            let runs: [RevocationRun] = try? await run(request, on: resolution.targets, mode: .retry, exchange)
+            let runs: RevocationRuns = try? await run(request, on: resolution.targets, mode: .retry, exchange)
         {
             response.matches = resolution.response.matches
-            response.remainder = PlanReport.remainder(runs.flatMap(\.after.stillWorks).distinct)
+            response.remainder = PlanReport.remainder(runs.completed.flatMap(\.after.stillWorks).distinct)
         }
         response.index = Int64(clamping: exchange.member.view.index.rawValue)
         response.undoIDs = undoIDs.unlessEmpty

@@ -7,6 +7,8 @@ import TrustStore
 struct RevokeResolution: Sendable {
     /// The most meanings of an ambiguous text that a response lists.
     private static let choicesMax: Int = 20
+    private static let secretOutsideRole: Problem = Problem(
+        roleRefusal: "the input has a secret that your role cannot revoke, and that still works; ask an administrator")
 
     /// What to revoke. It is empty in a dry run whose input matches nothing or is ambiguous.
     private(set) var targets: [Match] = []
@@ -15,6 +17,8 @@ struct RevokeResolution: Sendable {
 
     /// About parts of the input that could be secrets, but match nothing.
     private(set) var warnings: [String] = []
+    /// The error to report after the targets are revoked, if the input also has a secret that the caller cannot revoke.
+    private(set) var roleRefusal: Problem?
 
     /// Throws if the input matches nothing or is ambiguous, unless the request is a dry run.
     ///
@@ -22,22 +26,23 @@ struct RevokeResolution: Sendable {
     init(of request: Body<RevokeRequestFields>, in view: TokenView, at now: Int64, roles: [RoleRecord]?) throws(Problem)
     {
         let resolver = Resolver(in: view, at: now, roles: roles)
-        let matches = request.matches(by: resolver)
+        var matches = request.matches(by: resolver)
         // A role's resolver omits the secrets that the role cannot revoke. The request must not appear to succeed while
         // one of them still works. A list of secrets may be one of several batches, so it is always checked.
         if roles != nil, !matches.isEmpty || request.secrets != nil {
             let unlimitedResolver = Resolver(in: view, at: now)
-            guard request.usableSecretsCount(by: unlimitedResolver) <= request.usableSecretsCount(by: resolver) else {
-                throw Problem(
-                    roleRefusal:
-                        "the text also contains a secret that your role cannot revoke, so nothing was revoked; ask an administrator, or pass one secret at a time"
-                )
+            let usableCount: Int = request.usableSecretsCount(by: unlimitedResolver, in: view.state)
+            if usableCount > request.usableSecretsCount(by: resolver, in: view.state) {
+                let revokesNothing: Bool = request.dryRun || matches.isEmpty || matches.isAmbiguous
+                guard !revokesNothing else { throw Self.secretOutsideRole }
+                roleRefusal = Self.secretOutsideRole
             }
         }
         warnings = resolver.warnings(aboutKeysAmong: request.candidates)
         if let warning: String = request.text.flatMap({ LeakedText($0).skippedCertificatesWarning }) {
             warnings.append(warning)
         }
+        skipClusterAuthority(among: &matches, of: request, in: view.state)
         response.outcome = .planned
         let listedMax = matches.isAmbiguous ? Self.choicesMax : PlanEntryFields.listedMax
         response.matches = matches.prefix(listedMax).map(PlanReport.describe)
@@ -48,6 +53,18 @@ struct RevokeResolution: Sendable {
         } else {
             targets = matches
         }
+    }
+
+    /// A client's configuration often begins with the cluster's CA. If the CA is all that the request names, it remains,
+    /// and the run rejects it. The plan for a list of secrets is an exception, because other batches may follow.
+    private mutating func skipClusterAuthority(
+        among matches: inout [Match], of request: Body<RevokeRequestFields>, in state: TrustState
+    ) {
+        let others: [Match] = matches.filter { !$0.isClusterAuthority(in: state) }
+        let mayHaveOtherBatches: Bool = request.dryRun && request.secrets != nil
+        guard others.count < matches.count, !others.isEmpty || mayHaveOtherBatches else { return }
+        matches = others
+        warnings.append("The certificate of the cluster's own CA is not a secret, so it was skipped.")
     }
 
     private mutating func reportNoMatch(for request: Body<RevokeRequestFields>, by resolver: Resolver) throws(Problem) {
@@ -72,6 +89,12 @@ struct RevokeResolution: Sendable {
     }
 }
 
+extension Match {
+    fileprivate func isClusterAuthority(in state: TrustState) -> Bool {
+        kind == .certificate && state.isClusterAuthority(id)
+    }
+}
+
 extension Body<RevokeRequestFields> {
     private var wantedKind: Match.Kind? { self.kind.flatMap(Match.Kind.init) }
 
@@ -81,8 +104,8 @@ extension Body<RevokeRequestFields> {
             text, kind: wantedKind, acceptsUnseen: self.unseen, withDescendants: self.withDescendants)
     }
 
-    fileprivate func usableSecretsCount(by resolver: Resolver) -> Int {
-        matchingSecrets(by: resolver).count { !$0.standing.hasEnded }
+    fileprivate func usableSecretsCount(by resolver: Resolver, in state: TrustState) -> Int {
+        matchingSecrets(by: resolver).count { !$0.standing.hasEnded && !$0.isClusterAuthority(in: state) }
     }
 
     fileprivate var candidates: [String] { self.secrets ?? Resolver.candidates(in: self.text ?? "") }

@@ -13,8 +13,6 @@ struct LeakBatches {
     /// The request with its options.
     let base: Request
 
-    /// Every batch is planned before any is revoked. A role's request therefore fails as a whole if the leak has a
-    /// secret outside the role's limits.
     func requests(for leak: LeakedText) async throws(CommandFailure) -> RevocationInput.Requests {
         let all: [Request] = Self.batches(of: leak.all).map { batch in
             var request: Request = base
@@ -31,8 +29,11 @@ struct LeakBatches {
         }
         var matching: [Request] = []
         for request in all {
-            let plan: Body<RevokeResultFields> = try await remote.plan(request)
-            if plan.outcome == .noMatch { warnings += plan.warnings ?? [] } else { matching.append(request) }
+            if let plan: Body<RevokeResultFields> = try await remote.emptyPlan(of: request) {
+                warnings += plan.warnings ?? []
+            } else {
+                matching.append(request)
+            }
         }
         return RevocationInput.Requests(all: matching.isEmpty ? [all[all.count - 1]] : matching, warnings: warnings)
     }

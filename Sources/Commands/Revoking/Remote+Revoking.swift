@@ -12,6 +12,17 @@ extension Remote {
         return try await revoke(dryRun)
     }
 
+    /// The plan of a request that matches nothing. Nil if it matches something, even a secret outside the caller's role.
+    func emptyPlan(of request: Body<RevokeRequestFields>) async throws(CommandFailure) -> Body<RevokeResultFields>? {
+        do throws(CommandFailure) {
+            let plan: Body<RevokeResultFields> = try await plan(request)
+            return plan.outcome == .noMatch ? plan : nil
+        } catch {
+            guard error.code == .roleForbids else { throw error }
+            return nil
+        }
+    }
+
     func rehearse(_ request: Body<RehearsalRequestFields>) async throws(CommandFailure) -> Body<RehearsalFields> {
         try await postLong(PlanRehearsal.path, request.object).decoded(as: RehearsalFields.self)
     }

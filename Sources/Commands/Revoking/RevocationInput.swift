@@ -104,7 +104,7 @@ struct RevocationInput {
         }
 
         let advice: String = "unpack any archive and convert each file to text, for example with `\(binary.reader)`"
-        guard try await remote.plan(requests.all[0]).outcome != .noMatch else {
+        guard try await remote.emptyPlan(of: requests.all[0]) == nil else {
             throw .usage("the input is \(binary.description), so nothing was revoked; \(advice)")
         }
         requests.unsearchedFile = .usage("only part of the input was searched; \(advice), and run this command again")
@@ -129,7 +129,7 @@ struct RevocationInput {
         try await remote.requireVersion(minor: 5, alternative: "pass one secret at a time, without other text")
         var requests: Requests = try await LeakBatches(remote: remote, base: base).requests(for: leak)
         // If none of the candidates is a secret, the whole text is tried as a name.
-        if mayBeName, try await remote.plan(requests.all[0]).outcome == .noMatch { return asText }
+        if mayBeName, try await remote.emptyPlan(of: requests.all[0]) != nil { return asText }
         if let warning: String = leak.skippedCertificatesWarning { requests.warnings.append(warning) }
         return requests
     }

@@ -83,12 +83,26 @@ struct RevokeCredentialCommand: Verb {
         }
         let hasShownPlan: Bool = try await confirm(requests, remote)
         var results: [Plan] = []
+        var rejections: [CommandFailure] = []
         for request in requests.all {
-            let first: Plan = try await send(request, remote)
-            if !hasShownPlan { showStops(of: first) }
-            results.append(try await complete(request, after: first, remote))
+            do throws(CommandFailure) {
+                let first: Plan = try await send(request, remote)
+                if !hasShownPlan { showStops(of: first) }
+                results.append(try await complete(request, after: first, remote))
+            } catch {
+                // The other batches of a leak are revoked even if this one is rejected.
+                guard error.status == .refused else { throw error }
+                rejections.append(error)
+            }
         }
-        try conclude(merged(results, of: requests))
+        guard let first: CommandFailure = rejections.first else { return try conclude(merged(results, of: requests)) }
+        if !results.isEmpty {
+            var partial: Plan = merged(results, of: requests)
+            partial.outcome = .incomplete
+            finish(partial, nil)
+        }
+        let message: String = rejections.map(\.message).joined(separator: "\n")
+        throw CommandFailure(status: first.status, message: message, code: first.code)
     }
 
     private static let limitOfSearch: String =
@@ -120,7 +134,8 @@ struct RevokeCredentialCommand: Verb {
         do throws(CommandFailure) {
             plan = try await self.plan(requests, remote)
         } catch {
-            guard error.mayAffectOnlyPreview else { throw error }
+            let mayHaveRevocableSecrets: Bool = requests.isLeak && error.code == .roleForbids
+            guard error.mayAffectOnlyPreview || mayHaveRevocableSecrets else { throw error }
             try LossPreview.unknown.confirm(yes: false)
             return false
         }
