@@ -128,6 +128,11 @@ package enum Feature: Sendable {
     /// The record of a removed member says whether it may still use the staleness policy `serve`.
     case servingRemovedMembers
 
+    // Level 8, version 0.8.0.
+
+    /// The state remembers that a revoked credential had the name of a trusted CA.
+    case revokedNames
+
     package var level: Int64 {
         switch self {
         case .authorityClients, .expectedSettings, .enrollmentAuthors, .nodeTokenRecords, .correctedTokenExpiry,
@@ -150,6 +155,8 @@ package enum Feature: Sendable {
             .certificateLabels, .partialRevocationLists, .importedRotations, .requestNotes, .secondClusters,
             .servingRemovedMembers:
             7
+        case .revokedNames:
+            8
         }
     }
 }

@@ -152,7 +152,7 @@ package struct TrustChangeReview {
                 "Suspended subjects that were resumed, last at \(time)",
                 .review(kind: "resume_subject", since: since))
         case .role, .client, .certificate, .enrollment, .deletedToken, .deletedCertificate, .deletedClient,
-            .deletedRoleClient, .gap:
+            .deletedRoleClient, .revokedName, .revokedCertificateName, .gap:
             return nil
         }
     }

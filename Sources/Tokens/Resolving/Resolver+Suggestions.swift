@@ -50,6 +50,7 @@ extension Resolver {
             return
                 "This secret belonged to an API key, and is revoked already. `credence token explain` has the details."
         }
+        if let advice: String = advice(forRepeated: text) { return advice }
         let identifier = Identifier(text)
         if identifier.fingerprint != nil {
             return

@@ -54,6 +54,7 @@ package struct Resolver: Sendable {
         if foundSecrets.count > 1 { return foundSecrets }
 
         if found.isEmpty, kind == nil || kind == .certificate { found = authorities(Identifier(text)) }
+        found.removeAll { exceedsEarlierRevocation($0, of: text, kind: kind) }
 
         // A name must not hide the ID of a token or certificate that is not stored.
         let hasUniqueMatch: Bool = found.contains(where: \.way.isUnique)

@@ -18,6 +18,9 @@ package struct TrustChangeRecord: Sendable, Equatable {
         case deletedClient = "deleted_client"
         /// Keeps only the name of a client that held a role, for the audit log.
         case deletedRoleClient = "deleted_role_client"
+        /// A revoked credential or owner had the name of a trusted CA. Repeating that revocation must not reach the CA.
+        case revokedName = "revoked_name"
+        case revokedCertificateName = "revoked_certificate_name"
         /// A suspended subject was resumed.
         case resumption
         /// Changes up to this time may have no record.
@@ -71,6 +74,14 @@ extension TrustChangeRecord: TableRow {
 extension TrustState {
     /// Oldest first.
     package var trustChanges: AnySequence<TrustChangeRecord> { records(TrustChangeRecord.byAge) }
+
+    /// The record that outlives a revoked credential with this name. Nil unless a trusted CA has the same name.
+    func remnant(_ kind: TrustChangeRecord.Kind = .revokedName, named name: String?) -> TrustChangeRecord? {
+        guard let name, supports(.revokedNames), authorities.values.contains(where: { $0.name == name }) else {
+            return nil
+        }
+        return TrustChangeRecord(kind: kind, id: name, name: name)
+    }
 
     /// Changes up to this second can be missing from `trustChanges`. Nil if none is missing, and `Int64.max` if the
     /// cluster does not record them yet.

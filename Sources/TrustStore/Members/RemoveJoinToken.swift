@@ -19,6 +19,8 @@ package struct RemoveJoinToken: AppliedChange {
         return isEphemeral ? Repetition(changes: [self]) : .implied
     }
 
+    func remnant(in state: TrustState) -> TrustChangeRecord? { state.remnant(named: state.joinTokens[id]?.memberName) }
+
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster") }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {

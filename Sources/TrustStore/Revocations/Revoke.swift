@@ -87,6 +87,16 @@ package struct Revoke: AppliedChange {
     /// A restore from an earlier backup keeps the effect of this change without repeating it.
     func repetition(in state: TrustState) -> Repetition { .implied }
 
+    func remnant(in state: TrustState) -> TrustChangeRecord? {
+        switch target {
+        case .subject(let name, _), .issuer(let name, _): state.remnant(named: name)
+        case .key(let kid): state.remnant(named: state.importedKeys[kid]?.name) ?? state.remnant(named: kid)
+        case .certificate(let fingerprint):
+            state.remnant(.revokedCertificateName, named: state.certificates[fingerprint]?.name)
+        case .everything, .session: nil
+        }
+    }
+
     func subject(_ result: CommandResult?) -> Subject { Subject("revocations", result?.id) }
 
     /// Revocations that can be undone are stacked. Any other target has one revocation, and a second revocation that

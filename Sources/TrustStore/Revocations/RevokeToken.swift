@@ -39,6 +39,10 @@ package struct RevokeToken: AppliedChange {
         Repetition(changes: [RevokeToken(tokenID: tokenID, expiresAt: expiresAt, reason: reason)])
     }
 
+    func remnant(in state: TrustState) -> TrustChangeRecord? {
+        state.authorities.isEmpty ? nil : state.remnant(named: state.namedTokens[tokenID]?.name)
+    }
+
     func subject(_ result: CommandResult?) -> Subject { Subject("tokens", tokenID) }
 
     /// Fills in the subject of a stored token, for the audit log.
