@@ -95,6 +95,9 @@ package struct Backup: Sendable {
     /// By its first bytes; what is in it may still be damaged.
     package static func isOne(_ path: String) -> Bool { BackupFile.isOne(path) }
 
+    /// Whether a file that starts with these bytes is a backup.
+    package static func isBeginning(_ bytes: [UInt8]) -> Bool { BackupFile.isBeginning(bytes) }
+
     /// How long a file will be of which this is the beginning; nil while too little is there.
     package static func expectedByteCount(beginning bytes: [UInt8]) -> UInt64? { BackupFile.expectedByteCount(beginning: bytes) }
 

@@ -56,6 +56,6 @@ struct LayerRule: Sendable, CustomTestStringConvertible {
     static let filesThatMayImportC: Set = [
         "Commands/Terminal.swift", "credence/InheritedState.swift", "Commands/Arguments/StreamArgument.swift", "Notation/WordScan.swift",
         "Commands/Renewal/StagedFile.swift", "Commands/Renewal/RenewalLock.swift", "Commands/Renewal/RenewalHook.swift",
-        "Commands/Renewal/FileLocation.swift", "Commands/Renewal/FileAccess.swift",
+        "Commands/Renewal/FileLocation.swift", "Commands/Renewal/FileAccess.swift", "Commands/ProgramOutput.swift",
     ]
 }

@@ -4,19 +4,22 @@ package struct BinaryInput: Sendable, Equatable {
     package let description: String
     /// A program that prints the text in such a file.
     package let reader: String
+    /// The program that decompresses such a file with `-dc`.
+    package private(set) var decompressor: String?
     /// True for data within a text, such as a response body in a log. False for a whole file, which `reader` can convert.
     package private(set) var isEmbedded: Bool = false
 
-    private static let gzip = BinaryInput(description: "compressed with gzip", reader: "zcat -f FILE...")
-    private static let zstd = BinaryInput(description: "compressed with zstd", reader: "zstdcat")
-    private static let bzip2 = BinaryInput(description: "compressed with bzip2", reader: "bzcat")
+    package static let zip: BinaryInput = BinaryInput(description: "a zip archive", reader: "unzip -p")
+    private static let gzip = compressed(with: "gzip", reader: "zcat -f FILE...")
+    private static let zstd = compressed(with: "zstd", reader: "zstdcat")
+    private static let bzip2 = compressed(with: "bzip2", reader: "bzcat")
     private static let gzipMagic: [UInt8] = [0x1F, 0x8B, 0x08]
     private static let compressions: [(magic: [UInt8], input: BinaryInput)] = [
         (gzipMagic, gzip),
         ([0x28, 0xB5, 0x2F, 0xFD], zstd),
-        ([0xFD, 0x37, 0x7A, 0x58, 0x5A], BinaryInput(description: "compressed with xz", reader: "xzcat")),
-        ([0x04, 0x22, 0x4D, 0x18], BinaryInput(description: "compressed with lz4", reader: "lz4cat")),
-        ([0x50, 0x4B, 0x03, 0x04], BinaryInput(description: "a zip archive", reader: "unzip -p")),
+        ([0xFD, 0x37, 0x7A, 0x58, 0x5A], compressed(with: "xz", reader: "xzcat")),
+        ([0x04, 0x22, 0x4D, 0x18], compressed(with: "lz4", reader: "lz4cat")),
+        ([0x50, 0x4B, 0x03, 0x04], zip),
     ]
     private static let formats: [(magic: [UInt8], input: BinaryInput)] = [
         (Array("LPKSHHRH".utf8), BinaryInput(description: "a systemd journal", reader: "journalctl --file")),
@@ -47,6 +50,10 @@ package struct BinaryInput: Sendable, Equatable {
         guard windows.contains(where: isBinary) else { return nil }
         let beginsAsText: Bool = !bytes.prefix(fileHeaderBytes).contains(where: controls.contains)
         return beginsAsText ? unknown.embedded : unknown
+    }
+
+    private static func compressed(with program: String, reader: String) -> BinaryInput {
+        BinaryInput(description: "compressed with \(program)", reader: reader, decompressor: program)
     }
 
     private var embedded: BinaryInput { BinaryInput(description: description, reader: reader, isEmbedded: true) }

@@ -81,8 +81,10 @@ package enum BackupFile {
 
     /// By its first bytes.
     package static func isOne(_ path: String) -> Bool {
-        (try? read(path, from: 0, countMax: magic.utf8.count))?.elementsEqual(magic.utf8) ?? false
+        (try? read(path, from: 0, countMax: magic.utf8.count)).map(isBeginning) ?? false
     }
+
+    package static func isBeginning(_ bytes: [UInt8]) -> Bool { bytes.starts(with: magic.utf8) }
 
     // MARK: -
 

@@ -1,5 +1,6 @@
 import Cluster
 import EventLoop
+import Intake
 
 /// Finds the files that have later entries, which no restore can use.
 extension BackupCatalog {
@@ -9,7 +10,7 @@ extension BackupCatalog {
     func losses(beside newest: RestoreRoute, relatives: [BackupHistory], all: [BackupHistory]) -> [String] {
         guard let backup: ListedBackup = newest.backups.first(where: isSound) else { return [] }
         let reach = Reach(newest: newest, backup: backup, relatives: relatives, all: all)
-        var losses: [String] = damagedFiles.filter { losesEntries($0, reach) }.map(\.problem)
+        var losses: [String] = confirmedLosses(among: damagedFiles.filter { losesEntries($0, reach) }, reach)
         losses += orphans.filter { reach.isLater($0.route) }.map(\.problem)
         for (listed, problem) in unsoundBackups where listed.backup.clusterID == backup.backup.clusterID {
             let isLater: Bool = listed.backup.index > newest.end.index || listed.backup.madeAt > backup.backup.madeAt
@@ -27,6 +28,18 @@ extension BackupCatalog {
         let relatives: [BackupHistory]
         let all: [BackupHistory]
 
+        /// Whether the name shows that a scheduled file is older than the backup. Nil for any other name.
+        func isOutdated(_ name: BackupFileName) -> Bool? {
+            let newestTime: Int64 = BackupFileName(backup.path).time ?? backup.backup.madeAt
+            return name.time.map { $0 < newestTime }
+        }
+
+        func isLater(_ file: FileSummary) -> Bool {
+            let name = BackupFileName(file.path)
+            let isOutdatedByName: Bool? = name.kind == .archive ? nil : isOutdated(name)
+            return !(isOutdatedByName ?? (file.modifiedAt < backup.backup.madeAt))
+        }
+
         func isLater(_ orphan: RestoreRoute) -> Bool {
             let isOfTestCopy: Bool = orphan.events(after: 0).contains { if case .testCopy = $0 { true } else { false } }
             let clusterID: String = backup.backup.clusterID
@@ -36,10 +49,28 @@ extension BackupCatalog {
         }
     }
 
+    /// Reads the packed files among these. That can take long, so their names and times have ruled out the others.
+    private func confirmedLosses(among suspects: [DamagedFile], _ reach: Reach) -> [String] {
+        guard suspects.contains(where: { $0.packed != nil }) else { return suspects.map(\.problem) }
+        var unpacked = UnpackedFiles(files)
+        return suspects.compactMap { suspect in
+            guard let packed: PackedFile = suspect.packed else { return suspect.problem }
+            guard let summaries: [FileSummary] = packed.summaries() else {
+                let reader: String = packed.program.map { " with \($0)" } ?? ""
+                return restate(suspect, as: "\(suspect.problem) (it could not be read\(reader))")
+            }
+            let hidden: FileSummary? = summaries.first { file in
+                (suspect.kind != .archive || reach.isLater(file)) && !unpacked.contain(file)
+            }
+            guard let hidden else { return restate(suspect, as: nil) }
+            guard suspect.kind == .archive else { return suspect.problem }
+            return restate(suspect, as: "\(suspect.problem) (it has \(hidden.path), which the directory lacks)")
+        }
+    }
+
     private func losesEntries(_ file: DamagedFile, _ reach: Reach) -> Bool {
         let name = BackupFileName(file.path)
-        let newestTime: Int64 = BackupFileName(reach.backup.path).time ?? reach.backup.backup.madeAt
-        let isOutdated: Bool? = name.time.map { $0 < newestTime }
+        let isOutdated: Bool? = reach.isOutdated(name)
         switch file.kind {
         case .archive: return (try? FileFacts(of: file.path))?.modifiedAt ?? .max >= reach.backup.backup.madeAt
         case .export where file.exceedsCopy: return isOutdated != true

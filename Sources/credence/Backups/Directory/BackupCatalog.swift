@@ -90,6 +90,13 @@ final class BackupCatalog {
                 base: outline.base, reached: last, end: outline.end, hasPartialEntry: outline.endsWithinEntry))
     }
 
+    /// Replaces the warning about a file, and returns the new one. Nil means that nothing is wrong with the file.
+    func restate(_ file: DamagedFile, as problem: String?) -> String? {
+        damagedFiles.removeAll { $0.path == file.path }
+        if let problem { damagedFiles.append(DamagedFile(path: file.path, kind: file.kind, problem: problem)) }
+        return problem
+    }
+
     // MARK: - Choosing
 
     /// Chooses the newest sound backup before the limit, and the exports that continue it. Fails for several histories.

@@ -88,9 +88,9 @@ struct BackupFiles {
             // If it is named like a backup or an export, the next step reports the cause.
         }
         if let compression = BinaryInput.compression(of: start[...]) {
-            addPacked(path, compression.description)
+            add(PackedFile(path: path, compression: compression))
         } else if path.hasSuffix(".tar") {
-            addPacked(path, "a tar archive")
+            add(PackedFile(path: path, compression: nil))
         } else if isNamedAsBackup || Backup.isOne(path) {
             do throws(BackupFault) { backups.append(ListedBackup(path: path, backup: try Backup.describe(path))) } catch
             {
@@ -103,17 +103,19 @@ struct BackupFiles {
         }
     }
 
-    private mutating func addPacked(_ path: String, _ format: String) {
+    private mutating func add(_ packed: PackedFile) {
+        let path: String = packed.path
+        let format: String = packed.compression?.description ?? "a tar archive"
         let problem: String = "skipped \(path), which is \(format); unpack any backups and exports, and move it away"
         guard let kind: BackupFileName.Kind = BackupFileName(path).kind else { return skipped.append(problem) }
         let unpackedPath: String = path.lastIndex(of: ".").map { String(path[..<$0]) } ?? path
         guard kind != .archive, let unpacked = try? FileFacts(of: unpackedPath) else {
-            return unusable.append(DamagedFile(path: path, kind: kind, problem: problem))
+            return unusable.append(DamagedFile(path: path, kind: kind, problem: problem, packed: packed))
         }
         // The timer extends an export every minute, so an unpacked file of the same name can be older.
         let mayBeLonger: Bool = Self.unpackedSize(ofGzip: path) ?? .max > unpacked.byteCount
         if kind == .export, mayBeLonger {
-            unusable.append(DamagedFile(path: path, kind: kind, problem: problem, exceedsCopy: true))
+            unusable.append(DamagedFile(path: path, kind: kind, problem: problem, exceedsCopy: true, packed: packed))
         } else {
             skipped.append("skipped \(path), which is \(format)")
         }

@@ -10,6 +10,9 @@ struct ExportOutline {
     /// How many entries are read to find a position. A scheduled export overlaps the next one by about a minute.
     private static let overlapMax: UInt64 = 20_000
 
+    /// The first line of an export has this field.
+    static let headerField: String = "credence_audit"
+
     let path: String
     /// The position before the first entry.
     let base: LogPoint?
@@ -30,7 +33,7 @@ struct ExportOutline {
         endsWithinEntry = !zip(lastLine, #"{"end""#.utf8).allSatisfy { $0 == $1 }
     }
 
-    static func hasHeader(_ path: String) -> Bool { lines(of: path, at: 0).first?["credence_audit"] != nil }
+    static func hasHeader(_ path: String) -> Bool { lines(of: path, at: 0).first?[headerField] != nil }
 
     /// Whether the export has a position near its start, and goes on after it.
     func continues(_ point: LogPoint) -> Bool {
