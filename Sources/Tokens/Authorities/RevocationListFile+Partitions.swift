@@ -4,7 +4,7 @@ internal import TrustStore
 /// Only one complete CRL of a file is imported. The time to choose it grows with the file, so this must not run on a loop.
 extension RevocationListFile {
     /// A CA signs the CRLs of one publication within this time, and in any order.
-    private static let publicationSeconds: Int64 = 300
+    static let publicationSeconds: Int64 = 300
 
     /// Prefers a CRL of the last publication that includes all others, and then the newest one for the partition in use.
     ///

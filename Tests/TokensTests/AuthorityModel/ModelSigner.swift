@@ -36,7 +36,7 @@ struct ModelSigner {
     /// - Parameter base: Makes it a delta CRL for the CRL with this number.
     func list(
         number: Int, validity: ClosedRange<Int64>, revoked: Set<Int> = [], onHold: Set<Int> = [], partition: Int? = nil,
-        base: Int? = nil, removed: Set<Int> = [], deltaURLs: [String] = []
+        base: Int? = nil, removed: Set<Int> = [], deltaURLs: [String] = [], url: String? = nil
     )
         throws -> [UInt8]
     {
@@ -47,6 +47,7 @@ struct ModelSigner {
         }
         var extensions = authorityKeyID + field(20, integer(number))
         if let partition { extensions += field(28, point(partition), isCritical: true) }
+        if let url { extensions += field(28, point(at: url), isCritical: true) }
         if let base { extensions += field(27, integer(base), isCritical: true) }
         if !deltaURLs.isEmpty { extensions += field(46, sequence(deltaURLs.flatMap(point(at:)))) }
         return try signed(

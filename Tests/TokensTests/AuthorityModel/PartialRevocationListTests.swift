@@ -184,6 +184,24 @@ struct PartialRevocationListTests {
         #expect(try rejected() == [])
     }
 
+    @Test(
+        "a newer CRL with another distribution point takes effect, unless it is a partition of the same publication",
+        arguments: [
+            ("http://new.example/1.crl", 3, 0, true), ("http://ca.example/new.crl", 3, 301, true),
+            ("http://ca.example/2.crl", 3, 300, false), ("http://new.example/1.crl", 1, 301, false),
+            ("http://new.example/1.crl", 2, 0, false),
+        ] as [(String, Int, Int64, Bool)])
+    mutating func importOfMovedList(url: String, number: Int, secondsLater: Int64, isAccepted: Bool) throws {
+        upgrade()
+        try add(list(2, partition: 1, [1]))
+        cluster.history.now = start + secondsLater
+        let before = cluster.view
+        let moved = try signer.list(number: number, validity: cluster.now...start + Self.day, revoked: [3], url: url)
+        #expect(try (add(moved) != nil) == isAccepted)
+        #expect(try rejected() == (isAccepted ? [1, 3] : [1]))
+        #expect(cluster.warnings(since: before).contains { $0.contains("omits 1 revocation") } == isAccepted)
+    }
+
     @Test("only the stored URL can switch to another partition, and the retained CRLs do not accumulate")
     mutating func movedList() throws {
         upgrade()
