@@ -76,6 +76,13 @@ package struct AuthorityImpact {
                     about: heir, in: after)
             }
         }
+        let wasRevoked: Bool = before.revocation(ofCertificate: old.record.fingerprint) != nil
+        if wasRevoked, AuthorityStatus(of: heir, in: after, at: now).acceptsClients {
+            let command: String = Remedy.revoke(heir.fingerprint).command
+            add(
+                "the revocation of its removed certificate no longer applies. If the CA's key is compromised, run `\(command)`.",
+                about: heir, in: after)
+        }
         let oldSerial: [UInt8]? = before.keys.authorities.certificate(old.record.fingerprint)?.serial
         let hasNewSerial: Bool = after.keys.authorities.certificate(heir.fingerprint)?.serial != oldSerial
         guard old.standing == .works, hasNewSerial else { return }

@@ -21,10 +21,14 @@ package struct AuthorityRemoval: Sendable {
     package var losesList: Bool = false
     /// Gives the heir the CRL URL, if the cluster's feature level is too low for the removal to do that.
     package var urlTransfer: ChangeAuthority?
-    /// Why the CA's clients are rejected, if the heir would accept them after the removal.
+    /// Why the CA's clients are rejected, if the heir would accept them after the removal. Nil if the removal is the last
+    /// step of a renewal.
     package var liftedRejection: String?
     /// The CA's name and key. Nil below `Feature.sharedRevocationLists`.
     var identity: String?
+
+    /// All steps of a renewal that revokes the old certificate take place within this time.
+    static let renewalSecondsMax: Int64 = 3_600
 
     /// The commands that remove the CA, after any `urlTransfer`. Certificates in `revokedEntries` are revoked first, so that they stay revoked.
     package func commands(removing authority: AuthorityRecord) -> [any Change] {
@@ -71,12 +75,29 @@ extension TokenView {
             revocation(ofCertificate: dependent) == nil && (restricts || isUnderPolicyConstraints(dependent))
         }
         let after: TokenView = applying([removal.change(removing: fingerprint)], at: now)
-        if removal.heir != nil {
+        if removal.heir != nil, !isRevokedForRenewal(removed, at: now) {
             let lifted: CertificateObstacle? = obstacle(liftedByRemoving: removed, resultingIn: after, at: now)
             removal.liftedRejection = lifted.map(AuthorityWords(in: self, at: now).cause(of:))
         }
         addEntriesRejectedOnlyByCRL(comparingWith: after, to: &removal, at: now)
         return removal
+    }
+
+    /// Before version 0.7.0, a renewal added the new certificate, revoked the old one and removed it. Such a script does
+    /// not pause, because the clients are rejected between its last two steps. Any other revocation may mean that the key
+    /// is compromised.
+    private func isRevokedForRenewal(_ old: Certificate, at now: Int64) -> Bool {
+        guard let revoked: BroadRevocationRecord = revocation(ofCertificate: old.fingerprint),
+            let oldRecord: AuthorityRecord = state.authorities[old.fingerprint]
+        else { return false }
+        return keys.authorities.siblings(of: old.fingerprint).contains { fingerprint in
+            guard let record: AuthorityRecord = state.authorities[fingerprint],
+                let new: Certificate = keys.authorities.certificate(fingerprint)
+            else { return false }
+            let isInOrder: Bool = oldRecord.createdAt <= record.createdAt && record.createdAt <= revoked.createdAt
+            let isRecent: Bool = now - record.createdAt <= AuthorityRemoval.renewalSecondsMax
+            return new.notAfterAt > old.notAfterAt && isInOrder && isRecent
+        }
     }
 
     /// The policy constraints of a trust anchor do not apply, so a CA loses even its own when it becomes one.
