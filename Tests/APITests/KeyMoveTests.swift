@@ -1,8 +1,12 @@
+import Bodies
 import Cluster
+import HashTreeCollections
 import JOSE
 import Testing
 import Tokens
 import TrustStore
+
+@testable import API
 
 @Suite("Importing an export of API keys", .timeLimit(.minutes(10)))
 struct KeyMoveTests {
@@ -85,15 +89,37 @@ struct KeyMoveTests {
         }
     }
 
+    @Test("the lines of a rotated key work if batches divide them anywhere", arguments: 1...3)
+    func batches(size: Int) async throws {
+        try await KeyKit.withTwo { source, target in
+            var keys = [try await source.create()]
+            for _ in 1...2 { keys.append(try await source.rotate(keys[0], overlap: Self.hour)) }
+            keys.append(try await source.create(["subject": "other"]))
+            let lines = try await source.export()
+            for _ in 1...2 {
+                for start in stride(from: 0, to: lines.count, by: size) {
+                    let counts = try await target.importLines(Array(lines[start...].prefix(size)))
+                    #expect(counts["revoked"] == nil)
+                }
+                #expect(try await target.working(keys) == [true, true, true, true])
+            }
+            #expect(try await target.export().sorted() == lines.sorted())
+        }
+    }
+
     @Test("an older line brings back no secret that ended before the key's first import")
     func olderLine() async throws {
         try await KeyKit.withTwo { source, target in
             let first = try await source.create()
-            _ = try await source.rotate(first, overlap: Self.hour)
+            _ = try await source.rotate(first, overlap: 24 * Self.hour)
             let older = try await source.export()
             _ = try await source.rotate(first, overlap: 0)
             try await target.importDivided(source.export())
-            #expect(try await target.refusesLine(older[1]))
+            let body = try Body<APIKeyImportFields>(request: ["keys": [JSON(parsing: older[1])]], unknown: .refuse)
+            let state = target.served.member.view.state
+            let lastBatchAt = try #require(state.namedTokens[first.id]).createdAt + ImportPlan.batchSecondsMax
+            let plan = try ImportPlan(body, mayBeDivided: false, in: state, at: lastBatchAt + 2)
+            #expect(plan.result.unappliedSecrets == 1 && plan.rotations.isEmpty)
             #expect(try await target.importLines(older, dryRun: true)["revoked"] == 1)
             #expect(try await target.working([first]) == [false])
         }

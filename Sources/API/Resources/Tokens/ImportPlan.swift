@@ -10,6 +10,9 @@ struct ImportPlan: Sendable {
 
     /// The leader dates the keys, and its clock can be this far behind.
     private static let clockToleranceSeconds: Int64 = 5
+    /// For this long after a request has stored a key's current secret, another batch can add the replaced ones. A later
+    /// line may come from an older export, and have a secret whose overlap was ended since.
+    static let batchSecondsMax: Int64 = 3_600
 
     let role: RoleRecord?
     let isDryRun: Bool
@@ -17,7 +20,8 @@ struct ImportPlan: Sendable {
     let updates: Bool
     /// Whether the caller has confirmed that no export is newer.
     private let isLatest: Bool
-    /// Whether other requests may have further secrets of the same keys.
+    /// Whether the caller divides the secrets of most keys among its requests. Any other caller divides them only at the
+    /// end of a batch.
     private let mayBeDivided: Bool
     let wait: String
     private let state: TrustState
@@ -96,7 +100,7 @@ struct ImportPlan: Sendable {
         for entry in all { requestedIDs.insert(entry.key.id) }
         guard var joined: Entry = entries.joined ?? entries.joinedWithoutCurrent else { return }
         let hasAllSecrets: Bool = joined.key.isRotated && entries.current != nil && !mayBeDivided
-        if hasAllSecrets { joined.key = joined.key.complete }
+        if hasAllSecrets, isLatest { joined.key = joined.key.complete }
         if joined.key.isRotated { differences.noteRotatedKey(of: joined.key.subject, at: now) }
         guard joined.key.isRotated, !canStoreAsOne(joined.key) else {
             guard entries.current == nil, let record = state.namedTokens[entries.id] else { return try add(joined) }
@@ -175,7 +179,8 @@ struct ImportPlan: Sendable {
 
     /// Adds replaced secrets whose key has no current secret in the request.
     private mutating func addReplaced(_ replaced: [ImportAPIKeys.Key], to record: NamedTokenRecord) {
-        let expectsSecrets: Bool = mayBeDivided || record.apiKey?.awaitsCurrentSecret == true
+        let expectsSecrets: Bool =
+            mayBeDivided || record.apiKey?.awaitsCurrentSecret == true || isFromEarlierBatch(record)
         var added: [ImportAPIKeys.Key] = []
         var losesOverlap: Bool = false
         for key in replaced {
@@ -187,12 +192,24 @@ struct ImportPlan: Sendable {
             if outcome == .imported || (outcome == .alreadyStored && isStoredAsCurrent) { added.append(key) }
         }
         if !added.isEmpty { rotations.append(ImportKeyRotations.Rotation(of: record, adding: added)) }
-        guard losesOverlap else { return }
+        guard losesOverlap else { return noteEndedOverlap(of: replaced, in: record) }
         guard !mayBeDivided else { return differences.noteLostOverlap(of: record) }
         differences.noteUnappliedSecret(
             of: record,
             because: "its replaced secrets came after the current one, and are rejected here "
                 + "(give their clients the current secret, and remove the key's lines that have \"replaced\")")
+    }
+
+    /// An import that rotates a key adds its time to the key's trace.
+    private func isFromEarlierBatch(_ record: NamedTokenRecord) -> Bool {
+        let importedAt: Int64 = record.trace.steps.map(\.seconds).reduce(record.createdAt, max)
+        return now - importedAt <= Self.batchSecondsMax
+    }
+
+    /// An earlier batch ends the overlaps of a stored key if it has only the key's current secret.
+    private mutating func noteEndedOverlap(of replaced: [ImportAPIKeys.Key], in record: NamedTokenRecord) {
+        let hasEnded: Bool = replaced.contains { now < $0.expiresAt && state.revokedTokens.contains($0.hash.tokenID) }
+        if hasEnded, !state.isRevoked(apiKey: record) { differences.noteLostOverlap(of: record) }
     }
 
     /// Whether a replaced secret may still be in its overlap in the cluster that the key was imported from.
