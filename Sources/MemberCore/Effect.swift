@@ -22,6 +22,8 @@ package indirect enum Effect: Sendable {
     /// Cluster time is `offset` milliseconds ahead of the monotonic clock. It may be relied on only if `isKnown`.
     case setClusterTime(offset: Int64?, isKnown: Bool)
     case setLifecycle(Lifecycle)
+    /// Whether this member cannot write to its disk, and no quorum of other voters can either.
+    case setSharedDiskTrouble(Bool)
     case answer(CallID, CallResult)
 
     // MARK: Transport

@@ -36,12 +36,12 @@ extension ClusterTests {
                 let refused = try #require(refusal, "a full disk must refuse a write in the end")
                 #expect(refused.status == 503 && refused.error.contains("no space left"), "\(refused.summary)")
                 try await member.awaitLog("no space left")
-                let (readiness, write) = try await eventually("the full disk is named to whoever asks") {
+                let (readiness, write) = try await eventually("the only voter is ready, and names its full disk") {
                     let readiness = try await member.callLocally("GET", "/readyz")
                     let write = try await member.callLocally("POST", "/1.0/revocations", ["token": .string(tokens[28])])
-                    return readiness.error.contains("no space left") && write.error.contains("no space left") ? (readiness, write) : nil
+                    return readiness.body.contains("cannot write to its disk") && write.error.contains("no space left") ? (readiness, write) : nil
                 }
-                #expect(readiness.status == 503 && write.status == 503)
+                #expect(readiness.status == 200 && write.status == 503)
 
                 // Kills on the full disk: with the reserve it starts, proves itself current and verifies. A second start finds the
                 // reserve given away already, and must not take what is left of it for free space: however many changes are
@@ -116,6 +116,11 @@ extension ClusterTests {
                         if answer.status == 503, answer.error.contains("no space left") { refused += 1 }
                     }
                     return refused == members.count ? true : nil
+                }
+                for member in members {
+                    _ = try await eventually("\(member.name) is ready") { try await member.call("GET", "/readyz").status == 200 ? true : nil }
+                    #expect(try await member.call("GET", "/metrics", token: admin).body.contains("\ncredence_ready 1\n"))
+                    #expect(try await member.operate("doctor").exitCode == 1)
                 }
                 try await expectService(members, of: token)
 
@@ -199,6 +204,13 @@ extension ClusterTests {
                 let token = try await other.mint("later", by: admin)
                 let index = try #require(try await other.revoke(token, by: admin))
                 #expect(try await leader.verdict(on: token, from: index)["reason"] == "token_revoked", "its reserve holds what is committed")
+                let readiness = try await eventually("the member that falls behind is not ready", steadily: true) {
+                    number += 1
+                    _ = try await other.call("POST", "/1.0/tokens", ["subject": "s", "scopes": ["read"], "name": .string("\(number)")], token: admin)
+                    let answer = try await leader.callLocally("GET", "/readyz")
+                    return answer.status == 503 ? answer : nil
+                }
+                #expect(readiness.error.contains("no space left"))
                 try await disks[place].makeRoom()
                 try await cluster.awaitReady(leader)
             }

@@ -24,6 +24,30 @@ struct TroubleTests {
         for observer in 1...5 { #expect(trouble(of: member, seenBy: observer, in: cluster) == nil, "\(observer)") }
     }
 
+    @Test("a member with a full disk is ready only while no quorum of other voters can write")
+    func readiness() throws {
+        let cluster = try TestCluster(members: 4)
+        func unready() -> [Int] {
+            cluster.run(for: .seconds(3))
+            return (1...4).filter { member in
+                let changes = (cluster.effects[member] ?? []).compactMap { effect -> Bool? in
+                    guard case .notify(.readinessChanged(let isReady, _)) = effect else { return nil }
+                    return isReady
+                }
+                return changes.last == false
+            }
+        }
+        #expect(unready() == [])
+        for member in [3, 4] { cluster.send(.diskFull("no space"), to: member) }
+        #expect(unready() == [3, 4])
+        cluster.send(.diskFull("no space"), to: 2)
+        #expect(unready() == [])
+        cluster.send(.diskFull("no space"), to: 1)
+        #expect(unready() == [])
+        for member in [1, 2] { cluster.send(.diskRecovered, to: member) }
+        #expect(unready() == [3, 4])
+    }
+
     @Test("a healthy voter cannot be removed if the remaining quorum needs a voter whose disk is full")
     func removal() throws {
         let cluster = try TestCluster()

@@ -139,13 +139,13 @@ enum PublicEndpoints {
     /// The cache lifetime plus one more fetch must fit within the time for which a key is published before it signs.
     private static let keySetSecondsMax = Member.keyAnnouncementSeconds / 2
 
-    /// A member that cannot write still verifies tokens, but reports here that it needs attention.
+    /// A member that cannot write still verifies tokens. It is ready only if no quorum of other voters can write either.
     /// A fault of the member is reported before staleness, because the staleness is only a consequence of the fault.
     static func ready(_ exchange: Exchange) throws(Problem) -> Answer {
         guard !exchange.settings.shutdown.hasBegun else {
             throw .unavailable(.shuttingDown, "this member is about to stop; send new requests to another member")
         }
-        if let trouble = exchange.member.trouble {
+        if let trouble = exchange.member.troubleAffectingReadiness {
             throw outOfService(because: trouble, exchange)
         }
         let freshness = exchange.member.freshness(of: exchange.view)
@@ -162,6 +162,9 @@ enum PublicEndpoints {
         }
         if let warning = StalenessWarning(freshness) {
             return health("ready", warning: warning.text).with(.warning, warning.value)
+        }
+        guard exchange.member.trouble == nil else {
+            return health("ready", warning: "this member cannot write to its disk, so changes fail")
         }
         return health("ready")
     }

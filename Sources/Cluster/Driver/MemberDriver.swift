@@ -216,6 +216,7 @@ actor MemberDriver {
         case .confirmFreshness(let instant): applier.confirmFreshness(at: instant)
         case .withdrawFreshness: applier.withdrawFreshness()
         case .doubtAge: applier.doubtAge()
+        case .setSharedDiskTrouble(let isShared): shared.isDiskTroubleShared.store(isShared, ordering: .relaxed)
         case .setClusterTime(let offset, let isKnown): shared.time.set(offset: offset, isKnown: isKnown)
         case .setLifecycle(let lifecycle): shared.lifecycle = lifecycle
         case .answer(let id, let result): callers.removeValue(forKey: id)?.resume(returning: result)

@@ -43,6 +43,8 @@ final class SharedMemberState: Sendable {
     let commits = DurationCounts()
     /// The age of the state each time it was confirmed to be up to date.
     let staleness = DurationCounts()
+    /// True while neither this member nor a quorum of other voters can write.
+    let isDiskTroubleShared: Atomic<Bool> = Atomic(false)
     /// This has a lock because request loops read it for readiness checks.
     private let currentLifecycle = Mutex(Lifecycle())
     private let isAwaitingInbound = Atomic<Bool>(false)

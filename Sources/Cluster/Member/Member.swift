@@ -155,6 +155,13 @@ package final class Member: Sendable {
         return lifecycle.haltReason ?? lifecycle.quarantineReason ?? (isVerifier ? nil : storage.trouble)
     }
 
+    /// Like `trouble`, but without a full disk while no quorum can write and this member still accepts tokens.
+    package var troubleAffectingReadiness: String? {
+        guard shared.isDiskTroubleShared.load(ordering: .relaxed), freshness(of: view).vouches else { return trouble }
+        let lifecycle: Lifecycle = shared.lifecycle
+        return lifecycle.haltReason ?? lifecycle.quarantineReason
+    }
+
     /// Calls `tell` at once and then about every `period`, on the cluster loop, for as long as that loop makes progress.
     package func reportProgress(every period: Duration, _ tell: @escaping @Sendable () -> Void) async {
         await driver.reportProgress(every: period, tell)

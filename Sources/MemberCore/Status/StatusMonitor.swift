@@ -3,7 +3,8 @@ import Instants
 import Raft
 import TrustStore
 
-/// Produces the cluster events, and logs the progress of a member that is catching up. No decision depends on either.
+/// Observes readiness, produces the cluster events, and logs the progress of a member that is catching up. No other owner
+/// depends on any of them.
 struct StatusMonitor {
     private var watch = ClusterWatch()
     /// The member names are cached, because collecting them takes longer the more members there are.
@@ -14,6 +15,7 @@ struct StatusMonitor {
     private var entryLines = Throttle(.seconds(1))
     /// True until this member has been up to date for the first time since it started.
     private(set) var isCatchingUp = true
+    private var isDiskTroubleShared: Bool = false
 
     mutating func membershipChanged(_ context: MemberContext) {
         names = Dictionary(uniqueKeysWithValues: context.state.members.values.map { ($0.id, $0.name) })
@@ -25,7 +27,8 @@ struct StatusMonitor {
         _ freshness: Freshness, isTimeKnown: Bool, _ reports: ReportTable, _ context: MemberContext,
         _ effects: inout Effects
     ) {
-        let reason = Self.reasonNotReady(freshness, isTimeKnown: isTimeKnown, context)
+        observeDisks(reports, context, &effects)
+        let reason = reasonNotReady(freshness, isTimeKnown: isTimeKnown, context)
         let facts = ClusterFacts(
             leader: context.raft.leader, term: context.raft.term, voters: context.raft.configuration.voters,
             members: names,
@@ -34,11 +37,31 @@ struct StatusMonitor {
         for event in watch.observe(facts) { effects.append(.notify(event)) }
     }
 
+    /// A member that cannot write is not ready, because it falls behind while the others commit. If they cannot commit
+    /// either, it keeps verifying, and a load balancer has no better member to choose.
+    private mutating func observeDisks(_ reports: ReportTable, _ context: MemberContext, _ effects: inout Effects) {
+        let isShared: Bool = context.disablingStorageTrouble != nil && !Self.canOthersCommit(reports, context)
+        guard isShared != isDiskTroubleShared else { return }
+        isDiskTroubleShared = isShared
+        effects.append(.setSharedDiskTrouble(isShared))
+    }
+
+    private static func canOthersCommit(_ reports: ReportTable, _ context: MemberContext) -> Bool {
+        let voters = context.raft.configuration.voters
+        let writingCount: Int = voters.count { voter in
+            guard voter != context.id, let report: PeerReport = reports.recent(of: voter, now: context.now) else {
+                return false
+            }
+            return report.trouble?.supportsQuorum ?? true
+        }
+        return writingCount > voters.count / 2
+    }
+
     /// Returns the most serious reason why this member is not ready, or nil if it is ready.
-    private static func reasonNotReady(_ freshness: Freshness, isTimeKnown: Bool, _ context: MemberContext) -> String? {
+    private func reasonNotReady(_ freshness: Freshness, isTimeKnown: Bool, _ context: MemberContext) -> String? {
         if let reason = context.lifecycle.haltReason { return reason }
         if let reason = context.lifecycle.quarantineReason { return reason }
-        if let reason = context.disablingStorageTrouble { return reason }
+        if let reason = context.disablingStorageTrouble, !isDiskTroubleShared || !freshness.vouches { return reason }
         if !freshness.vouches { return "member_stale: this member cannot confirm that its state is up to date" }
         if !isTimeKnown { return "clock_unsure: this member cannot determine the current time" }
         return nil

@@ -197,7 +197,8 @@ final class MemberProcess {
         case .performDuties(let inputs):
             for change in duties.changes(inputs, on: self) { handle(.proposeAsLeader(change, cluster.makeRequestID())) }
         case .notifyApplied(let changes): cluster.checker.applied(changes.commands)
-        case .flush, .scrub, .audit, .stopDuties, .refreshIssuerKeys, .caughtUp, .notify, .log: break
+        case .flush, .scrub, .audit, .stopDuties, .refreshIssuerKeys, .caughtUp, .setSharedDiskTrouble, .notify, .log:
+            break
         }
     }
 
