@@ -10,7 +10,7 @@ extension APIHandler {
     func caller(of call: Call, _ view: MemberView, isCounted: Bool = true) -> Caller {
         let checker = RequestChecker(
             handler: self, memberView: view, acceptsStaleState: call.route.endpoint.document.availability.contains(.whenStale),
-            countsToken: isCounted)
+            isCounted: isCounted)
         return checker.caller(of: call.request, query: call.query, to: call.route.endpoint)
     }
 
@@ -23,6 +23,14 @@ extension APIHandler {
             if error.status == .forbidden || error.status == .unauthorized { settings.counters.refusedCall() }
             throw error
         }
+    }
+
+    /// Whether this member would reject the caller, although a change that it has not applied yet may give access.
+    func mayLackAccessOfCaller(_ exchange: Exchange, _ endpoint: Endpoint) -> Bool {
+        if exchange.hasUnknownCredential(for: endpoint) { return true }
+        guard exchange.caller.mayHaveGainedPermissions else { return false }
+        let isAuthorized: Bool = (try? require(endpoint.access, orRole: endpoint.document.role, of: exchange)) != nil
+        return !isAuthorized && member.freshness(of: exchange.view).isFresh
     }
 
     private func require(_ access: Access, orRole permission: RoleRequirement?, of exchange: Exchange) throws(Problem) {

@@ -45,11 +45,12 @@ package final class APIHandler: RequestHandler {
         }
         do throws(Problem) {
             let call = try parse(request, label)
-            if case .plain(let work) = call.route.endpoint.work, call.conditions.areMet(by: member.view), !lacksState(call, member.view),
-                let answer = answerNow(call, work) {
+            let exchange = exchange(call, member.view)
+            if case .plain(let work) = call.route.endpoint.work, call.conditions.areMet(by: exchange.view), !lacksState(call, exchange.view),
+                !mayLackAccessOfCaller(exchange, call.route.endpoint), let answer = answerNow(call, exchange, work) {
                 return .now(answer)
             }
-            return .later { await Member.$callerTimeout.withValue(call.conditions.timeout) { await self.answerLater(call) } }
+            return .later { await Member.$callerTimeout.withValue(call.conditions.timeout) { await self.answerLater(call, exchange) } }
         } catch {
             return .now(encode(error, for: request, label: label, caller: nil, view: member.view))
         }
@@ -121,9 +122,8 @@ extension APIHandler {
 
     /// Nil when this member has to catch up before it can say so.
     private func answerNow(
-        _ call: Call, _ work: @Sendable (Exchange) throws(Problem) -> Answer
+        _ call: Call, _ exchange: Exchange, _ work: @Sendable (Exchange) throws(Problem) -> Answer
     ) -> OutgoingResponse? {
-        let exchange = exchange(call, member.view)
         do throws(Problem) {
             try authorise(exchange, call.route.endpoint)
             try call.requireNothingIgnored()
@@ -134,10 +134,10 @@ extension APIHandler {
         }
     }
 
-    private func answerLater(_ call: Call) async -> OutgoingResponse {
+    private func answerLater(_ call: Call, _ received: Exchange) async -> OutgoingResponse {
         var caller: Caller?
         do throws(Problem) {
-            var exchange = exchange(call, member.view)
+            var exchange = received
             caller = exchange.caller
             if !call.conditions.areMet(by: exchange.view) {
                 // Waiting takes memory here and, for the leader's word, work of the leader. The token
@@ -145,6 +145,12 @@ extension APIHandler {
                 try exchange.limitStrangers()
                 try await waitForMinIndex(call.conditions)
                 exchange = self.exchange(call, member.view)
+                caller = exchange.caller
+            }
+            if mayLackAccessOfCaller(exchange, call.route.endpoint) {
+                _ = await settings.catchUp.view(after: exchange.view, of: member)
+                // Even without a newer state, the wait may have made this member stale.
+                exchange = self.exchange(call, member.view, isCounted: false)
                 caller = exchange.caller
             }
             try authorise(exchange, call.route.endpoint)
@@ -157,7 +163,7 @@ extension APIHandler {
             }
             if lacksState(call, exchange.view) {
                 // The state usually arrives within moments. Only an authenticated caller may make this member query the leader.
-                if exchange.caller.isTrusted { _ = try? await member.readBarrier(timeout: Self.catchUpTimeout) }
+                if exchange.caller.isTrusted { _ = try? await member.readBarrier(timeout: CatchUp.timeout) }
                 exchange = self.exchange(call, member.view)
                 caller = exchange.caller
                 if lacksState(call, exchange.view) { throw .stillJoining }
@@ -200,14 +206,12 @@ extension APIHandler {
         return isAboutState && !problem.isNewest && isAboutOneThing && exchange.caller.isTrusted
     }
 
-    private static let catchUpTimeout: Duration = .seconds(1)
-
     /// - Returns: false when there is nothing newer. Without a leader what this member knows is the answer; but that something
     ///   which is to be changed is not there, only a leader can say.
     private func catchUp(_ call: Call, _ exchange: Exchange, _ problem: Problem) async throws(Problem) -> Bool {
         let mayAnswerAlone = call.route.endpoint.method == .get || problem.status != .notFound
         do throws(ProposeError) {
-            _ = try await member.readBarrier(timeout: mayAnswerAlone ? Self.catchUpTimeout : call.conditions.timeout)
+            _ = try await member.readBarrier(timeout: mayAnswerAlone ? CatchUp.timeout : call.conditions.timeout)
         } catch {
             guard mayAnswerAlone else { throw Problem(error) }
             return false
@@ -264,9 +268,9 @@ extension APIHandler {
         }
     }
 
-    private func exchange(_ call: Call, _ view: MemberView) -> Exchange {
+    private func exchange(_ call: Call, _ view: MemberView, isCounted: Bool = true) -> Exchange {
         return Exchange(
-            member: member, view: view, caller: caller(of: call, view), access: call.route.endpoint.access, request: call.request,
+            member: member, view: view, caller: caller(of: call, view, isCounted: isCounted), access: call.route.endpoint.access, request: call.request,
             parameters: call.route.parameters, query: call.query, conditions: call.conditions, workspace: workspace,
             settings: settings)
     }

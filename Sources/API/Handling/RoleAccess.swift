@@ -10,8 +10,6 @@ import TrustStore
 struct RoleAccess {
     let exchange: Exchange
 
-    private static let catchUpTimeout: Duration = .seconds(1)
-
     var isAdministrator: Bool { exchange.caller.holds(.admin) }
 
     /// Returns the exchange with which to make these changes.
@@ -35,7 +33,7 @@ struct RoleAccess {
         var choice: Result<RoleRecord, Problem> = choose(permission, in: exchange.view.tokens, check: check)
         if case .failure = choice {
             // Another member may just have widened the role, or stored the credential that the request names.
-            _ = try? await exchange.member.readBarrier(timeout: Self.catchUpTimeout)
+            _ = try? await exchange.member.readBarrier(timeout: CatchUp.timeout)
             choice = choose(permission, in: exchange.member.view.tokens, check: check)
         }
         return exchange.with(caller: .roleHolder(exchange.caller, actingAs: try choice.get()))
@@ -78,7 +76,7 @@ struct RoleAccess {
         guard exchange.state.supports(.roles),
             scopes.compactMap(RoleScope.name(in:)).contains(where: { exchange.state.role(named: $0) == nil })
         else { return }
-        _ = try? await exchange.member.readBarrier(timeout: Self.catchUpTimeout)
+        _ = try? await exchange.member.readBarrier(timeout: CatchUp.timeout)
     }
 
     /// Returns the first role that passes `check`. If all roles forbid the request, the problem lists their reasons.

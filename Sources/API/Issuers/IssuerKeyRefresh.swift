@@ -7,16 +7,27 @@ import Tokens
 struct IssuerKeyRefresh {
     let exchange: Exchange
 
-    /// Refreshes the issuer's keys if the token may be signed with a new one. Returns the exchange with a view that has them.
+    /// Catches up, or refreshes the issuer's keys, if the token may be signed with a new key. Returns the exchange with a
+    /// view that has it.
     func knowingKey(of token: [UInt8]) async throws(Problem) -> Exchange {
-        let verdict = exchange.member.authenticate(
+        var current: Exchange = exchange
+        var reason: RejectionReason? = Self.rejection(of: token, in: current)
+        if reason?.suggestsNewRecord == true, let newer: Exchange = await current.caughtUp() {
+            current = newer
+            reason = Self.rejection(of: token, in: current)
+        }
+        guard reason?.suggestsNewIssuerKey == true,
+            let issuer = TokenVerifier.issuerOfUnknownKey(token.span, in: current.view.tokens)
+        else { return current }
+        try await refreshKeys(of: issuer)
+        return current.with(view: current.member.view)
+    }
+
+    private static func rejection(of token: [UInt8], in exchange: Exchange) -> RejectionReason? {
+        let verdict: Verdict = exchange.member.authenticate(
             token.span, in: exchange.view, expecting: Expectation(), cache: exchange.workspace.value.signatures,
             isUse: false)
-        guard verdict.reason?.suggestsNewIssuerKey == true,
-            let issuer = TokenVerifier.issuerOfUnknownKey(token.span, in: exchange.view.tokens)
-        else { return exchange }
-        try await refreshKeys(of: issuer)
-        return exchange.with(view: exchange.member.view)
+        return verdict.reason
     }
 
     /// Afterwards, `member.view` has the keys that the issuer returned.

@@ -16,6 +16,7 @@ package struct APISettings: Sendable {
     var mayCreateCluster: Bool = true
 
     let counters = RequestCounters()
+    var catchUp: CatchUp = CatchUp()
     let keySets = KeySetCache()
     let expiries = ExpiryCache()
     let clusterList: ClusterListCache = ClusterListCache()

@@ -25,7 +25,10 @@ struct OAuthClientAuthentication {
             assertion = try clientAssertion(request)
             client = if let assertion { OAuthClient(assertion.client) } else { try presentedClient() }
         } catch {
-            throw Self.failure(error)
+            var failure: OAuthError = Self.failure(error)
+            // The handler has caught up for the other credentials already.
+            failure.mayBeOutdated = request.assertion != nil && error.suggestsNewRecord
+            throw failure
         }
         if let clientID = request.clientID, clientID.lowercased() != client.id {
             throw OAuthError(

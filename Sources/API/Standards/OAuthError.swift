@@ -26,6 +26,8 @@ struct OAuthError: Error, Equatable {
     let challenge: BearerChallenge
     /// For the member's log only.
     var detail: String?
+    /// True if the request has had no effect, and a state that this member has not applied yet may grant it.
+    var mayBeOutdated: Bool = false
 
     init(_ code: Code, _ description: String, challenge: BearerChallenge = .missing) {
         self.code = code

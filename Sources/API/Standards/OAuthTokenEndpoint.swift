@@ -12,19 +12,28 @@ enum OAuthTokenEndpoint {
             do throws(OAuthError) {
                 let request = try OAuthTokenRequest(form)
                 let exchange = try await OAuthClientAuthentication(exchange: exchange).knowingKeys(for: request)
-                let authentication = OAuthClientAuthentication(exchange: exchange)
-                let client: OAuthClient
-                if let holder = try authentication.holder(of: request) {
-                    client = holder
-                } else {
-                    client = try await authentication.oauthClient(request)
+                do throws(OAuthError) {
+                    return try await grant(request, exchange)
+                } catch {
+                    guard error.mayBeOutdated, let newer: Exchange = await exchange.caughtUp() else { throw error }
+                    return try await grant(request, newer)
                 }
-                return try await OAuthGrant(exchange: exchange).grant(request, to: client)
             } catch {
                 return error.answer
             }
         }
     ]
+
+    private static func grant(_ request: OAuthTokenRequest, _ exchange: Exchange) async throws(OAuthError) -> Answer {
+        let authentication = OAuthClientAuthentication(exchange: exchange)
+        let client: OAuthClient
+        if let holder = try authentication.holder(of: request) {
+            client = holder
+        } else {
+            client = try await authentication.oauthClient(request)
+        }
+        return try await OAuthGrant(exchange: exchange).grant(request, to: client)
+    }
 
     private static let document = EndpointDocument(
         id: "requestOAuthToken", tag: .oauth, access: .proof(.client), result: OAuthTokenFields.schema,
