@@ -20,8 +20,16 @@ extension ByteStream {
         onEnd = nil
         onDrain = nil
         onClose = nil
+        removeFromEpoll(descriptor)
         closeHandle()
         return DetachedDescriptor(owning: copy)
+    }
+
+    /// Inside a poll callback, libuv 1.45 to 1.48 closes a descriptor before it removes it from epoll (libuv issue 4323). The
+    /// duplicate then keeps the entry alive, and the loop spins whenever the connection has unread data.
+    private func removeFromEpoll(_ descriptor: Int32) {
+        // This fails harmlessly if the loop is not watching the descriptor.
+        _ = unsafe epoll_ctl(uv_backend_fd(loop.uv), EPOLL_CTL_DEL, descriptor, nil)
     }
 
     /// Continues a connection that another loop let go of, or that this process inherited. It
