@@ -54,6 +54,11 @@ prepare_linters() {
         export CREDENCE_LINTERS="$scratch/linters"
 }
 
+# Installs only the library, so that nothing else is loaded from its directory.
+prepare_libuv() { # directory conda-package
+    command -v micromamba >/dev/null 2>&1 && micromamba create --quiet --yes --no-deps --prefix "$1" --channel conda-forge "$2"
+}
+
 prepare_machine() {
     say "$(swift --version 2>/dev/null | head -n 1)"
     # Each by itself: one that cannot be had takes only its own tests along.
