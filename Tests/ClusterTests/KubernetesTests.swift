@@ -23,7 +23,9 @@ extension ClusterTests {
             return "\(member.directory)/webhook.yaml"
         }
 
-        private func withAPIServer(asking member: Member, _ body: (_ url: String) async throws -> Void) async throws {
+        private func withAPIServer(
+            asking member: Member, options: [String] = [], _ body: (_ url: String) async throws -> Void
+        ) async throws {
             let folder = member.directory
             let port = try await FreePorts.take()
             let store = "http://127.0.0.1:\(try await FreePorts.take())"
@@ -43,7 +45,7 @@ extension ClusterTests {
                     "--service-account-signing-key-file=\(folder)/accounts.key",
                     "--authentication-token-webhook-cache-ttl=1s",
                     "--authentication-token-webhook-config-file=\(try await webhook(of: member))",
-                ],
+                ] + options,
             ]
             var servers: [Server] = []
             do {
@@ -85,6 +87,47 @@ extension ClusterTests {
                 objects[kind] = applied.json
             }
             return objects
+        }
+
+        @Test("a member fetches the API server's keys, and accepts a service account's token")
+        func publishedKeys() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let member = await cluster[0]
+                let users = "\(member.directory)/users.csv"
+                try Files.write("test-token,alice,1,system:masters\n", to: users)
+                let options = ["--authorization-mode=RBAC", "--token-auth-file=\(users)"]
+                try await withAPIServer(asking: member, options: options) { url in
+                    func create(_ path: String, _ yaml: String) async throws -> JSON {
+                        try await eventually("the API server creates \(path)") {
+                            let answer = try await post(url + path, yaml, by: "test-token")
+                            return answer.status == 201 ? answer.json : nil
+                        }
+                    }
+                    _ = try await create(
+                        "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings",
+                        """
+                        metadata: { name: public-keys }
+                        roleRef: { kind: ClusterRole, name: "system:service-account-issuer-discovery" }
+                        subjects: [{ kind: Group, name: "system:unauthenticated" }]
+                        """)
+                    let accounts = "/api/v1/namespaces/default/serviceaccounts"
+                    _ = try await create(accounts, "metadata: { name: deployer }")
+                    let request = try await create("\(accounts)/deployer/token", "spec: { audiences: [api.example] }")
+                    let token = try #require(request["status"]?["token"]?.stringValue)
+                    let keys = "\(url)/openid/v1/jwks"
+                    _ = try await eventually("anyone may read the keys") {
+                        try await Member.curl(["--insecure", keys]).status == 200 ? true : nil
+                    }
+                    let shell = try await ClusterShell(cluster, directory: member.directory)
+                    try await shell.run(
+                        """
+                        credence issuer add pods --issuer https://kubernetes.default.svc.cluster.local \\
+                            --audience api.example --keys-url \(keys) --issuer-ca apiserver.crt
+                        credence issuer rule add pods --match sub=system:serviceaccount:default:deployer --scope deploy
+                        credence token verify \(token)
+                        """)
+                }
+            }
         }
 
         @Test(

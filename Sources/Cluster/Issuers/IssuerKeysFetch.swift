@@ -11,6 +11,8 @@ package struct IssuerKeysFetch: Sendable {
     /// Enough for hundreds of keys. A larger response is rejected.
     static let bodyBytesMax = 256 << 10
     private static let wellKnown = "/.well-known/openid-configuration"
+    /// A Kubernetes API server offers only the second type (RFC 7517 §8.5), and responds with 406 unless it is listed.
+    private static let keySetTypes: String = "application/json, application/jwk-set+json"
 
     let issuer: String
     /// Nil if the URL comes from the discovery document.
@@ -108,7 +110,11 @@ package struct IssuerKeysFetch: Sendable {
     }
 
     private static func get(_ url: WebURL, by client: WebClient) async throws(IssuerFetchError) -> [UInt8] {
-        do throws(WebClientError) { return try await client.get(url) } catch { throw .server(url.description, error) }
+        do throws(WebClientError) {
+            return try await client.get(url, accept: keySetTypes)
+        } catch {
+            throw .server(url.description, error)
+        }
     }
 
     private static func url(_ text: String, _ field: String) throws(IssuerFetchError) -> WebURL {
