@@ -205,14 +205,17 @@ struct OutboundTests {
             ("/c", "/c"), ("c", "/a/c"), ("?r", "/a/b?r"), ("//sso.example/c", "/c"),
             ("https://SSO.example:443/c", "/c"),
         ] {
-            #expect(url.sameOriginRedirect(to: location)?.target == target)
+            #expect(try url.sameOriginRedirect(to: location).target == target)
         }
         for location in [
             "//other.example/", "https://sso.example:8443/", "http://sso.example/",
             "https://sso.example@other.example/",
             "https://sso.example.other.example/", "javascript:x",
         ] {
-            #expect(url.sameOriginRedirect(to: location) == nil, "\(location)")
+            #expect(throws: WebClientError.self, "\(location)") { try url.sameOriginRedirect(to: location) }
+        }
+        #expect(throws: WebClientError.redirectRejected(rule: WebURLFlaw.badPath.description)) {
+            try url.sameOriginRedirect(to: "/a|b")
         }
     }
 

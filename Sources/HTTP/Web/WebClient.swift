@@ -52,8 +52,7 @@ package struct WebClient: Sendable {
         let response: ClientResponse = try await get(url) { _ in
             [.accept: "application/json"]
         } redirect: { (url, location) throws(WebClientError) in
-            guard let next: WebURL = url.sameOriginRedirect(to: location) else { throw .redirectNotFollowed }
-            return next
+            try url.sameOriginRedirect(to: location)
         }.response
         guard response.status == .ok else { throw .status(response.status.code) }
         return response.body

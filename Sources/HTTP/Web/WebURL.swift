@@ -39,24 +39,22 @@ package struct WebURL: Sendable, Hashable, CustomStringConvertible {
         target = parts.target
     }
 
-    /// The target of a redirect. Returns nil unless it has the same scheme, host and port as this URL.
-    func sameOriginRedirect(to location: String) -> WebURL? {
-        guard let url = try? WebURL(absolute(location)) else { return nil }
+    /// The target of a redirect. Throws unless it has the same scheme, host and port as this URL.
+    func sameOriginRedirect(to location: String) throws(WebClientError) -> WebURL {
+        let url: WebURL
+        do throws(WebURLFlaw) {
+            url = try WebURL(absolute(location))
+        } catch {
+            throw .redirectRejected(rule: error.description)
+        }
         let hasSameOrigin: Bool = url.isSecure == isSecure && url.host == host && url.port == port
-        return hasSameOrigin ? url : nil
+        guard hasSameOrigin else { throw .redirectNotFollowed }
+        return url
     }
 
-    /// Resolves a reference relative to this URL (RFC 3986 §5.2), but leaves dot segments as they are.
+    /// Resolves a reference relative to this URL (RFC 3986 §5.2). The result has no fragment, and is not validated.
     package func absolute(_ reference: String) -> String {
-        if reference.hasPrefix("//") { return "\(scheme):\(reference)" }
-        let origin = description.dropLast(target.count)
-        if reference.hasPrefix("/") { return origin + reference }
-        let hasScheme: Bool = reference.prefix { $0 != "/" && $0 != "?" }.contains(":")
-        if hasScheme { return reference }
-        let path = target.prefix { $0 != "?" }
-        if reference.hasPrefix("?") { return "\(origin)\(path)\(reference)" }
-        let directory = path[...(path.lastIndex(of: "/") ?? path.startIndex)]
-        return "\(origin)\(directory)\(reference)"
+        URIReference(reference).resolved(against: URIReference(description)).text
     }
 
     private var scheme: String { isSecure ? "https" : "http" }
