@@ -32,6 +32,8 @@ package enum HTTPParseError: Error, Equatable, Sendable, CaseIterable {
     case unsupportedTransferCoding
     case unsupportedMethod
     case unsupportedVersion
+    case unrequestedUpgrade
+    case tooManyInterimResponses
 
     /// The answer that RFC 9110, RFC 9112 or RFC 6585 names for it.
     package var status: HTTPResponse.Status {
@@ -39,7 +41,8 @@ package enum HTTPParseError: Error, Equatable, Sendable, CaseIterable {
         case .bareLineFeed, .malformedRequestLine, .malformedTarget, .malformedStatusLine, .foldedField, .malformedField,
             .missingHost, .repeatedHost, .invalidHost, .hostDisagreesWithTarget, .repeatedAuthorization,
             .invalidContentLength, .repeatedContentLength, .lengthWithTransferCoding, .repeatedTransferCoding,
-            .transferCodingBeforeHTTP11, .malformedChunk, .chunkExtensionsTooLong, .unexpectedEnd:
+            .transferCodingBeforeHTTP11, .malformedChunk, .chunkExtensionsTooLong, .unexpectedEnd,
+            .unrequestedUpgrade, .tooManyInterimResponses:
             .badRequest
         case .timedOut: .requestTimeout
         case .bodyTooLarge: .contentTooLarge
@@ -85,6 +88,21 @@ extension HTTPParseError: CustomStringConvertible {
         case .unsupportedTransferCoding: "only Transfer-Encoding: chunked is supported"
         case .unsupportedMethod: "CONNECT is not supported"
         case .unsupportedVersion: "only HTTP/1.1 and HTTP/1.0 are supported"
+        case .unrequestedUpgrade: "status 101 switches to a protocol that was not requested"
+        case .tooManyInterimResponses: "more than \(ResponseParser.interimResponsesMax) interim (1xx) responses"
+        }
+    }
+
+    /// The same for a response, worded for the user of the client.
+    var responseDescription: String {
+        switch self {
+        case .malformedStatusLine, .startLineTooLong: "it does not start with an HTTP/1 status line; check the port"
+        case .foldedField: "the first header line starts with whitespace"
+        case .repeatedContentLength: "conflicting Content-Length values"
+        case .bodyTooLarge: "body too large"
+        case .headerTooLarge: "headers too large"
+        case .tooManyFields: "too many headers"
+        default: description
         }
     }
 }

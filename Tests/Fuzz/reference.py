@@ -66,11 +66,30 @@ def request(data, start, fields, body, rest):
 
 def without_empty_lines(data):
     """Credence skips empty lines before a response and after each interim one, as it does before a request."""
-    interim, rest = re.fullmatch(rb"(?:\r\n)*(HTTP/1\.[01] 1.*?\r\n\r\n)?(.*)", data, re.S).groups()
+    interim, rest = re.fullmatch(rb"(?:\r?\n)*(HTTP/1\.\d 1.*?\n\r?\n)?(.*)", data, re.S).groups()
     return interim + without_empty_lines(rest) if interim else rest
 
 
-def response(data, status, fields, body, rest):
+# Credence accepts these spellings in a response. h11 rejects them, or normalizes the field in another way.
+TOLERATED_SPELLINGS = [
+    rb"\n[ \t]",  # A folded field
+    rb"\n[^ \t\n:]+[ \t]+[:;]",  # Blanks after a field name or a chunk size
+    rb"\n0[0-9a-f]{20}",  # A chunk size with many leading zeros
+    rb"\n(content-length|transfer-encoding):[^\n]*,",  # A list in a framing field
+    rb"\ncontent-length:.*\ncontent-length:",
+    rb"[ \t]HTTP/1|HTTP/1\.\d(\t| [ \t]| \d{3}\t)",  # Other blanks in the status line
+]
+
+
+def response(data, *reading):
+    try:
+        compare_response(data, *reading)
+    except (h11.RemoteProtocolError, AssertionError):
+        if not any(re.search(spelling, data, re.I | re.S) for spelling in TOLERATED_SPELLINGS):
+            raise
+
+
+def compare_response(data, status, fields, body, rest):
     data = without_empty_lines(data)
     connection = h11.Connection(h11.CLIENT)
     connection.send(h11.Request(method="GET", target="/", headers=[("Host", "a")]))
@@ -79,7 +98,7 @@ def response(data, status, fields, body, rest):
         same("status", message(connection, data, fields, body, rest).status_code, int(status))
     except h11.RemoteProtocolError as error:
         # RFC 9112 §6.3: these responses have no content, whatever their fields say. h11 validates the fields anyway.
-        if not (is_about_framing_field(error) and re.match(rb"HTTP/1\.[01] (1..|204|304)", data)):
+        if not (is_about_framing_field(error) and re.match(rb"HTTP/1\.\d (1..|204|304)", data)):
             raise
 
 

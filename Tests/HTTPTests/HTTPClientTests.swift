@@ -40,7 +40,7 @@ import Testing
     }
 
     @Test("a malformed or too long response is refused", arguments: [
-        ("HTTP/1.1 200 OK\n\n", HTTPParseError.bareLineFeed), ("SSH-2.0-x\r\n", .malformedStatusLine),
+        ("HTTP/1.1 200 OK\r\nX\r\n\r\n", HTTPParseError.malformedField), ("SSH-2.0-x\r\n", .malformedStatusLine),
         ("HTTP/1.1 200 OK\r\nContent-Length: 11\r\n\r\n", .bodyTooLarge),
     ])
     func malformed(answer: String, error: HTTPParseError) async throws {

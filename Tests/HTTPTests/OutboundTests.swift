@@ -183,6 +183,33 @@ struct OutboundTests {
         #expect(server.requests.withLock { $0.first }?.contains("Accept-Encoding: identity\r\n") == true)
     }
 
+    @Test(
+        "an invalid response is reported with its cause",
+        arguments: [
+            ("SSH-2.0-x\r\n", "it does not start with an HTTP/1 status line; check the port"),
+            ("HTTP/1.1 200 OK\r\nX\r\n", "malformed header line"),
+            ("HTTP/1.1 200 OK\r\n" + String(repeating: "X: y\r\n", count: 101), "too many headers"),
+            ("HTTP/1.1 200 OK\r\nContent-Length: 1, 2\r\n\r\n", "conflicting Content-Length values"),
+        ])
+    func invalidResponse(response: String, cause: String) async throws {
+        let server = try ScriptedServer()
+        let address = try await server.listen { _ in response }
+        let direct = await #expect(throws: WebClientError.self) {
+            try await server.client().get(WebURL("http://\(address)/"))
+        }
+        #expect(direct?.description == "the response is not valid HTTP: \(cause)")
+    }
+
+    @Test("a proxy's invalid response is reported with its cause")
+    func invalidProxyResponse() async throws {
+        let proxy = try ScriptedServer()
+        let address = try await proxy.listen { _ in "HTTP/1.1 200 OK\r\nX\r\n" }
+        let error = await #expect(throws: WebClientError.self) {
+            try await proxy.client(["HTTPS_PROXY": "\(address)"]).get(WebURL("https://sso.invalid/"))
+        }
+        #expect(error?.description.contains("not valid HTTP: malformed header line") == true)
+    }
+
     @Test("a limited number of redirects is followed")
     func redirects() async throws {
         let server = try ScriptedServer()

@@ -109,14 +109,14 @@ import Testing
     }
 
     @Test("an ambiguous or malformed answer is refused", arguments: [
-        ("HTTP/1.2 200 OK\r\n\r\n", HTTPParseError.malformedStatusLine), ("HTTP/2.0 200 OK\r\n\r\n", .malformedStatusLine),
+        ("HTTP/1.x 200 OK\r\n\r\n", HTTPParseError.malformedStatusLine), ("HTTP/2.0 200 OK\r\n\r\n", .malformedStatusLine),
         ("HTTP/1.0 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n", .transferCodingBeforeHTTP11),
-        ("HTTP/1.1 200\r\n\r\n", .malformedStatusLine), ("HTTP/1.1 20 OK\r\n\r\n", .malformedStatusLine),
-        ("HTTP/1.1 099 OK\r\n\r\n", .malformedStatusLine), ("HTTP/1.1 600 OK\r\n\r\n", .malformedStatusLine),
+        ("HTTP/1.1 200OK\r\n\r\n", .malformedStatusLine), ("HTTP/1.1 20 OK\r\n\r\n", .malformedStatusLine),
+        ("HTTP/1.1 099 OK\r\n\r\n", .malformedStatusLine), ("HTTP/1.1 2000 OK\r\n\r\n", .malformedStatusLine),
         ("HTTP/1.1 +20 OK\r\n\r\n", .malformedStatusLine), ("HTTP/1.1 200 O\rK\r\n\r\n", .malformedStatusLine),
-        ("HTTP/1.1 101 Switching\r\n\r\n", .malformedStatusLine), ("ICY 200 OK\r\n\r\n", .malformedStatusLine),
-        ("HTTP/1.1 200 OK\nX: y\n\n", .bareLineFeed), ("HTTP/1.1 200 OK\r\n X: y\r\n\r\n", .foldedField),
-        ("HTTP/1.1 200 OK\r\nContent-Length: 5\r\nContent-Length: 5\r\n\r\n", .repeatedContentLength),
+        ("HTTP/1.1 101 Switching\r\n\r\n", .unrequestedUpgrade), ("ICY 200 OK\r\n\r\n", .malformedStatusLine),
+        ("HTTP/1.1 200 OK\r\nX: y\rZ: y\r\n\r\n", .malformedField), ("HTTP/1.1 200 OK\r\n X: y\r\n\r\n", .foldedField),
+        ("HTTP/1.1 200 OK\r\nContent-Length: 5\r\nContent-Length: 6\r\n\r\n", .repeatedContentLength),
         ("HTTP/1.1 200 OK\r\nContent-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n", .lengthWithTransferCoding),
         ("HTTP/1.1 200 OK\r\nTransfer-Encoding: gzip\r\n\r\n", .unsupportedTransferCoding),
         ("HTTP/1.1 200 OK\r\nContent-Length: 21\r\n\r\n", .bodyTooLarge),
@@ -132,6 +132,6 @@ import Testing
     func interim() {
         let interim = String(repeating: "HTTP/1.1 100 Continue\r\n\r\n", count: ResponseParser.interimResponsesMax)
         #expect(parse(interim + "HTTP/1.1 204 No Content\r\n\r\n") == .complete(204, []))
-        #expect(parse(interim + "HTTP/1.1 100 Continue\r\n\r\n") == .failed(.malformedStatusLine))
+        #expect(parse(interim + "HTTP/1.1 100 Continue\r\n\r\n") == .failed(.tooManyInterimResponses))
     }
 }

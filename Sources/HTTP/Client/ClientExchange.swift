@@ -152,9 +152,12 @@ final class ClientExchange {
         if progress == .complete, let status = tunnelParser?.status, status.kind != .successful {
             return finish(.failure(proxy.failure(status: status.code)))
         }
+        if case .failed(let error) = progress {
+            return finish(.failure(proxy.failure("the proxy's response is not valid HTTP: \(error.responseDescription)")))
+        }
         // A TLS server sends nothing before the client does.
-        guard progress == .complete, offset == input.count else {
-            return finish(.failure(proxy.failure("the proxy's response is not valid HTTP")))
+        guard offset == input.count else {
+            return finish(.failure(proxy.failure("the proxy's response is not valid HTTP: data follows the response to CONNECT")))
         }
         connected(stream)
     }

@@ -4,7 +4,7 @@ internal import Notation
 /// The start line and field lines of one message while they arrive, and after.
 ///
 /// The outcome depends only on the bytes and never on how they were cut into reads: every rule is decided at a byte's
-/// position in the message. Lines that end in a bare LF are refused, never repaired (RFC 9112 §2.2 allows the repair;
+/// position in the message. Lines of a request that end in a bare LF are refused, never repaired (RFC 9112 §2.2 allows the repair;
 /// two parsers that disagree about it are how requests get smuggled).
 struct HeadLines: Sendable {
     enum Progress { case needsMore, startLine, complete }
@@ -19,6 +19,7 @@ struct HeadLines: Sendable {
     private var scanned = 0
     private var fieldsStart: Int?
     private var skippedEmptyLine = false
+    private let kind: MessageKind
 
     /// Heads are mostly below this, and taking more at a time would copy bytes of the next pipelined request again and again.
     private static let bytesPerStep = 1024
@@ -26,6 +27,10 @@ struct HeadLines: Sendable {
     private static let keptBytesMax = 4096
     private static let keptFieldsMax = 64
     private static let fieldsCountUsual = 8
+
+    init(of kind: MessageKind = .request) {
+        self.kind = kind
+    }
 
     var isEmpty: Bool { bytes.isEmpty && !skippedEmptyLine }
 
@@ -68,29 +73,42 @@ struct HeadLines: Sendable {
         let line = lineStart..<(hasReturn ? lineFeed - 1 : lineFeed)
         guard let fieldsStart else { return try takeStartLine(line, hasReturn: hasReturn, limits: limits) }
         if !line.isEmpty, lineFeed + 1 - fieldsStart > limits.headerBytesMax { throw .headerTooLarge }
-        guard hasReturn else { throw .bareLineFeed }
+        guard hasReturn || kind == .response else { throw .bareLineFeed }
         lineStart = lineFeed + 1
         if line.isEmpty { return .complete }
+        if kind == .response, let field = fields.last, let text = try bytes.continuation(in: line) {
+            fields[fields.count - 1] = unfold(field, appending: text)
+            return .needsMore
+        }
         guard fields.count < limits.fieldsMax else { throw .tooManyFields }
-        fields.append(try bytes.fieldSlot(in: line))
+        fields.append(try bytes.fieldSlot(in: line, of: kind))
         return .needsMore
+    }
+
+    /// Moves `text` to the end of the field's value, after one space. It fits, because it replaces a line end and a blank.
+    private mutating func unfold(_ field: FieldSlot, appending text: Range<Int>) -> FieldSlot {
+        let addition: [UInt8] = [ASCII.space] + bytes[text]
+        let end: Int = field.value.upperBound + addition.count
+        bytes.replaceSubrange(field.value.upperBound..<end, with: addition)
+        return FieldSlot(name: field.name, value: bytes.trimmingBlanks(field.value.lowerBound..<end))
     }
 
     private mutating func takeStartLine(
         _ line: Range<Int>, hasReturn: Bool, limits: HTTPLimits
     ) throws(HTTPParseError) -> Progress {
         guard line.count <= limits.startLineBytesMax else { throw .startLineTooLong }
-        guard hasReturn else { throw .bareLineFeed }
+        guard hasReturn || kind == .response else { throw .bareLineFeed }
+        let nextLineStart: Int = line.upperBound + (hasReturn ? 2 : 1)
         if line.isEmpty {
             // RFC 9112 §2.2: one empty line before a request line is ignored, for clients that end a body with CRLF.
-            guard !skippedEmptyLine else { throw .malformedRequestLine }
+            guard !skippedEmptyLine else { throw kind == .request ? .malformedRequestLine : .malformedStatusLine }
             skippedEmptyLine = true
-            bytes.removeSubrange(0..<line.upperBound + 2)
+            bytes.removeSubrange(0..<nextLineStart)
             scanned = 0
             return .needsMore
         }
         startLine = line
-        lineStart = line.upperBound + 2
+        lineStart = nextLineStart
         fieldsStart = lineStart
         fields.reserveCapacity(Self.fieldsCountUsual)
         return .startLine

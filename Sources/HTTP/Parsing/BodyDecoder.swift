@@ -10,11 +10,11 @@ struct BodyDecoder: Sendable {
     /// Memory is taken as bytes arrive, not as they are announced.
     private static let reservedBytesMax = 16 * 1024
 
-    init(_ framing: BodyFraming) {
+    init(_ framing: BodyFraming, of kind: MessageKind = .request) {
         state = switch framing {
         case .none: .length(remaining: 0)
         case .length(let length): .length(remaining: length)
-        case .chunked: .chunked(ChunkedDecoder())
+        case .chunked: .chunked(ChunkedDecoder(of: kind))
         case .untilClose: .untilClose
         }
     }

@@ -1,10 +1,11 @@
 /// The chunked transfer coding (RFC 9112 §7.1), byte by byte where it matters and by the run inside chunk data.
 ///
-/// Stricter than the grammar in one place: no blank between the chunk size and its extension or CRLF (`BWS`), since
+/// Stricter than the grammar in one place: no blank between a request's chunk size and its extension or CRLF (`BWS`), since
 /// programs disagree about what such a size means. Extensions are bounded and ignored, trailers bounded and discarded.
 struct ChunkedDecoder: Sendable {
     private enum State: Sendable {
         case size(digits: Int, value: Int)
+        case blanks(size: Int)
         case chunkExtension(size: Int)
         case lineFeed(size: Int)
         case data(remaining: Int)
@@ -19,6 +20,11 @@ struct ChunkedDecoder: Sendable {
     private var trailerBytesSeen = 0
     private var trailersSeen = 0
     private var trailerLine: [UInt8] = []
+    private let kind: MessageKind
+
+    init(of kind: MessageKind) {
+        self.kind = kind
+    }
 
     /// - Returns: whether the last chunk and the trailers have been read.
     mutating func advance(
@@ -44,9 +50,10 @@ struct ChunkedDecoder: Sendable {
         switch state {
         case .size(let digits, let value):
             return try sizeState(after: byte, digits: digits, value: value, limits: limits)
+        case .blanks(let size):
+            return try sizeEndState(after: byte, size: size, limits: limits)
         case .chunkExtension(let size):
-            extensionBytesSeen += 1
-            guard extensionBytesSeen <= limits.chunkExtensionBytesMax else { throw .chunkExtensionsTooLong }
+            try countIgnoredByte(limits: limits)
             if byte == ASCII.carriageReturn { return .lineFeed(size: size) }
             guard byte.isFieldValueCharacter else { throw .malformedChunk }
             return .chunkExtension(size: size)
@@ -60,6 +67,8 @@ struct ChunkedDecoder: Sendable {
             return .dataLineFeed
         case .dataLineFeed:
             guard byte == ASCII.lineFeed else { throw .malformedChunk }
+            // A large download has thousands of chunks, so the bound applies to each of them.
+            if kind == .response { extensionBytesSeen = 0 }
             return .size(digits: 0, value: 0)
         case .trailers:
             return try trailerState(after: byte, limits: limits)
@@ -68,17 +77,35 @@ struct ChunkedDecoder: Sendable {
         }
     }
 
-    private func sizeState(
+    /// Counts a byte of an extension, or the padding of a chunk size in a response.
+    private mutating func countIgnoredByte(limits: HTTPLimits) throws(HTTPParseError) {
+        extensionBytesSeen += 1
+        guard extensionBytesSeen <= limits.chunkExtensionBytesMax else { throw .chunkExtensionsTooLong }
+    }
+
+    private mutating func sizeState(
         after byte: UInt8, digits: Int, value: Int, limits: HTTPLimits
     ) throws(HTTPParseError) -> State {
         if let digit = byte.hexadecimalValue {
+            let followsLeadingZero: Bool = digits > 0 && value == 0
+            if kind == .response, followsLeadingZero {
+                try countIgnoredByte(limits: limits)
+                return .size(digits: 1, value: Int(digit))
+            }
             guard digits < limits.chunkSizeDigitsMax else { throw .malformedChunk }
             return .size(digits: digits + 1, value: value << 4 | Int(digit))
         }
         guard digits > 0 else { throw .malformedChunk }
+        return try sizeEndState(after: byte, size: value, limits: limits)
+    }
+
+    private mutating func sizeEndState(after byte: UInt8, size: Int, limits: HTTPLimits) throws(HTTPParseError) -> State {
         switch byte {
-        case ASCII.carriageReturn: return .lineFeed(size: value)
-        case UInt8(ascii: ";"): return .chunkExtension(size: value)
+        case ASCII.carriageReturn: return .lineFeed(size: size)
+        case UInt8(ascii: ";"): return .chunkExtension(size: size)
+        case _ where byte.isBlank && kind == .response:
+            try countIgnoredByte(limits: limits)
+            return .blanks(size: size)
         default: throw .malformedChunk
         }
     }
@@ -92,12 +119,15 @@ struct ChunkedDecoder: Sendable {
             trailerLine.append(byte)
             return .trailers
         }
-        guard trailerLine.popLast() == ASCII.carriageReturn else { throw .bareLineFeed }
+        let hasReturn: Bool = trailerLine.last == ASCII.carriageReturn
+        guard hasReturn || kind == .response else { throw .bareLineFeed }
+        if hasReturn { trailerLine.removeLast() }
         if trailerLine.isEmpty { return .complete }
+        defer { trailerLine.removeAll(keepingCapacity: true) }
+        if kind == .response, trailersSeen > 0, try trailerLine.continuation(in: trailerLine.indices) != nil { return .trailers }
         trailersSeen += 1
         guard trailersSeen <= limits.fieldsMax else { throw .tooManyFields }
-        _ = try trailerLine.fieldSlot(in: 0..<trailerLine.count)
-        trailerLine.removeAll(keepingCapacity: true)
+        _ = try trailerLine.fieldSlot(in: 0..<trailerLine.count, of: kind)
         return .trailers
     }
 }

@@ -1,6 +1,6 @@
 /// The fields that decide where a message ends and whether another may follow.
 ///
-/// Each may occur once. A repeated Content-Length is refused even if the values agree: RFC 9112 §6.3 allows either, and
+/// Each may occur once in a request. A repeated Content-Length is refused even if the values agree: RFC 9112 §6.3 allows either, and
 /// something before us may have read the other one.
 struct FramingFields {
     var contentLength: Range<Int>?

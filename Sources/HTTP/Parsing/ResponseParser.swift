@@ -1,7 +1,7 @@
 package import HTTPTypes
 
-/// Reads one response from a connection's bytes, as strictly as requests are read: a server that frames its answers
-/// ambiguously is not one to take answers from.
+/// Reads one response from a connection's bytes. It tolerates the deviations that `MessageKind` lists, but rejects a response
+/// whose length is ambiguous.
 package struct ResponseParser: Sendable {
     package enum Progress: Equatable, Sendable {
         case needsMore
@@ -19,7 +19,7 @@ package struct ResponseParser: Sendable {
 
     package private(set) var status: HTTPResponse.Status = .internalServerError
     package private(set) var body: [UInt8] = []
-    private var lines = HeadLines()
+    private var lines = HeadLines(of: .response)
     private var phase = Phase.head
     private var interimSeen = 0
     private var version = HTTPVersion.http11
@@ -91,42 +91,38 @@ package struct ResponseParser: Sendable {
                 guard status.code < 200 else {
                     let framing = try framing()
                     try framing.requireFits(limits)
-                    phase = .body(BodyDecoder(framing))
+                    phase = .body(BodyDecoder(framing, of: .response))
                     return true
                 }
                 interimSeen += 1
-                guard status.code != 101, interimSeen <= Self.interimResponsesMax else { throw .malformedStatusLine }
+                guard status.code != 101 else { throw .unrequestedUpgrade }
+                guard interimSeen <= Self.interimResponsesMax else { throw .tooManyInterimResponses }
                 lines.reset()
             }
         }
     }
 
-    /// `HTTP/1.1 SP 3DIGIT SP [ reason-phrase ]` (RFC 9112 §4). Plain file servers answer as HTTP/1.0, also a question in 1.1.
+    /// `HTTP/1.1 SP 3DIGIT [ SP reason-phrase ]` (RFC 9112 §4). Plain file servers answer as HTTP/1.0, also a question in 1.1.
     private mutating func readStatusLine() throws(HTTPParseError) {
-        let bytes = lines.bytes
-        let line = lines.startLine
-        guard line.count >= 13 else { throw .malformedStatusLine }
-        let prefix = line.lowerBound..<line.lowerBound + 9
-        if bytes.equals(prefix, "HTTP/1.1 ") {
-            version = .http11
-        } else if bytes.equals(prefix, "HTTP/1.0 ") {
-            version = .http10
-        } else {
-            throw .malformedStatusLine
-        }
-        let digits = bytes[line.lowerBound + 9..<line.lowerBound + 12]
-        guard digits.allSatisfy(\.isDigit), bytes[line.lowerBound + 12] == ASCII.space,
-            bytes[line.lowerBound + 13..<line.upperBound].allSatisfy(\.isFieldValueCharacter)
-        else { throw .malformedStatusLine }
+        let words: [ArraySlice<UInt8>] = lines.bytes[lines.startLine].split(maxSplits: 2, whereSeparator: \.isBlank)
+        guard words.count >= 2, lines.bytes.span.areFieldValueCharacters(lines.startLine) else { throw .malformedStatusLine }
+        version = try Self.version(words[0])
+        let digits: ArraySlice<UInt8> = words[1]
+        guard digits.count == 3, digits.allSatisfy(\.isDigit) else { throw .malformedStatusLine }
         let code = digits.reduce(0) { $0 * 10 + Int($1 - UInt8(ascii: "0")) }
-        guard (100...599).contains(code) else { throw .malformedStatusLine }
+        // RFC 9110 §15: a code above 599 is handled like a server error.
+        guard code >= 100 else { throw .malformedStatusLine }
         status = HTTPResponse.Status(code: code)
     }
 
+    /// A later minor version is read as HTTP/1.1 (RFC 9110 §2.5).
+    private static func version(_ word: ArraySlice<UInt8>) throws(HTTPParseError) -> HTTPVersion {
+        guard word.dropLast().elementsEqual("HTTP/1.".utf8), let minor = word.last, minor.isDigit else { throw .malformedStatusLine }
+        return minor == UInt8(ascii: "0") ? .http10 : .http11
+    }
+
     private func framing() throws(HTTPParseError) -> BodyFraming {
-        var framingFields = FramingFields()
-        for slot in lines.fields { try framingFields.read(slot, in: lines.bytes) }
         if method == .head || status.code == 204 || status.code == 304 { return .none }
-        return try framingFields.framing(in: lines.bytes, version: version) ?? .untilClose
+        return try FramingFields(ofResponse: lines).framing(in: lines.bytes, version: version) ?? .untilClose
     }
 }

@@ -57,9 +57,9 @@ extension WebClientError: CustomStringConvertible {
         case .tls(let error): "the TLS connection failed: \(error)"
         case .unreachable(let error): "\(error)"
         case .timedOut(let timeout): "no complete response within \(timeout.components.seconds) s"
-        case .connectionLost: "the server closed the connection before responding"
+        case .connectionLost: "the server closed the connection before its response was complete"
         case .tooLarge(let bytesMax): "the response is larger than \(bytesMax) bytes"
-        case .malformedResponse: "the response is not valid HTTP; check the port"
+        case .malformedResponse(let error): "the response is not valid HTTP: \(error.responseDescription)"
         case .redirected(let status):
             "the server returned a redirect (status \(status)), and redirects are not followed; use the final URL"
         case .redirectNotFollowed:
