@@ -175,51 +175,51 @@ extension ClusterTests {
                 try example.replace(old, by: new)
             }
             try Files.write(example.text, to: "\(folder)/nginx.conf")
-            let servers = [
-                try await Server.start(
-                    ["-m", "http.server", "--bind", "127.0.0.1", "--directory", "\(folder)/source", "\(files)"],
-                    log: "\(folder)/files.log", binary: "python3"),
-                try await GuardProgram.start(
-                    "nginx", Guard.nginx.arguments(port: listen)(folder, "\(folder)/nginx.conf"), folder: folder,
-                    log: "\(folder)/nginx.log"),
-            ]
-            defer { for server in servers { server.send(.terminate) } }
+            let fileServer = try await Server.start(
+                ["-m", "http.server", "--bind", "127.0.0.1", "--directory", "\(folder)/source", "\(files)"],
+                log: "\(folder)/files.log", binary: "python3")
+            defer { fileServer.send(.terminate) }
             @Sendable func clone(_ key: String) async throws -> Command {
                 try? FileManager.default.removeItem(atPath: "\(folder)/clone")
                 return try await Command.run(
                     "git", ["clone", "-q", "http://anyone:\(key)@127.0.0.1:\(listen)/.git", "\(folder)/clone"],
                     environment: environment)
             }
-            try await withCluster(["m1"], firstArguments: ["--listen-loopback", "\(loopback)"]) { cluster in
-                let member = await cluster[0]
-                let admin = await cluster.adminToken
-                let role: JSON = [
-                    "name": "team", "allow": ["tokens"], "subjects": ["*"], "scopes": [.string(GuardedPages.scope)],
-                    "audiences": [.string(GuardedPages.audience)],
-                ]
-                #expect(try await member.callLocally("POST", "/1.0/roles", role).status == 201)
-                let team = try await member.mint("portal", scopes: ["role:team"], by: admin)
-                let laptop = try await member.mint("laptop", scopes: ["admin"], by: admin, ["name": "laptop-token"])
-                let cases: [(subject: String, issuer: String, revocation: [String])] = [
-                    ("a", admin, ["revoke", "key-a"]), ("b", admin, ["revoke", "subject", "b"]),
-                    ("c", team, ["role", "remove", "team"]),
-                    ("d", laptop, ["revoke", "laptop-token", "--with-descendants"]),
-                ]
-                for (subject, issuer, revocation) in cases {
-                    let body: JSON = [
-                        "api_key": true, "name": .string("key-\(subject)"), "subject": .string(subject),
-                        "scopes": [.string(GuardedPages.scope)],
-                        "audience": .string(GuardedPages.audience),
+            let arguments = Guard.nginx.arguments(port: listen)(folder, "\(folder)/nginx.conf")
+            try await GuardProgram.run("nginx", arguments, folder: folder, log: "\(folder)/nginx.log") {
+                try await withCluster(["m1"], firstArguments: ["--listen-loopback", "\(loopback)"]) { cluster in
+                    let member = await cluster[0]
+                    let admin = await cluster.adminToken
+                    let role: JSON = [
+                        "name": "team", "allow": ["tokens"], "subjects": ["*"], "scopes": [.string(GuardedPages.scope)],
+                        "audiences": [.string(GuardedPages.audience)],
                     ]
-                    let key = try #require(
-                        try await member.call("POST", "/1.0/tokens", body, token: issuer).metadata["token"]?.stringValue
-                    )
-                    _ = try await eventually("git clones") { try await clone(key).exitCode == 0 ? true : nil }
-                    #expect(Files.text("\(folder)/clone/file") == "hello\n")
-                    _ = try output(await member.operate(revocation))
-                    let refused = try await clone(key)
-                    #expect(
-                        refused.errorOutput.contains("Authentication failed"), "\(revocation): \(refused.transcript)")
+                    #expect(try await member.callLocally("POST", "/1.0/roles", role).status == 201)
+                    let team = try await member.mint("portal", scopes: ["role:team"], by: admin)
+                    let laptop = try await member.mint("laptop", scopes: ["admin"], by: admin, ["name": "laptop-token"])
+                    let cases: [(subject: String, issuer: String, revocation: [String])] = [
+                        ("a", admin, ["revoke", "key-a"]), ("b", admin, ["revoke", "subject", "b"]),
+                        ("c", team, ["role", "remove", "team"]),
+                        ("d", laptop, ["revoke", "laptop-token", "--with-descendants"]),
+                    ]
+                    for (subject, issuer, revocation) in cases {
+                        let body: JSON = [
+                            "api_key": true, "name": .string("key-\(subject)"), "subject": .string(subject),
+                            "scopes": [.string(GuardedPages.scope)],
+                            "audience": .string(GuardedPages.audience),
+                        ]
+                        let key = try #require(
+                            try await member.call("POST", "/1.0/tokens", body, token: issuer).metadata["token"]?
+                                .stringValue
+                        )
+                        _ = try await eventually("git clones") { try await clone(key).exitCode == 0 ? true : nil }
+                        #expect(Files.text("\(folder)/clone/file") == "hello\n")
+                        _ = try output(await member.operate(revocation))
+                        let refused = try await clone(key)
+                        #expect(
+                            refused.errorOutput.contains("Authentication failed"),
+                            "\(revocation): \(refused.transcript)")
+                    }
                 }
             }
         }

@@ -24,18 +24,18 @@ extension ClusterTests {
         func decisions() async throws {
             let folder = try await GuardProgram.makeFolder()
             defer { try? Files.remove(folder) }
-            let nginx = try await startProxy(in: folder)
             do {
-                try await withCluster(["m1"], firstArguments: ["--listen-loopback", "\(memberPort)"]) { cluster in
-                    try await expectDecisions(of: cluster)
+                try await withProxy(in: folder) {
+                    try await withCluster(["m1"], firstArguments: ["--listen-loopback", "\(memberPort)"]) { cluster in
+                        try await expectDecisions(of: cluster)
+                    }
                 }
             } catch {
                 Issue.record("\(error)\n\(Files.tail("\(folder)/log"))")
             }
-            try await nginx.end(by: .terminate)
         }
 
-        private func startProxy(in folder: String) async throws -> Server {
+        private func withProxy(in folder: String, _ body: () async throws -> Void) async throws {
             var example = try GuardExample("nginx-grpc.conf")
             try example.replace(":8080", by: ":\(proxyPort)")
             try example.replace(":9000", by: ":\(applicationPort)")
@@ -43,7 +43,7 @@ extension ClusterTests {
             let file = "\(folder)/nginx-grpc.conf"
             try Files.write(example.text, to: file)
             let arguments = Guard.nginx.arguments(port: proxyPort)(folder, file)
-            return try await GuardProgram.start("nginx", arguments, folder: folder, log: "\(folder)/log")
+            try await GuardProgram.run("nginx", arguments, folder: folder, log: "\(folder)/log", during: body)
         }
 
         private func expectDecisions(of cluster: TestCluster) async throws {

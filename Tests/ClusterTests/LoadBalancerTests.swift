@@ -155,17 +155,17 @@ extension ClusterTests {
                 try example.replace("bind :443", by: "bind 127.0.0.1:\(port)")
                 for number in 1...3 { try example.replace("10.0.0.\(number):8443", by: member.address) }
                 try Files.write(example.text, to: "\(folder)/haproxy.cfg")
-                let proxy = try await GuardProgram.start(
-                    "haproxy", ["-db", "-f", "\(folder)/haproxy.cfg"], folder: folder, log: "\(folder)/log")
-                defer { proxy.send(.kill) }
                 let request = [
                     "--insecure", "--interface", "127.0.0.9", "https://127.0.0.1:\(port)/1.0/tokens", "--header",
                     "Authorization: Bearer \(admin)",
                     "--header", "Content-Type: application/json", "--data",
                     #"{"subject":"app","scopes":["read"],"name":"app"}"#,
                 ]
-                _ = try await eventually("HAProxy forwards a request") {
-                    (200..<300).contains((try? await Member.curl(request).status) ?? 0) ? true : nil
+                let arguments = ["-db", "-f", "\(folder)/haproxy.cfg"]
+                try await GuardProgram.run("haproxy", arguments, folder: folder, log: "\(folder)/log") {
+                    _ = try await eventually("HAProxy forwards a request") {
+                        (200..<300).contains((try? await Member.curl(request).status) ?? 0) ? true : nil
+                    }
                 }
                 #expect(
                     try await member.operate("audit", "list", "--limit", "1", "--format", "json").output.contains(

@@ -17,6 +17,7 @@ func eventually<Found>(
     let began = ContinuousClock.now
     while ContinuousClock.now < began + limit {
         if let found = try await probe() { return found }
+        try RequiredServer.current?.check()
         try await betweenQuestions(longerBy: steadily ? .zero : min((.now - began) / 5, .milliseconds(400)))
     }
     throw TestFailure("\(what): not within \(limit)")

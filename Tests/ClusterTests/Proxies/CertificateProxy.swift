@@ -68,25 +68,19 @@ struct CertificateProxy: Sendable {
             chmod 644 server.*
             """)
         let application = try await Application.start(in: folder)
-        var server: Server?
         do {
             try proxy.writeConfiguration(kind, application: application.port, verifier: verifier.port)
-            let started = try await GuardProgram.start(
-                kind.rawValue, proxy.arguments(kind), folder: folder, log: "\(folder)/proxy.log")
-            server = started
-            _ = try await eventually("\(kind) serves") {
-                guard started.isRunning else {
-                    throw TestFailure("\(kind) exited:\n\(Files.tail("\(folder)/proxy.log"))")
+            let log = "\(folder)/proxy.log"
+            try await GuardProgram.run(kind.rawValue, proxy.arguments(kind), folder: folder, log: log) {
+                _ = try await eventually("\(kind) serves") {
+                    (try? await proxy.send([[:]]))?.first?.status == 401 ? true : nil
                 }
-                return (try? await proxy.send([[:]]))?.first?.status == 401 ? true : nil
+                try await body(proxy)
             }
-            try await body(proxy)
         } catch {
-            _ = try? await server?.end(by: .terminate)
             await application.end()
             throw error
         }
-        _ = try await server?.end(by: .terminate)
         await application.end()
     }
 

@@ -99,21 +99,19 @@ func withGuardedPages(
         let example = try await GuardedPages.configuration(
             of: kind, cluster, listen: pages.port, loopback: loopback, application: application.port, folder: folder)
         try Files.write(example.text, to: file)
-        let server = try await GuardProgram.start(kind.program, kind.arguments(port: pages.port, loopback: loopback)(folder, file), folder: folder, log: pages.log)
+        let arguments = kind.arguments(port: pages.port, loopback: loopback)(folder, file)
         do {
-            _ = try await eventually("\(kind.program) serves") {
-                guard server.isRunning else { throw TestFailure("\(kind.program) ended:\n\(Files.tail(pages.log))") }
-                // Traefik listens before it has read its routes.
-                return try await [0, 404].contains(pages.ask(nil).status) ? nil : true
+            try await GuardProgram.run(kind.program, arguments, folder: folder, log: pages.log) {
+                _ = try await eventually("\(kind.program) serves") {
+                    // Traefik listens before it has read its routes.
+                    try await [0, 404].contains(pages.ask(nil).status) ? nil : true
+                }
+                try await body(pages)
             }
-            try await body(pages)
-            #expect(server.isRunning, "\(kind.program) must still run:\n\(Files.tail(pages.log))")
         } catch {
-            _ = try? await server.end(by: .terminate)
             await application.end()
             throw error
         }
-        _ = try await server.end(by: .terminate)
         await application.end()
     }
 }
