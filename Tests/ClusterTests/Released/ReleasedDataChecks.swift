@@ -328,6 +328,57 @@ struct ReleasedDataChecks {
         try await cluster.end(copy)
     }
 
+    // MARK: - Data from feature level 7
+
+    /// The renewed CA has the CRL and the delta CRL that were imported for its old certificate.
+    func renewedAuthority() async throws {
+        for member in cluster.members {
+            #expect(try await verdict(onCertificate: "plant1", from: member) == "valid")
+            #expect(try await verdict(onCertificate: "plant2", from: member) == "certificate_revoked")
+            #expect(try await verdict(onCertificate: "plant3", from: member) == "certificate_revoked")
+        }
+    }
+
+    /// The revocations in the CRL of a removed CA apply again when the CA is added with another certificate.
+    func removedAuthority() async throws {
+        let member = cluster.members[0]
+        #expect(try await verdict(onCertificate: "depot1", from: member) == "unknown_certificate")
+        try await succeed([
+            "authority", "add", "\(cluster.directory)/depot-renewed.crt", "--name", "depot", "--restricted",
+        ])
+        #expect(try await verdict(onCertificate: "depot1", from: member) == "valid")
+        #expect(try await verdict(onCertificate: "depot2", from: member) == "certificate_revoked")
+    }
+
+    /// The verifier accepts a JWT that the released CLI signed with a client's key, until that JWT is revoked.
+    func clientSignedToken() async throws {
+        let verifier = try #require(cluster.verifiers.first)
+        let token = cluster.token("tokens.clientsigned")
+        let verdict = try await verifier.verdict(on: token)
+        #expect(verdict["valid"] == true && verdict["method"] == "certificate", "\(verdict.encodedString)")
+        try await succeed(["revoke", "token", token, "--wait", "everywhere"])
+        #expect(try await verifier.verdict(on: token)["reason"] == "token_revoked")
+    }
+
+    /// Both secrets of a key that was imported during an overlap belong to one key, so one revocation covers them.
+    func importedOverlap() async throws {
+        let verifier = try #require(cluster.verifiers.first)
+        let current = cluster.token("tokens.keymoved")
+        let previous = cluster.token("moved-secret.key")
+        let id = try #require(try await verifier.verdict(on: current)["token_id"]?.stringValue)
+        let verdict = try await verifier.verdict(on: previous)
+        #expect(verdict["valid"] == true && verdict["token_id"] == .string(id), "\(verdict.encodedString)")
+        try await succeed(["revoke", "token", id, "--wait", "everywhere"])
+        for secret in [current, previous] { #expect(try await verifier.verdict(on: secret)["valid"] == false) }
+    }
+
+    /// Returns `valid`, or the reason for the rejection. The fixtures do not have the keys of these certificates.
+    private func verdict(onCertificate name: String, from member: Member) async throws -> JSON? {
+        let body: JSON = ["certificate": .string(cluster.token("\(name).crt"))]
+        let explanation = try await member.callLocally("POST", "/1.0/certificates/explain", body).metadata
+        return explanation["valid"] == true ? "valid" : explanation["reason"]
+    }
+
     private var overTLS: [String] {
         ["--address", cluster.members[0].address, "--ca", "\(cluster.directory)/cluster-ca.crt"]
     }

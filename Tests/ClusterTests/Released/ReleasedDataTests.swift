@@ -36,6 +36,12 @@ extension ClusterTests {
                     try await checks.ephemeralJoinToken()
                     try await checks.auditExport()
                 }
+                if release.featureLevel >= 7 {
+                    try await checks.renewedAuthority()
+                    try await checks.removedAuthority()
+                    try await checks.clientSignedToken()
+                    try await checks.importedOverlap()
+                }
                 try await checks.joinToken()
                 try await checks.addToken()
                 try await checks.certificates()
