@@ -7,42 +7,67 @@ extension ClusterTests {
     @Suite(
         "One script with each released binary and the current one", .serialized, .needsFakeTime, .needsReleasedBinaries)
     struct ReleasedScriptTests {
-        private struct Pairing {
-            let name: String
-            let port: Int
-            let cli: String
-            let server: String
-        }
-
-        @Test("exit codes, JSON fields, CSV headers and captured output stay the same", arguments: Release.runnable)
+        @Test(
+            "exit codes, JSON fields, CSV columns, captured output and verdicts stay the same",
+            arguments: Release.runnable)
         func script(with release: Release) async throws {
             let steps = try ScriptStep.all(for: release)
             try #require(steps.count > 30)
+            let isRecent = Release.all.suffix(2).contains { $0.commit == release.commit }
+            let depth: ScriptRun.Depth = isRecent ? .repetitionsAndVerdicts : .singleRuns
             try await withReleasedCluster(release) { cluster in
                 let old = try await cluster.releasedBinary()
                 let new = Binary.path
-                async let released = run(steps, Pairing(name: "old", port: 18_471, cli: old, server: old), cluster)
-                async let current = run(steps, Pairing(name: "new", port: 18_472, cli: new, server: new), cluster)
-                async let newCLI = run(steps, Pairing(name: "cli", port: 18_473, cli: new, server: old), cluster)
-                async let newMember = run(steps, Pairing(name: "srv", port: 18_474, cli: old, server: new), cluster)
+                func run(_ name: String, port: Int, cli: String, server: String) async throws -> [ScriptRun.Outcome] {
+                    try await ScriptRun(name: name, port: port, cli: cli, server: server, cluster: cluster).outcomes(
+                        of: steps, depth: depth)
+                }
+                async let released = run("old", port: 18_471, cli: old, server: old)
+                async let current = run("new", port: 18_472, cli: new, server: new)
+                async let newCLI = run("cli", port: 18_473, cli: new, server: old)
+                async let newMember = run("srv", port: 18_474, cli: old, server: new)
                 let expected = try await released
+                if isRecent { try requireVariedVerdicts(in: expected) }
                 let olderCLI = "released CLI, current member"
                 let runs = try await [
                     ("released", expected), ("current", current), ("current CLI, released member", newCLI),
                     (olderCLI, newMember),
                 ]
-                for (name, results) in runs {
-                    for (step, (before, now)) in zip(steps, zip(expected, results)) {
+                for (name, outcomes) in runs {
+                    for (step, (before, now)) in zip(steps, zip(expected, outcomes)) {
                         if name == olderCLI, step.needsNewerCLI(than: release) { continue }
-                        if step.mayRefuseMember(of: release), now.transcript.contains("this member runs version") {
+                        if step.mayRefuseMember(of: release),
+                            now.first.command.transcript.contains("this member runs version")
+                        {
                             continue
                         }
-                        #expect(now.exitCode == step.exitCode, "\(name): \(step.line): \(now.transcript)")
-                        #expect(
-                            step.lost(from: before.output, of: release, in: now.output) == [], "\(name): \(step.line)")
+                        for difference in differences(of: step, from: before, of: release, in: now) {
+                            Issue.record("\(name): \(step.line): \(difference)")
+                        }
                     }
                 }
             }
+        }
+
+        /// The comparison of verdicts would pass if it found no credentials, or if the member rejected all of them.
+        private func requireVariedVerdicts(in outcomes: [ScriptRun.Outcome]) throws {
+            let verdicts = outcomes.flatMap(\.first.changedVerdicts)
+            for kind in ["token", "API key", "certificate"] {
+                let ofKind = verdicts.filter { $0.key.hasPrefix(kind) }.map(\.value)
+                try #require(ofKind.contains("valid"), "no \(kind) was valid")
+                try #require(ofKind.contains { $0.hasSuffix("_revoked") }, "no \(kind) was revoked")
+            }
+        }
+
+        private func differences(
+            of step: ScriptStep, from before: ScriptRun.Outcome, of release: Release, in now: ScriptRun.Outcome
+        ) -> [String] {
+            var found = step.lost(from: before.first.command.output, of: release, in: now.first.command.output)
+            found += now.first.differences(fromExitCode: step.exitCode, verdicts: before.first.changedVerdicts)
+            guard let expected = before.second, let second = now.second else { return found }
+            var repeated = step.lostWhenRepeated(from: expected.command.output, of: release, in: second.command.output)
+            repeated += second.differences(fromExitCode: expected.command.exitCode, verdicts: expected.changedVerdicts)
+            return found + repeated.map { "in the second run, \($0)" }
         }
 
         @Test(
@@ -63,26 +88,12 @@ extension ClusterTests {
                 #"4 0 is_rejected "$(cat first)""#,
             ].map(ScriptStep.init)
             try await withReleasedCluster(release) { cluster in
-                let pairing = Pairing(
-                    name: "cli", port: 18_473, cli: Binary.path, server: try await cluster.releasedBinary())
-                #expect(try await run(steps, pairing, cluster).map(\.exitCode) == steps.map(\.exitCode))
+                let run = ScriptRun(
+                    name: "cli", port: 18_473, cli: Binary.path, server: try await cluster.releasedBinary(),
+                    cluster: cluster)
+                let outcomes = try await run.outcomes(of: steps, depth: .singleRuns)
+                #expect(outcomes.map(\.first.command.exitCode) == steps.map(\.exitCode))
             }
-        }
-
-        /// Runs the steps against the only member of a new cluster.
-        private func run(_ steps: [ScriptStep], _ pairing: Pairing, _ cluster: ReleasedCluster) async throws
-            -> [Command]
-        {
-            let member = Member(name: pairing.name, port: pairing.port, directory: cluster.directory)
-            try await cluster.start(member, binary: pairing.server)
-            let prelude = #"set -o pipefail; mkdir -p "$1"; cd "$1"; source "$2"; "#
-            let arguments = [pairing.cli, member.data + "-files", "\(cluster.release.fixtures)/../functions.sh"]
-            var results: [Command] = []
-            for step in steps {
-                results.append(
-                    try await cluster.operate(member, ["-c", prelude + step.line] + arguments, binary: "bash"))
-            }
-            return results
         }
     }
 
@@ -99,6 +110,17 @@ extension ClusterTests {
             let step = try ScriptStep("1 0 credence thing show --format \(format)")
             let release = try #require(Release.all.last)
             #expect(step.lost(from: old, of: release, in: new).isEmpty == isAllowed)
+        }
+
+        @Test(
+            "every step is repeated, except a plain query and one that is marked",
+            arguments: [
+                ("credence revoke vpn", true), ("new_key list --format json", true),
+                ("once credence revoke vpn", false),
+                ("credence token list --format csv", false), ("credence token show a && credence revoke a", true),
+            ])
+        func repetition(line: String, isRepeated: Bool) throws {
+            #expect(try ScriptStep("1 0 \(line)").isRepeated == isRepeated)
         }
     }
 }

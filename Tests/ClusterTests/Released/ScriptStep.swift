@@ -10,17 +10,19 @@ struct ScriptStep {
     private let featureLevel: Int64
     /// The level of a release in which the step was broken.
     private let brokenLevel: Int64?
+    private let isMarkedOnce: Bool
     let exitCode: Int32
     let line: String
 
     init(_ text: String) throws {
-        guard let match = text.wholeMatch(of: #/(\d+)(?:!(\d+))? (\d+) (.+)/#), let level = Int64(match.1),
+        guard let match = text.wholeMatch(of: #/(\d+)(?:!(\d+))? (\d+) (once )?(.+)/#), let level = Int64(match.1),
             let code = Int32(match.3)
         else { throw TestFailure("not a step: \(text)") }
         featureLevel = level
         brokenLevel = match.2.flatMap { Int64($0) }
         exitCode = code
-        line = String(match.4)
+        isMarkedOnce = match.4 != nil
+        line = String(match.5)
     }
 
     static func all(for release: Release) throws -> [ScriptStep] {
@@ -30,14 +32,25 @@ struct ScriptStep {
         }
     }
 
+    /// A step counts as a change unless it is a single command whose verb only reads.
+    var isChange: Bool {
+        let readsOnly = line.contains(
+            #/^credence (\w+ )?(list|list-tokens|show|status|get|head|verify|explain|inspect) /#)
+        return !readsOnly || line.contains(#/&&|;|\|/#)
+    }
+
+    var isRepeated: Bool { isChange && !isMarkedOnce }
+
     /// A member of 0.2.0 cannot plan the revocation of an owner, so later CLIs refuse to send it.
     func mayRefuseMember(of release: Release) -> Bool {
         release.version == "0.2.0" && line.hasPrefix("credence access revoke ")
     }
 
-    /// The CLI of 0.1.0 cannot read later backups, and that of 0.3.0 cannot apply the later settings that it exports.
+    /// No CLI can restore a backup of a later feature level. That of 0.1.0 cannot even read one, and that of 0.3.0 cannot
+    /// apply the later settings that it exports.
     func needsNewerCLI(than release: Release) -> Bool {
-        switch release.version {
+        if line.hasPrefix("credence snapshot restore ") { return true }
+        return switch release.version {
         case "0.1.0": line.hasPrefix("credence snapshot ")
         case "0.3.0": line.hasPrefix("credence apply ")
         default: false
@@ -62,6 +75,12 @@ struct ScriptStep {
         return Self.masked(old) == Self.masked(new) ? [] : ["the output was \(old), and is \(new)"]
     }
 
+    /// Like `lost`, for a second run. That run may fail, and then prints no columns.
+    func lostWhenRepeated(from old: String, of release: Release, in new: String) -> [String] {
+        let printedNothing = old.isEmpty && new.isEmpty
+        return printedNothing ? [] : lost(from: old, of: release, in: new)
+    }
+
     private func movedColumns(_ before: [String], of release: Release, in now: [String]) -> [String] {
         let inserted = Set(Self.insertedColumns.filter { $0.key > release.featureLevel }.values.joined()).subtracting(
             before)
@@ -82,6 +101,6 @@ struct ScriptStep {
             .replacing(#/eyJ[\w\-]+\.[\w\-]+\.[\w\-]+/#, with: "<jwt>")
             .replacing(#/eyJ[\w+/=]+/#, with: "<base64>")
             .replacing(#/[\w\-]{20,}/#) { "<\($0.output.count) characters>" }
-            .replacing(#/1847[1-4]/#, with: "<port>")
+            .replacing(#/184[78][1-4]/#, with: "<port>")
     }
 }
