@@ -4,7 +4,8 @@ import JOSE
 struct ScriptStep {
     /// The columns that a release inserted in the middle of a row, by its feature level. They are released, so they stay.
     private static let insertedColumns: [Int64: Set<String>] = [
-        5: ["status", "disabled", "undo_ids", "previous_secrets"]
+        5: ["status", "disabled", "undo_ids", "previous_secrets"],
+        7: ["stored_with", "projects", "possibly_replaced"],
     ]
 
     private let featureLevel: Int64
