@@ -75,7 +75,7 @@ extension TokenView {
             revocation(ofCertificate: dependent) == nil && (restricts || isUnderPolicyConstraints(dependent))
         }
         let after: TokenView = applying([removal.change(removing: fingerprint)], at: now)
-        if removal.heir != nil, !isRevokedForRenewal(removed, at: now) {
+        if removal.heir != nil {
             let lifted: CertificateObstacle? = obstacle(liftedByRemoving: removed, resultingIn: after, at: now)
             removal.liftedRejection = lifted.map(AuthorityWords(in: self, at: now).cause(of:))
         }
@@ -83,20 +83,20 @@ extension TokenView {
         return removal
     }
 
-    /// Before version 0.7.0, a renewal added the new certificate, revoked the old one and removed it. Such a script does
-    /// not pause, because the clients are rejected between its last two steps. Any other revocation may mean that the key
-    /// is compromised.
+    /// Before version 0.7.0, the old certificate of a CA with a CRL had to be revoked before its removal. A script for such
+    /// a renewal does not pause, because the clients are rejected in between. Any other revocation may mean that the key is
+    /// compromised.
     private func isRevokedForRenewal(_ old: Certificate, at now: Int64) -> Bool {
+        let earliest: Int64 = now - AuthorityRemoval.renewalSecondsMax
         guard let revoked: BroadRevocationRecord = revocation(ofCertificate: old.fingerprint),
-            let oldRecord: AuthorityRecord = state.authorities[old.fingerprint]
+            revoked.createdAt >= earliest, !activeLists(ofIssuer: old.issuerIdentity).isEmpty
         else { return false }
         return keys.authorities.siblings(of: old.fingerprint).contains { fingerprint in
             guard let record: AuthorityRecord = state.authorities[fingerprint],
                 let new: Certificate = keys.authorities.certificate(fingerprint)
             else { return false }
-            let isInOrder: Bool = oldRecord.createdAt <= record.createdAt && record.createdAt <= revoked.createdAt
-            let isRecent: Bool = now - record.createdAt <= AuthorityRemoval.renewalSecondsMax
-            return new.notAfterAt > old.notAfterAt && isInOrder && isRecent
+            let isNewer: Bool = new.notBeforeAt > old.notBeforeAt || new.notAfterAt > old.notAfterAt
+            return isNewer && record.createdAt >= earliest
         }
     }
 
@@ -116,7 +116,9 @@ extension TokenView {
         let revoked: [String] = keys.authorities.fingerprints(ofIssuer: issuer).filter {
             revocation(ofCertificate: $0) != nil
         }
-        if revoked == [authority.fingerprint] { return .revoked(fingerprint: authority.fingerprint) }
+        if revoked == [authority.fingerprint], !isRevokedForRenewal(authority, at: now) {
+            return .revoked(fingerprint: authority.fingerprint)
+        }
 
         let overdue = CertificateObstacle.listOverdue(issuer: issuer)
         guard state.revocationList(ofAuthority: authority.fingerprint) != nil,

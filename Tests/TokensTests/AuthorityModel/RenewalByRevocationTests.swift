@@ -7,7 +7,10 @@ import TrustStore
 @Suite("Removing the revoked certificate of a CA that has another one")
 struct RenewalByRevocationTests {
     enum History: CaseIterable {
-        case renewal, slowestRenewal, earlierRenewal, shorterCertificate, addedAfterRevocation
+        case renewal, slowestRenewal, shorterCertificate, revokedFirst
+        case earlierRenewal, earlierRevocation, equalCertificate, withoutCRL
+
+        var isRenewal: Bool { [.renewal, .slowestRenewal, .shorterCertificate, .revokedFirst].contains(self) }
     }
 
     private static let start: Int64 = 1_800_000_000
@@ -16,12 +19,15 @@ struct RenewalByRevocationTests {
     @Test("only the last step of a renewal lets the clients in again", arguments: History.allCases)
     func removal(history: History) throws {
         let signer = try ModelSigner("office")
-        func certificate(serial: Int, days: Int64) throws -> Certificate {
-            try signer.issue(
-                to: signer, serial: serial, validity: Self.start...Self.start + days * Self.day, isAuthority: true)
-        }
-        let old = try certificate(serial: 1, days: 300)
-        let new = try certificate(serial: 2, days: history == .shorterCertificate ? 300 : 900)
+        let validity = Self.start...Self.start + 300 * Self.day
+        let newValidity: ClosedRange<Int64> =
+            switch history {
+            case .equalCertificate: validity
+            case .shorterCertificate: Self.start + 1...Self.start + 200 * Self.day
+            default: Self.start...Self.start + 900 * Self.day
+            }
+        let old = try signer.issue(to: signer, serial: 1, validity: validity, isAuthority: true)
+        let new = try signer.issue(to: signer, serial: 2, validity: newValidity, isAuthority: true)
         let clients = try [10, 11].map { serial in
             try signer.issue(
                 to: ModelSigner("client"), serial: serial, validity: Self.start...Self.start + Self.day,
@@ -29,16 +35,18 @@ struct RenewalByRevocationTests {
         }
         var cluster = try AuthorityCluster(now: Self.start, featureLevel: TrustState.featureLevel)
         cluster.trust(old, as: "old")
-        try cluster.importList(
-            signer.list(number: 1, validity: Self.start...Self.start + Self.day, revoked: [11]), of: old)
-        if history == .addedAfterRevocation { _ = cluster.revoke(old.fingerprint) }
-        cluster.history.now += 60
+        if history != .withoutCRL {
+            try cluster.importList(signer.list(number: 1, validity: validity, revoked: [11]), of: old)
+        }
+        let isRevokedFirst = history == .revokedFirst || history == .earlierRevocation
+        if isRevokedFirst { _ = cluster.revoke(old.fingerprint) }
+        cluster.history.now += history == .earlierRevocation ? AuthorityRemoval.renewalSecondsMax + 1 : 60
         cluster.trust(new, as: "new")
         if history == .slowestRenewal { cluster.history.now += AuthorityRemoval.renewalSecondsMax }
         if history == .earlierRenewal { cluster.history.now += AuthorityRemoval.renewalSecondsMax + 1 }
-        if history != .addedAfterRevocation { _ = cluster.revoke(old.fingerprint) }
+        if !isRevokedFirst { _ = cluster.revoke(old.fingerprint) }
 
-        let isRenewal = history == .renewal || history == .slowestRenewal
+        let isRenewal = history.isRenewal
         let before = cluster.view
         let isRemoved = cluster.remove(old)
         #expect(isRemoved == isRenewal)
