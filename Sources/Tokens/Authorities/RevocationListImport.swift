@@ -164,25 +164,11 @@ package struct RevocationListImport: Sendable {
         let lostCount: Int = state.serials(of: active).groups.subtracting(serials).serialCount
         guard lostCount > 0 else { return false }
         let scope: String = AuthorityWords.scope(of: contents)
-        guard source == .storedURL || !isPartition(beside: active.contents) else {
+        guard source == .storedURL || !contents.isPartition(beside: active.contents) else {
             throw .otherPartition(scope: scope, lostCount: lostCount)
         }
         guard state.supports(.partialRevocationLists) else { throw .needsUpgrade(scope: scope, lostCount: lostCount) }
         return true
-    }
-
-    /// A CRL that has moved is newer than its predecessor. A CA signs its partitions together, and publishes them in one
-    /// directory.
-    private func isPartition(beside stored: RevocationListContents) -> Bool {
-        guard !contents.overlaps(points: stored.points) else { return false }
-        guard contents.mayFollow(stored), !contents.isTied(with: stored) else { return true }
-        let isOfSamePublication: Bool =
-            contents.thisUpdateAt - stored.thisUpdateAt <= RevocationListFile.publicationSeconds
-        return isOfSamePublication && !Self.directories(of: contents).isDisjoint(with: Self.directories(of: stored))
-    }
-
-    private static func directories(of list: RevocationListContents) -> Set<Substring> {
-        Set(list.points.map { point in point[..<(point.lastIndex(of: "/") ?? point.startIndex)] })
     }
 }
 
@@ -195,8 +181,7 @@ extension RevocationListImport.Refusal: CustomStringConvertible {
         case .otherPartition(let scope, let lostCount):
             Self.loss(of: lostCount, outside: scope)
                 + "Partitioned CRLs are not supported, so configure the CA to publish one complete CRL. "
-                + "If the CA has only renamed its CRL, use one that it issued more than "
-                + "\(RevocationListFile.publicationSeconds / 60) minutes after the current one"
+                + "If the CA has only moved its CRL, remove the CA and add it again"
         case .needsUpgrade(let scope, let lostCount):
             Self.loss(of: lostCount, outside: scope)
                 + "Use a complete CRL, or upgrade every member to version 0.7.0, which keeps those revocations"

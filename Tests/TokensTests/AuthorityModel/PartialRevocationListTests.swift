@@ -185,10 +185,11 @@ struct PartialRevocationListTests {
     }
 
     @Test(
-        "a newer CRL with another distribution point takes effect, unless it is a partition of the same publication",
+        "a newer CRL with another distribution point takes effect, unless it looks like a second partition",
         arguments: [
-            ("http://new.example/1.crl", 3, 0, true), ("http://ca.example/new.crl", 3, 301, true),
-            ("http://ca.example/2.crl", 3, 300, false), ("http://new.example/1.crl", 1, 301, false),
+            ("http://new.example/1.crl", 3, 0, true), ("https://ca.example/1.crl", 3, 0, true),
+            ("http://ca.example/new.crl", 3, 301, true), ("http://ca.example/b/1.crl", 3, 300, false),
+            ("http://ca.example/20.crl", 3, 3_600, false), ("http://new.example/1.crl", 1, 301, false),
             ("http://new.example/1.crl", 2, 0, false),
         ] as [(String, Int, Int64, Bool)])
     mutating func importOfMovedList(url: String, number: Int, secondsLater: Int64, isAccepted: Bool) throws {
