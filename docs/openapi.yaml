@@ -17851,7 +17851,7 @@ components:
           additionalProperties: true
         replaced:
           type: boolean
-          description: "True for a secret in the overlap of a rotation. In the first import of a key, it may be in another batch than the current secret, within an hour. In a later import, send both in the same request."
+          description: "True for a secret in the overlap of a rotation. Send it in the same request as the key's current secret. In the first import of a key, it may also follow in the next batch, within an hour."
         rotated_from:
           type: string
           description: "In an export, the ID of the key whose rotation created this secret. The imported key keeps that ID. An import skips the secret if this cluster has revoked the key or rotated it again."

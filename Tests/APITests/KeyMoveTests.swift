@@ -107,6 +107,21 @@ struct KeyMoveTests {
         }
     }
 
+    @Test("only the last key of a file can be continued, and the import says so", arguments: [false, true])
+    func continuedKey(isLast: Bool) async throws {
+        try await KeyKit.withTwo { source, target in
+            let first = try await source.create()
+            _ = try await source.rotate(first, overlap: Self.hour)
+            let lines = try await source.export()
+            let others = (0..<3).map { KeyKit.entry("other\($0)", subject: "other").encodedString }
+            try await target.importLines(isLast ? others + [lines[0]] : [lines[0]] + others)
+            let response = try await target.send("POST", "/1.0/tokens/import", ["keys": [JSON(parsing: lines[1])]])
+            #expect(response.status == (isLast ? 200 : 409))
+            #expect(response.text.contains("--end-overlap -- \(first.id)") == isLast)
+            #expect(try await target.working([first]) == [isLast])
+        }
+    }
+
     @Test("an older line brings back no secret that ended before the key's first import")
     func olderLine() async throws {
         try await KeyKit.withTwo { source, target in

@@ -115,7 +115,7 @@ package struct ImportedAPIKeyFields: Fields {
     package let metadata = OptionalField("metadata", .anyObject)
     package let replaced = OptionalField(
         "replaced", .boolean,
-        "True for a secret in the overlap of a rotation. In the first import of a key, it may be in another batch than the current secret, within an hour. In a later import, send both in the same request."
+        "True for a secret in the overlap of a rotation. Send it in the same request as the key's current secret. In the first import of a key, it may also follow in the next batch, within an hour."
     )
     package let rotatedFrom = OptionalField(
         "rotated_from", .string,

@@ -79,7 +79,14 @@ package struct APIKeyBatches: Sendable {
             guard let earlier: UInt32 = lines.updateValue(entry.line, forKey: entry.hash) else { continue }
             throw APIKeyFile.Flaw(line: Int(entry.line), message: "the hash is the same as on line \(earlier)")
         }
+        let lastKey: UInt64? = entries.last?.order
         entries.sort { $0.isSentBefore($1) }
+        guard hasRotatedKeys else { return }
+        // If the file is one part of an export, the next part may continue its last key. A member allows that only for
+        // the last key of a request.
+        let entriesOfLastKey: [Entry] = entries.filter { $0.order == lastKey }
+        entries.removeAll { $0.order == lastKey }
+        entries += entriesOfLastKey
     }
 
     /// The line of the file that has the hash of this key.

@@ -10,7 +10,7 @@ struct ImportPlan: Sendable {
 
     /// The leader dates the keys, and its clock can be this far behind.
     private static let clockToleranceSeconds: Int64 = 5
-    /// For this long after a request has stored a key's current secret, another batch can add the replaced ones. A later
+    /// For this long after a batch has ended with a key's current secret, the next one can add the replaced ones. A later
     /// line may come from an older export, and have a secret whose overlap was ended since.
     static let batchSecondsMax: Int64 = 3_600
 
@@ -61,7 +61,9 @@ struct ImportPlan: Sendable {
         self.now = now
         secondsMax = Self.lifetimeSecondsMax(through: role, in: state)
         let values: [JSON] = body[\.keys]?.arrayValue ?? []
-        for entries in try ImportedKeyEntries.all(in: values, secondsMax: secondsMax, now: now) { try add(entries) }
+        for entries in try ImportedKeyEntries.all(in: values, secondsMax: secondsMax, now: now) {
+            try add(entries, mayContinue: entries.hasEntry(number: values.count) && !isLatest)
+        }
         corrections = EditAPIKeys.parts(of: edits)
     }
 
@@ -94,13 +96,14 @@ struct ImportPlan: Sendable {
 
     // MARK: Deciding the outcomes
 
-    private mutating func add(_ entries: ImportedKeyEntries) throws(Problem) {
+    /// - Parameter mayContinue: Whether the next batch may begin with further entries of this key.
+    private mutating func add(_ entries: ImportedKeyEntries, mayContinue: Bool) throws(Problem) {
         let all: [Entry] = [entries.current].compactMap(\.self) + entries.replaced
         requestedIDs.insert(entries.id)
         for entry in all { requestedIDs.insert(entry.key.id) }
         guard var joined: Entry = entries.joined ?? entries.joinedWithoutCurrent else { return }
         let hasAllSecrets: Bool = joined.key.isRotated && entries.current != nil && !mayBeDivided
-        if hasAllSecrets, isLatest { joined.key = joined.key.complete }
+        if hasAllSecrets, !mayContinue { joined.key = joined.key.complete }
         if joined.key.isRotated { differences.noteRotatedKey(of: joined.key.subject, at: now) }
         guard joined.key.isRotated, !canStoreAsOne(joined.key) else {
             guard entries.current == nil, let record = state.namedTokens[entries.id] else { return try add(joined) }
@@ -179,13 +182,14 @@ struct ImportPlan: Sendable {
 
     /// Adds replaced secrets whose key has no current secret in the request.
     private mutating func addReplaced(_ replaced: [ImportAPIKeys.Key], to record: NamedTokenRecord) {
-        let expectsSecrets: Bool =
-            mayBeDivided || record.apiKey?.awaitsCurrentSecret == true || isFromEarlierBatch(record)
+        let expectsSecrets: Bool = mayBeDivided || record.apiKey?.awaitsCurrentSecret == true
         var added: [ImportAPIKeys.Key] = []
         var losesOverlap: Bool = false
         for key in replaced {
             var outcome: ImportAPIKeys.Outcome = state.outcome(ofAdding: key.asPreviousSecret, to: record, at: now)
-            if outcome == .imported, !expectsSecrets { outcome = .revoked }
+            if outcome == .imported, !expectsSecrets {
+                if isFromEarlierBatch(record) { differences.noteLateSecret(of: record) } else { outcome = .revoked }
+            }
             counts[outcome.rawValue] += 1
             if outcome == .revoked, mayBeValid(key.asPreviousSecret, of: record) { losesOverlap = true }
             let isStoredAsCurrent: Bool = record.apiKey?.hash == key.hash && record.apiKey?.awaitsCurrentSecret == false
@@ -196,7 +200,7 @@ struct ImportPlan: Sendable {
         guard !mayBeDivided else { return differences.noteLostOverlap(of: record) }
         differences.noteUnappliedSecret(
             of: record,
-            because: "its replaced secrets came after the current one, and are rejected here "
+            because: "an earlier import had the key without these replaced secrets, so they are rejected here "
                 + "(give their clients the current secret, and remove the key's lines that have \"replaced\")")
     }
 

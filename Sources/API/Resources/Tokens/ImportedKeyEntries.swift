@@ -54,6 +54,8 @@ struct ImportedKeyEntries: Sendable {
         return entry
     }
 
+    func hasEntry(number: Int) -> Bool { current?.number == number || replaced.contains { $0.number == number } }
+
     private func hasSecret(_ hash: APIKeyHash) -> Bool {
         current?.key.hash == hash || replaced.contains { $0.key.hash == hash }
     }
