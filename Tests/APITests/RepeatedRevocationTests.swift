@@ -93,10 +93,11 @@ struct RepeatedRevocationTests {
         }
     }
 
-    @Test("a name that only a CA has revokes that CA each time")
+    @Test("a name that only a CA has revokes that CA each time, also if an unknown subject was revoked under it")
     func onlyAuthority() async throws {
         try await ServedMember.with { served in
             let fingerprint = try await trustAuthority(served)
+            #expect(try await revoke(["text": "vpn", "kind": "owner", "unseen": true], served).status == 200)
             for _ in 1...2 { #expect(try await revoke(["text": "vpn"], served).status == 200) }
             #expect(isRevoked(fingerprint, served))
         }

@@ -18,7 +18,7 @@ extension Resolver {
         let authority: Match? = authorities(Identifier(text)).first(where: isAuthorityName)
         if let authority, wasRevoked(name: text, kind: nil) {
             return
-                "A credential with this name is revoked already. A trusted CA has the same name, and is not affected. "
+                "An earlier revocation used this name for another credential. A trusted CA has the same name, and is not affected. "
                 + "To revoke the CA, run `\(Remedy.revoke(authority.id).command)`."
         }
         guard wasRevoked(owner: text),
@@ -33,12 +33,13 @@ extension Resolver {
             && view.state.certificates[match.id] == nil
     }
 
+    /// Whether a revocation of this owner has deleted a credential, such as an OAuth client.
     private func wasRevoked(owner name: String) -> Bool {
-        view.state.broadRevocations[RevocationTarget.name(ofSubject: name)] != nil
+        view.state.broadRevocations[RevocationTarget.name(ofSubject: name)]?.group?.permanentLoss != nil
     }
 
     private func wasRevoked(name: String, kind: Match.Kind?) -> Bool {
-        // The revocation of an owner shows this at any feature level, and even if the CA was added after it.
+        // The revocation of an owner shows this below `Feature.revokedNames`, and even if the CA was added after it.
         if kind == nil, wasRevoked(owner: name) { return true }
         return view.state.trustChanges.contains { record in
             let isOfKind: Bool = record.kind == .revokedCertificateName || (record.kind == .revokedName && kind == nil)

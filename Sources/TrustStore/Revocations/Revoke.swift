@@ -89,7 +89,8 @@ package struct Revoke: AppliedChange {
 
     func remnant(in state: TrustState) -> TrustChangeRecord? {
         switch target {
-        case .subject(let name, _), .issuer(let name, _): state.remnant(named: name)
+        case .subject(let name, _): state.remnant(named: name).flatMap { state.hasCredential(of: name) ? $0 : nil }
+        case .issuer(let name, _): state.remnant(named: name)
         case .key(let kid): state.remnant(named: state.importedKeys[kid]?.name) ?? state.remnant(named: kid)
         case .certificate(let fingerprint):
             state.remnant(.revokedCertificateName, named: state.certificates[fingerprint]?.name)
@@ -146,5 +147,13 @@ package struct Revoke: AppliedChange {
         let isUnknown: Bool = !isSigningKey && !removesImportedKey && !isAlreadyRevoked
         // For an unknown key, `RetireSigningKey` supplies the rejection.
         if isSigningKey || isUnknown { _ = try RetireSigningKey(kid: kid, retiringSeconds: 0).apply(to: &step) }
+    }
+}
+
+extension TrustState {
+    /// Whether a stored credential has this owner.
+    fileprivate func hasCredential(of owner: String) -> Bool {
+        tokens(ofSubject: owner).contains { _ in true } || oauthClients.values.contains { $0.name == owner }
+            || addTokens.values.contains { $0.name == owner } || certificates.values.contains { $0.name == owner }
     }
 }
