@@ -53,7 +53,11 @@ struct LaggingMemberTests {
             try await members.served[0].betweenQuestions()
         }
         stall.isOver.store(true, ordering: .relaxed)
-        return try await responding.value
+        let response = try await responding.value
+        let metrics = try await lagging.send("GET", "/metrics", over: ServedMember.root).text
+        let hasCountedRejection = metrics.contains(#/credence_tokens_refused_total\{.*\} [1-9]/#)
+        #expect(hasCountedRejection == (response.status == 401))
+        return response
     }
 
     private func add(_ client: TestClient, restricted: Bool = false, to leader: ServedMember) async throws {
@@ -140,6 +144,21 @@ struct LaggingMemberTests {
             }
             #expect(revoked.status == 200)
             #expect(try await RoleKit(served: members.served[2]).reason(token) == "token_revoked")
+        }
+    }
+
+    @Test("a member that cannot catch up does not report the revocation of an unknown token as done")
+    func revocationWithoutLeader() async throws {
+        try await withMembers { members in
+            let member = members.served[2]
+            try await members.settle()
+            for position in [0, 1] { await members.end(position) }
+            for (token, status) in [(try TestClient().token(), 503), ("a b", 200)] {
+                let response = try await member.send(
+                    "POST", "/oauth2/revoke", body: "token=\(token)", fields: Self.form + ["Credence-Timeout: 100ms"],
+                    over: ServedMember.root)
+                #expect(response.status == status, "\(response)")
+            }
         }
     }
 

@@ -8,9 +8,13 @@ import TrustStore
 extension APIHandler {
     /// - Parameter isCounted: false for one who is looked at again and again while he listens.
     func caller(of call: Call, _ view: MemberView, isCounted: Bool = true) -> Caller {
+        caller(of: call, view) { if isCounted { self.settings.counters.judged($0) } }
+    }
+
+    func caller(of call: Call, _ view: MemberView, counting count: @escaping (Verdict) -> Void) -> Caller {
         let checker = RequestChecker(
             handler: self, memberView: view, acceptsStaleState: call.route.endpoint.document.availability.contains(.whenStale),
-            isCounted: isCounted)
+            count: count)
         return checker.caller(of: call.request, query: call.query, to: call.route.endpoint)
     }
 

@@ -7,6 +7,7 @@ package import Logging
 import Notation
 import Raft
 import Synchronization
+import Tokens
 
 /// Every request of one request loop: finds its endpoint, learns who calls, waits for the index the
 /// caller asked for, checks the scope, runs the endpoint, and turns the result into one answer.
@@ -45,9 +46,9 @@ package final class APIHandler: RequestHandler {
         }
         do throws(Problem) {
             let call = try parse(request, label)
-            let exchange = exchange(call, member.view)
-            if case .plain(let work) = call.route.endpoint.work, call.conditions.areMet(by: exchange.view), !lacksState(call, exchange.view),
-                !mayLackAccessOfCaller(exchange, call.route.endpoint), let answer = answerNow(call, exchange, work) {
+            let exchange: Exchange? = exchangeWithoutCatchingUp(call)
+            if let exchange, case .plain(let work) = call.route.endpoint.work, call.conditions.areMet(by: exchange.view), !lacksState(call, exchange.view),
+                let answer = answerNow(call, exchange, work) {
                 return .now(answer)
             }
             return .later { await Member.$callerTimeout.withValue(call.conditions.timeout) { await self.answerLater(call, exchange) } }
@@ -134,10 +135,22 @@ extension APIHandler {
         }
     }
 
-    private func answerLater(_ call: Call, _ received: Exchange) async -> OutgoingResponse {
+    /// Nil if this member must catch up before it judges the caller. Only the later verdict is then counted.
+    private func exchangeWithoutCatchingUp(_ call: Call) -> Exchange? {
+        let view: MemberView = member.view
+        var verdicts: [Verdict] = []
+        let exchange: Exchange = exchange(call, view, of: caller(of: call, view) { verdicts.append($0) })
+        guard !mayLackAccessOfCaller(exchange, call.route.endpoint) else { return nil }
+        for verdict in verdicts { settings.counters.judged(verdict) }
+        return exchange
+    }
+
+    /// - Parameter received: The result of `exchangeWithoutCatchingUp`.
+    private func answerLater(_ call: Call, _ received: Exchange?) async -> OutgoingResponse {
+        if received == nil { await settings.catchUp.wait(for: member) }
         var caller: Caller?
         do throws(Problem) {
-            var exchange = received
+            var exchange = received ?? exchange(call, member.view)
             caller = exchange.caller
             if !call.conditions.areMet(by: exchange.view) {
                 // Waiting takes memory here and, for the leader's word, work of the leader. The token
@@ -145,12 +158,6 @@ extension APIHandler {
                 try exchange.limitStrangers()
                 try await waitForMinIndex(call.conditions)
                 exchange = self.exchange(call, member.view)
-                caller = exchange.caller
-            }
-            if mayLackAccessOfCaller(exchange, call.route.endpoint) {
-                _ = await settings.catchUp.view(after: exchange.view, of: member)
-                // Even without a newer state, the wait may have made this member stale.
-                exchange = self.exchange(call, member.view, isCounted: false)
                 caller = exchange.caller
             }
             try authorise(exchange, call.route.endpoint)
@@ -268,9 +275,9 @@ extension APIHandler {
         }
     }
 
-    private func exchange(_ call: Call, _ view: MemberView, isCounted: Bool = true) -> Exchange {
+    private func exchange(_ call: Call, _ view: MemberView, of knownCaller: Caller? = nil) -> Exchange {
         return Exchange(
-            member: member, view: view, caller: caller(of: call, view, isCounted: isCounted), access: call.route.endpoint.access, request: call.request,
+            member: member, view: view, caller: knownCaller ?? caller(of: call, view), access: call.route.endpoint.access, request: call.request,
             parameters: call.route.parameters, query: call.query, conditions: call.conditions, workspace: workspace,
             settings: settings)
     }

@@ -1,4 +1,5 @@
 import Cluster
+import EventLoop
 import HTTP
 import Raft
 import Synchronization
@@ -21,14 +22,11 @@ final class CatchUp: Sendable {
         self.waitingMax = waitingMax
     }
 
-    /// Returns a view that is newer than the given one. Nil if there is none, or if too many callers are waiting.
-    func view(after view: MemberView, of member: Member) async -> MemberView? {
+    /// Returns when the member is up to date or the time is over, and immediately if too many callers are waiting.
+    func wait(for member: Member) async {
         let hasRoom: Bool = waitingCount.add(1, ordering: .relaxed).newValue <= waitingMax
         defer { waitingCount.subtract(1, ordering: .relaxed) }
-        guard hasRoom else { return nil }
-        _ = try? await member.readBarrier(timeout: timeout)
-        let latest: MemberView = member.view
-        return latest.index > view.index ? latest : nil
+        if hasRoom { _ = try? await member.readBarrier(timeout: timeout) }
     }
 }
 
@@ -42,7 +40,21 @@ extension RejectionReason {
 extension Exchange {
     /// The same request with a newer view. Nil if this member is up to date, or cannot find out.
     func caughtUp() async -> Exchange? {
-        await settings.catchUp.view(after: view, of: member).map { with(view: $0) }
+        await settings.catchUp.wait(for: member)
+        let latest: MemberView = member.view
+        return latest.index > view.index ? with(view: latest) : nil
+    }
+
+    /// For a revocation, which succeeds without effect if the token is unknown. Returns an exchange whose view has the
+    /// token if the cluster has it, and throws if the leader cannot confirm that.
+    func confirmingAbsence(of token: [UInt8]) async throws(Problem) -> Exchange {
+        let verdict: Verdict = member.authenticate(
+            token.span, in: view, expecting: Expectation(), cache: workspace.value.signatures, isUse: false)
+        guard caller.isTrusted, case .rejected(let reason, nil) = verdict, !reason.isOfMember,
+            !FinalRejection.applies(reason, to: token.span, verified: nil, in: view.tokens, expecting: Expectation())
+        else { return self }
+        _ = try await latestView()
+        return with(view: member.view)
     }
 
     /// Whether the request has a credential that a newer state may accept, and the route depends on it.

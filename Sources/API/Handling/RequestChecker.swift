@@ -12,8 +12,8 @@ struct RequestChecker: CredentialChecker {
     let memberView: MemberView
     /// Whether the route also accepts a caller when the member is stale.
     let acceptsStaleState: Bool
-    /// False when a credential is checked again, for an open stream or after this member has caught up.
-    let isCounted: Bool
+    /// Receives the verdicts for the metrics.
+    let count: (Verdict) -> Void
 
     var view: TokenView { memberView.tokens }
     var ownUserID: UInt32 { handler.settings.ownUserID }
@@ -24,7 +24,7 @@ struct RequestChecker: CredentialChecker {
             asLastKnown: acceptsStaleState)
         // The console polls, and would otherwise show its own requests as the cluster's traffic.
         if case .accepted(let token) = verdict, token.client == ConsoleSession.client { return verdict }
-        if isCounted { handler.settings.counters.judged(verdict) }
+        count(verdict)
         return verdict
     }
 
@@ -34,7 +34,7 @@ struct RequestChecker: CredentialChecker {
                 certificate, sent: sent, in: memberView, paths: handler.workspace.value.paths,
                 asLastKnown: acceptsStaleState)
         } catch {
-            if isCounted { handler.settings.counters.judged(.rejected(error)) }
+            count(.rejected(error))
             if !error.isOfMember { logRejection(of: certificate, sent: sent, error) }
             throw error
         }
@@ -44,7 +44,7 @@ struct RequestChecker: CredentialChecker {
         do throws(RejectionReason) {
             return try handler.member.authenticate(client: credentials.id, secret: credentials.secret, in: memberView)
         } catch {
-            if isCounted { handler.settings.counters.judged(.rejected(error)) }
+            count(.rejected(error))
             throw error
         }
     }

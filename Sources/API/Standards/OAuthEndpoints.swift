@@ -43,7 +43,7 @@ enum OAuthEndpoints {
         try exchange.limitStrangers()
         let bytes = Array(token.utf8)
         // One that is no good for want of its key would be good as soon as that is fetched.
-        let exchange = try await IssuerKeyRefresh(exchange: exchange).knowingKey(of: bytes)
+        let exchange = try await IssuerKeyRefresh(exchange: exchange).knowingKey(of: bytes).confirmingAbsence(of: bytes)
         let verdict = exchange.member.authenticate(
             bytes.span, in: exchange.view, expecting: Expectation(), cache: exchange.workspace.value.signatures, isUse: false)
         let known: VerifiedToken?
