@@ -69,6 +69,11 @@ extension ClusterTests {
                     cat ca.crt requests zzz | credence revoke - 2> said
                     credence token verify - --audience api < zzz && exit 1
 
+                    key xxx customer/3
+                    own=$(credence token create --subject job --scope admin)
+                    { echo "$own"; cat requests xxx; } | credence revoke - --token "$own" --address \(await cluster[0].address) --ca ca.crt
+                    credence token verify - --audience api < xxx && exit 1
+
                     credence role create support --allow revoke --subject 'customer/*'
                     role=$(credence token create --subject support --scope role:support)
                     cat aaa requests yyy | credence revoke - --token "$role" --address \(await cluster[0].address) --ca ca.crt 2> said && exit 1

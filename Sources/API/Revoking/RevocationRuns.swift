@@ -39,7 +39,7 @@ struct RevocationRuns {
         return problem
     }
 
-    private static func list(_ matches: [Match]) -> String {
+    static func list(_ matches: [Match]) -> String {
         let names: [String] = matches.prefix(namedMax).map { match in
             let name: String = match.name.isEmpty ? "" : " \(QuotedText.quoted(match.name))"
             return "\(match.kind.rawValue)\(name) (\(match.id))"

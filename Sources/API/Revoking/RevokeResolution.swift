@@ -8,7 +8,8 @@ struct RevokeResolution: Sendable {
     /// The most meanings of an ambiguous text that a response lists.
     private static let choicesMax: Int = 20
     private static let secretOutsideRole: Problem = Problem(
-        roleRefusal: "the input has a secret that your role cannot revoke, and that still works; ask an administrator")
+        roleRefusal:
+            "the input has a credential that your role cannot revoke, and that still works; ask an administrator")
 
     /// What to revoke. It is empty in a dry run whose input matches nothing or is ambiguous.
     private(set) var targets: [Match] = []
@@ -33,9 +34,13 @@ struct RevokeResolution: Sendable {
             let unlimitedResolver = Resolver(in: view, at: now)
             let usableCount: Int = request.usableSecretsCount(by: unlimitedResolver, in: view.state)
             if usableCount > request.usableSecretsCount(by: resolver, in: view.state) {
-                let revokesNothing: Bool = request.dryRun || matches.isEmpty || matches.isAmbiguous
-                guard !revokesNothing else { throw Self.secretOutsideRole }
-                roleRefusal = Self.secretOutsideRole
+                var refusal: Problem = Self.secretOutsideRole
+                guard !matches.isEmpty, !matches.isAmbiguous else { throw refusal }
+                guard !request.dryRun else {
+                    refusal.message += ". Without a dry run, the request revokes: \(RevocationRuns.list(matches))"
+                    throw refusal
+                }
+                roleRefusal = refusal
             }
         }
         warnings = resolver.warnings(aboutKeysAmong: request.candidates)

@@ -14,7 +14,10 @@ struct LeakBatches {
     let base: Request
 
     func requests(for leak: LeakedText) async throws(CommandFailure) -> RevocationInput.Requests {
-        let all: [Request] = Self.batches(of: leak.all).map { batch in
+        // The caller's own token comes last, because no request is authorized after its revocation.
+        let candidates: [String] = leak.all
+        let ordered: [String] = candidates.filter { $0 != remote.token } + candidates.filter { $0 == remote.token }
+        let all: [Request] = Self.batches(of: ordered).map { batch in
             var request: Request = base
             request.secrets = batch
             return request

@@ -96,13 +96,14 @@ struct RevokeCredentialCommand: Verb {
             }
         }
         guard let first: CommandFailure = rejections.first else { return try conclude(merged(results, of: requests)) }
+        var messages: [String] = rejections.map(\.message)
         if !results.isEmpty {
+            messages.append("Only part of the input was revoked.")
             var partial: Plan = merged(results, of: requests)
             partial.outcome = .incomplete
             finish(partial, nil)
         }
-        let message: String = rejections.map(\.message).joined(separator: "\n")
-        throw CommandFailure(status: first.status, message: message, code: first.code)
+        throw CommandFailure(status: first.status, message: messages.joined(separator: "\n"), code: first.code)
     }
 
     private static let limitOfSearch: String =
