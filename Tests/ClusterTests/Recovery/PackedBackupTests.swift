@@ -31,13 +31,15 @@ extension ClusterTests {
                 for name in a.tar a.tar.gz a.tgz; do reset; tar -caf b/$name good; passes; done
                 credence snapshot restore b --data r --advertise 127.0.0.1:1 --encrypt-keystore false --yes
                 reset; tar -czf b/earlier.tar.gz earlier; passes
-                reset; tar -czf b/etc.tar.gz ca.crt; passes
+                reset; echo text > sudo.audit.log; tar -czf b/etc.tar.gz ca.crt sudo.audit.log; passes
+                reset; gzip -c sudo.audit.log > b/sudo.audit.log.gz; passes
                 reset; gzip -c $export > b/copy.audit.gz; passes
                 reset; tar -cf inner.tar good; cp inner.tar b; tar -czf b/outer.tgz inner.tar; passes
 
                 reset; tar -czf b/a.tgz good; cp earlier/*.audit b; fails "good/${export#b/}, which the directory lacks"
                 reset; mv $export renamed; tar -czf b/a.tgz renamed; fails 'it has renamed'
-                reset; rm $export; tar -czf b/outer.tgz inner.tar; fails 'it has inner.tar'
+                reset; gzip -c $export > copy.audit.gz; rm $export; tar -cf b/a.tar copy.audit.gz; fails 'it has copy.audit.gz'
+                reset; tar -czf b/outer.tgz inner.tar; credence snapshot inspect b 2> said; grep 'WARNING.*the archive inner.tar' said
                 reset; cp $backup other; printf x | dd of=other bs=1 seek=9000 conv=notrunc
                 tar -cf b/a.tar other; fails 'it has other'
                 touch -d '1 hour ago' other; tar -cf b/a.tar other; passes
@@ -47,6 +49,8 @@ extension ClusterTests {
                 reset; tar -czf b/a.tgz good; program=$(command -v credence)
                 PATH=/nonexistent "$program" snapshot inspect b 2> said && exit 1
                 grep 'could not be read with gzip' said
+                grep -e --accept-loss said && exit 1
+                grep 'Install the program' said
                 """)
         }
 

@@ -10,7 +10,8 @@ extension BackupCatalog {
     func losses(beside newest: RestoreRoute, relatives: [BackupHistory], all: [BackupHistory]) -> [String] {
         guard let backup: ListedBackup = newest.backups.first(where: isSound) else { return [] }
         let reach = Reach(newest: newest, backup: backup, relatives: relatives, all: all)
-        var losses: [String] = confirmedLosses(among: damagedFiles.filter { losesEntries($0, reach) }, reach)
+        readPackedFiles(reach)
+        var losses: [String] = damagedFiles.filter { losesEntries($0, reach) }.map(\.problem)
         losses += orphans.filter { reach.isLater($0.route) }.map(\.problem)
         for (listed, problem) in unsoundBackups where listed.backup.clusterID == backup.backup.clusterID {
             let isLater: Bool = listed.backup.index > newest.end.index || listed.backup.madeAt > backup.backup.madeAt
@@ -49,26 +50,17 @@ extension BackupCatalog {
         }
     }
 
-    /// Reads the packed files among these. That can take long, so their names and times have ruled out the others.
-    private func confirmedLosses(among suspects: [DamagedFile], _ reach: Reach) -> [String] {
-        guard suspects.contains(where: { $0.packed != nil }) else { return suspects.map(\.problem) }
+    /// Reading a packed file can take long, so this skips those that are outdated by their name or their time.
+    private func readPackedFiles(_ reach: Reach) {
         var unpacked = UnpackedFiles(files)
-        return suspects.compactMap { suspect in
-            guard let packed: PackedFile = suspect.packed else { return suspect.problem }
-            guard let summaries: [FileSummary] = packed.summaries() else {
-                let reader: String = packed.program.map { " with \($0)" } ?? ""
-                return restate(suspect, as: "\(suspect.problem) (it could not be read\(reader))")
-            }
-            let hidden: FileSummary? = summaries.first { file in
-                (suspect.kind != .archive || reach.isLater(file)) && !unpacked.contain(file)
-            }
-            guard let hidden else { return restate(suspect, as: nil) }
-            guard suspect.kind == .archive else { return suspect.problem }
-            return restate(suspect, as: "\(suspect.problem) (it has \(hidden.path), which the directory lacks)")
+        for file in damagedFiles where losesEntries(file, reach) {
+            guard let packed: PackedFile = file.packed else { continue }
+            note(unpacked.content(of: packed) { file.kind != .archive || reach.isLater($0) }, of: packed)
         }
     }
 
     private func losesEntries(_ file: DamagedFile, _ reach: Reach) -> Bool {
+        if case .archive? = file.content { return false }
         let name = BackupFileName(file.path)
         let isOutdated: Bool? = reach.isOutdated(name)
         switch file.kind {

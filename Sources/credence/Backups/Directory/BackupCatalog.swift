@@ -90,11 +90,26 @@ final class BackupCatalog {
                 base: outline.base, reached: last, end: outline.end, hasPartialEntry: outline.endsWithinEntry))
     }
 
-    /// Replaces the warning about a file, and returns the new one. Nil means that nothing is wrong with the file.
-    func restate(_ file: DamagedFile, as problem: String?) -> String? {
-        damagedFiles.removeAll { $0.path == file.path }
-        if let problem { damagedFiles.append(DamagedFile(path: file.path, kind: file.kind, problem: problem)) }
-        return problem
+    /// Adds the content of a packed file to its warning. A file that hides nothing needs none.
+    func note(_ content: PackedContent, of packed: PackedFile) {
+        guard let position: Int = damagedFiles.firstIndex(where: { $0.path == packed.path }) else { return }
+        damagedFiles[position].content = content
+        switch content {
+        case .nothing:
+            damagedFiles.remove(at: position)
+        case .entries(let path):
+            damagedFiles[position].problem += " (it has \(path), which the directory lacks)"
+        case .archive(let path):
+            damagedFiles[position].problem += " (it has the archive \(path), which was not searched)"
+        case .unknown:
+            damagedFiles[position].problem += " (it could not be read\(packed.program.map { " with \($0)" } ?? ""))"
+        }
+    }
+
+    /// Whether each of these losses is only an archive whose content is unknown.
+    func areUnreadArchives(_ losses: [String]) -> Bool {
+        let unread: [DamagedFile] = damagedFiles.filter { $0.kind == .archive && $0.content == .unknown }
+        return Set(losses).isSubset(of: unread.map(\.problem))
     }
 
     // MARK: - Choosing

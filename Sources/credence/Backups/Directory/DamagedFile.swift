@@ -3,7 +3,7 @@ struct DamagedFile {
     let path: String
     let kind: BackupFileName.Kind
     /// Names the file, and says what is wrong with it.
-    let problem: String
+    var problem: String
     /// The position before its first entry.
     var base: LogPoint?
     /// Its last intact entry.
@@ -16,4 +16,6 @@ struct DamagedFile {
     var exceedsCopy: Bool = false
     /// Set for an archive or a compressed file.
     var packed: PackedFile?
+    /// Nil unless the packed file has been read.
+    var content: PackedContent?
 }

@@ -18,13 +18,14 @@ struct PackedFile {
     /// The program that is needed to read it.
     var program: String? { compression == .zip ? "unzip" : compression?.decompressor }
 
-    /// The files in it that may be or contain backups and exports. Nil unless it can be read completely.
+    /// The backups, exports and other archives in it. Nil unless it can be read completely.
     func summaries() -> [FileSummary]? {
         let modifiedAt: Int64 = (try? FileFacts(of: path))?.modifiedAt ?? .max
         if compression == .zip { return summariesOfZip(modifiedAt: modifiedAt) }
         guard BackupFileName(path).kind != .archive else { return summariesOfTar() }
         let unpackedPath: String = path.lastIndex(of: ".").map { String(path[..<$0]) } ?? path
-        return Self.summary(path: unpackedPath, modifiedAt: modifiedAt, reading: read).map { [$0] }
+        let file: FileSummary? = Self.summary(path: unpackedPath, modifiedAt: modifiedAt, reading: read)
+        return file.map { [$0].filter(\.isOfInterest) }
     }
 
     /// The summary of a file that is not packed.
@@ -54,7 +55,7 @@ struct PackedFile {
         var found: [FileSummary] = []
         let isWhole: Bool = read { bytes in
             guard let files: [FileSummary] = try? scanner.add(bytes[...]) else { return false }
-            found += files.filter(\.mayHaveEntries)
+            found += files.filter(\.isOfInterest)
             return found.count <= Self.summariesMax
         }
         guard isWhole, scanner.isComplete else { return nil }
@@ -80,22 +81,27 @@ struct PackedFile {
                 ProgramOutput.read(of: command, into: $0)
             }
             guard let file else { return nil }
-            if file.mayHaveEntries { found.append(file) }
+            if file.isOfInterest { found.append(file) }
         }
         return found
     }
 }
 
 extension FileSummary {
-    /// Whether its name or its first bytes are those of a backup, an export or another archive.
-    fileprivate var mayHaveEntries: Bool {
-        // On macOS, tar stores the attributes of each file in another file with the same suffix.
-        let hasOnlyAttributes: Bool = start.starts(with: Self.appleDoubleMagic)
-        if BackupFileName(path).kind != nil { return !hasOnlyAttributes }
+    /// On macOS, tar stores the attributes of each file in another file with the same suffix (RFC 1740, appendix B).
+    private static let appleDoubleMagic: [UInt8] = [0x00, 0x05, 0x16, 0x07]
+
+    /// Whether it begins like a backup or an export, or is named like one. It may be damaged, compressed or encrypted.
+    var mayHaveEntries: Bool {
         let firstLine = String(decoding: start.prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self)
-        return Backup.isBeginning(start) || firstLine.contains("\"\(ExportOutline.headerField)\"")
+        if Backup.isBeginning(start) || firstLine.contains("\"\(ExportOutline.headerField)\"") { return true }
+        let name = BackupFileName(path)
+        guard name.kind != nil, !start.starts(with: Self.appleDoubleMagic) else { return false }
+        let isGeneratedName: Bool = name.stem != nil || name.lastEntry != nil
+        let isCompressed: Bool = BinaryInput.compression(of: start[...]) != nil
+        let plainPath: Substring = isCompressed ? path[..<(path.lastIndex(of: ".") ?? path.endIndex)] : path[...]
+        return isGeneratedName || [LogExport.suffix, BackupDirectory.backupSuffix].contains(where: plainPath.hasSuffix)
     }
 
-    /// RFC 1740, appendix B.
-    private static let appleDoubleMagic: [UInt8] = [0x00, 0x05, 0x16, 0x07]
+    fileprivate var isOfInterest: Bool { mayHaveEntries || BackupFileName(path).kind == .archive }
 }

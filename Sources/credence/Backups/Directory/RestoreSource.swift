@@ -43,7 +43,9 @@ struct RestoreSource {
             Terminal.error("WARNING: \(Table.printable(warning))")
         }
         let choice: BackupCatalog.Choice = try result.get()
-        guard refused.isEmpty else { throw Self.failure(losing: refused) }
+        guard refused.isEmpty else {
+            throw catalog.areUnreadArchives(refused) ? Self.failure(unread: refused) : Self.failure(losing: refused)
+        }
         Terminal.error(
             Table.printable("Chose the backup \(choice.backup.path), up to entry \(choice.backup.backup.index)."))
         for part in choice.parts {
@@ -64,6 +66,14 @@ struct RestoreSource {
             if recent.isUnambiguous { return recent }
         }
         return try BackupCatalog(files, requiring: requiredPaths)
+    }
+
+    /// This does not advise `--accept-loss`, which would also hide a real loss in a later run.
+    private static func failure(unread archives: [String]) -> CommandFailure {
+        var lines: [String] = ["these archives are newer than the backup, and may have later changes:"]
+        lines += archives.map { "  " + Table.printable($0) }
+        lines.append("Install the program that reads them, or move them out of the directory.")
+        return .refused(lines.joined(separator: "\n"))
     }
 
     private static func failure(losing losses: [String]) -> CommandFailure {

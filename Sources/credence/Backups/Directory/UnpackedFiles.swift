@@ -1,6 +1,17 @@
 import EventLoop
 import Intake
 
+/// What an archive or a compressed file has that its directory lacks.
+enum PackedContent: Equatable {
+    case nothing
+    /// A backup or an export, with its path.
+    case entries(String)
+    /// Another archive, which is not searched.
+    case archive(String)
+    /// The file cannot be read.
+    case unknown
+}
+
 /// Finds out whether an archive or a compressed file has anything that its directory lacks.
 struct UnpackedFiles {
     private var pathsBySize: [UInt64: [String]] = [:]
@@ -18,8 +29,16 @@ struct UnpackedFiles {
         }
     }
 
+    /// - Parameter isLater: Whether a file in it may be newer than the backup that is restored.
+    mutating func content(of packed: PackedFile, where isLater: (FileSummary) -> Bool) -> PackedContent {
+        guard let summaries: [FileSummary] = packed.summaries() else { return .unknown }
+        let lacking: [FileSummary] = summaries.filter { isLater($0) && !contain($0) }
+        if let file: FileSummary = lacking.first(where: \.mayHaveEntries) { return .entries(file.path) }
+        return lacking.first.map { .archive($0.path) } ?? .nothing
+    }
+
     /// Whether the directory has the same file under any name, or a later version of a scheduled export.
-    mutating func contain(_ file: FileSummary) -> Bool {
+    private mutating func contain(_ file: FileSummary) -> Bool {
         // The timer extends such an export every minute.
         if let name: Substring = Self.scheduledName(of: file.path), file.byteCount < exportSizesByName[name] ?? 0 {
             return true
