@@ -260,6 +260,28 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, member: b }
             exp_annotations: { summary: "The disk of b is stalled or full", alarm: a-disk-is-slow }
+  - name: CredenceQuorumNotWriting fires when a second one of three voters cannot write
+    interval: 1m
+    input_series:
+      - { series: 'credence_info{instance="a", member="a"}', values: "1x20" }
+      - { series: 'credence_info{instance="b", member="b"}', values: "1x20" }
+      - { series: 'credence_info{instance="d", member="d"}', values: "1x20" }
+      - { series: 'credence_raft_is_voter{instance="a"}', values: "1x20" }
+      - { series: 'credence_raft_is_voter{instance="b"}', values: "1x20" }
+      - { series: 'credence_raft_is_voter{instance="c"}', values: "1x20" }
+      - { series: 'credence_raft_is_voter{instance="d"}', values: "0x20" }
+      - { series: 'credence_member_disk_trouble{instance="a", member="a"}', values: "1x20" }
+      - { series: 'credence_member_disk_trouble{instance="b", member="a"}', values: "1x20" }
+      - { series: 'credence_member_disk_trouble{instance="b", member="b"}', values: "0x9 1x10" }
+      - { series: 'credence_member_disk_trouble{instance="d", member="d"}', values: "1x20" }
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: CredenceQuorumNotWriting
+      - eval_time: 15m
+        alertname: CredenceQuorumNotWriting
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations: { summary: "Too many voters have a full or stalled disk, so writes fail", alarm: the-disk-is-full }
   - name: CredenceDiskFilling fires 30 days before the disk is full
     interval: 1m
     input_series:

@@ -129,6 +129,15 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.member }} is stalled or full"
           alarm: a-disk-is-slow
+      - alert: CredenceQuorumNotWriting
+        expr: >-
+          2 * count(credence_member_disk_trouble == 1 and on (instance, member) credence_info and on (instance) credence_raft_is_voter == 1)
+          >= count(credence_raft_is_voter == 1)
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "Too many voters have a full or stalled disk, so writes fail"
+          alarm: the-disk-is-full
       - alert: CredenceDiskFilling
         expr: credence_disk_full_in_seconds < 30 * 86400
         for: 1h
