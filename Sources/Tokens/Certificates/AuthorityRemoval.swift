@@ -1,5 +1,6 @@
 internal import Crypto
 internal import HashTreeCollections
+internal import Raft
 package import TrustStore
 
 /// The access that clients would gain if a trusted CA were removed. A CA also restricts access through its conditions,
@@ -83,20 +84,20 @@ extension TokenView {
         return removal
     }
 
-    /// Before version 0.7.0, the old certificate of a CA with a CRL had to be revoked before its removal. A script for such
-    /// a renewal does not pause, because the clients are rejected in between. Any other revocation may mean that the key is
-    /// compromised.
+    /// Before version 0.7.0, a renewal added the new certificate, revoked the old one and removed it. Such a script does
+    /// not pause, because the clients are rejected between its last two steps. Any other revocation may mean that the key
+    /// is compromised, also one that is followed by a new certificate for the same key.
     private func isRevokedForRenewal(_ old: Certificate, at now: Int64) -> Bool {
-        let earliest: Int64 = now - AuthorityRemoval.renewalSecondsMax
-        guard let revoked: BroadRevocationRecord = revocation(ofCertificate: old.fingerprint),
-            revoked.createdAt >= earliest, !activeLists(ofIssuer: old.issuerIdentity).isEmpty
-        else { return false }
+        guard let revoked: BroadRevocationRecord = revocation(ofCertificate: old.fingerprint) else { return false }
         return keys.authorities.siblings(of: old.fingerprint).contains { fingerprint in
             guard let record: AuthorityRecord = state.authorities[fingerprint],
                 let new: Certificate = keys.authorities.certificate(fingerprint)
             else { return false }
             let isNewer: Bool = new.notBeforeAt > old.notBeforeAt || new.notAfterAt > old.notAfterAt
-            return isNewer && record.createdAt >= earliest
+            let isRecent: Bool = now - record.createdAt <= AuthorityRemoval.renewalSecondsMax
+            // Times have whole seconds. An edit raises the version, so that alone cannot show the order either.
+            let precedesRevocation: Bool = record.createdAt < revoked.createdAt || record.version < revoked.index
+            return isNewer && isRecent && precedesRevocation
         }
     }
 

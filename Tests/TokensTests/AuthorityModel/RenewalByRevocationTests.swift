@@ -7,10 +7,10 @@ import TrustStore
 @Suite("Removing the revoked certificate of a CA that has another one")
 struct RenewalByRevocationTests {
     enum History: CaseIterable {
-        case renewal, slowestRenewal, shorterCertificate, revokedFirst
-        case earlierRenewal, earlierRevocation, equalCertificate, withoutCRL
+        case renewal, slowestRenewal, shorterCertificate, withoutCRL
+        case earlierRenewal, revokedFirst, equalCertificate
 
-        var isRenewal: Bool { [.renewal, .slowestRenewal, .shorterCertificate, .revokedFirst].contains(self) }
+        var isRenewal: Bool { [.renewal, .slowestRenewal, .shorterCertificate, .withoutCRL].contains(self) }
     }
 
     private static let start: Int64 = 1_800_000_000
@@ -38,19 +38,19 @@ struct RenewalByRevocationTests {
         if history != .withoutCRL {
             try cluster.importList(signer.list(number: 1, validity: validity, revoked: [11]), of: old)
         }
-        let isRevokedFirst = history == .revokedFirst || history == .earlierRevocation
-        if isRevokedFirst { _ = cluster.revoke(old.fingerprint) }
-        cluster.history.now += history == .earlierRevocation ? AuthorityRemoval.renewalSecondsMax + 1 : 60
+        cluster.history.now += 60
+        if history == .revokedFirst { _ = cluster.revoke(old.fingerprint) }
         cluster.trust(new, as: "new")
         if history == .slowestRenewal { cluster.history.now += AuthorityRemoval.renewalSecondsMax }
         if history == .earlierRenewal { cluster.history.now += AuthorityRemoval.renewalSecondsMax + 1 }
-        if !isRevokedFirst { _ = cluster.revoke(old.fingerprint) }
+        if history != .revokedFirst { _ = cluster.revoke(old.fingerprint) }
 
         let isRenewal = history.isRenewal
         let before = cluster.view
         let isRemoved = cluster.remove(old)
         #expect(isRemoved == isRenewal)
-        #expect(clients.map { cluster.view.refusal(of: $0, at: cluster.now) == nil } == [isRenewal, false])
+        #expect(
+            clients.map { cluster.view.refusal(of: $0, at: cluster.now) == nil } == [isRenewal, history == .withoutCRL])
         let advice = "If the CA's key is compromised, run `credence revoke \(new.fingerprint)`"
         #expect(cluster.warnings(since: before).contains { $0.contains(advice) } == isRenewal)
     }
