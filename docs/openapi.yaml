@@ -8178,6 +8178,15 @@ paths:
               - "true"
               - "false"
         -
+          name: moved
+          in: query
+          description: "Set to true to accept a CRL that looks like a second partition, because its distribution point has moved."
+          schema:
+            type: string
+            x-extensible-enum:
+              - "true"
+              - "false"
+        -
           name: wait
           in: query
           description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."

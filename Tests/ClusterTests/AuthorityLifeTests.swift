@@ -117,6 +117,26 @@ extension ClusterTests {
             }
         }
 
+        @Test("a moved CRL that looks like a partition is imported with the option that the error names")
+        func movedList() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let company = try await Company(cluster)
+                try await company.run(
+                    """
+                    PART=1 crl office stolen; PART=2 crl office laptop
+                    credence authority add office.crt; credence authority import-crl office office1.crl
+                    """)
+                try await company.run("credence authority import-crl office office2.crl", exitCode: 1, says: "--moved")
+                try await company.run("credence authority import-crl office office2.crl --moved --dry-run")
+                try await company.expectAccepted(["laptop"])
+                try await company.run(
+                    "credence authority import-crl office office2.crl --moved", says: "omits 1 revocation")
+                try await company.expectAccepted([])
+                try await company.run("PART=2 crl office; credence authority import-crl office office2.crl")
+                try await company.expectAccepted(["laptop"])
+            }
+        }
+
         @Test("apply does not warn about a state that its next change ends")
         func applyToRenewedAuthority() async throws {
             try await withCluster(["m1"]) { cluster in

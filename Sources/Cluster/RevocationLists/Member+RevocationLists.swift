@@ -7,9 +7,9 @@ package import TrustStore
 extension Member {
     /// Puts a checked CRL in force on every member.
     package func importRevocationList(
-        _ file: RevocationListFile, of authority: String, by actor: TrustStore.Actor
+        _ file: RevocationListFile, of authority: String, hasMoved: Bool = false, by actor: TrustStore.Actor
     ) async throws(RevocationListFetchError) -> FetchedRevocationList {
-        try await driver.fetches.importRevocationList(file, of: authority, from: .request, by: actor)
+        try await driver.fetches.importRevocationList(file, of: authority, from: hasMoved ? .movedList : .request, by: actor)
     }
 
     /// Fetches an authority's CRL from its `crl_url` now, from this member.

@@ -156,6 +156,7 @@ extension AuthorityCommand {
             commandName: "import-crl", abstract: "Import the CRL of a trusted CA. Every member enforces it.")
         @Argument(help: "Name, fingerprint or fingerprint prefix of the CA.", completion: Completion.names("authorities")) var fingerprint: String
         @Argument(help: "File with the complete CRL, its delta CRL or both, in DER, PEM or base64.", completion: .file()) var file: String
+        @Flag(help: "Accept a CRL that looks like a second partition, because its distribution point has moved.") var moved: Bool = false
         @OptionGroup var change: AuthorityChangeOptions
         @OptionGroup var connection: ConnectionOptions
 
@@ -164,7 +165,8 @@ extension AuthorityCommand {
         func perform() async throws(CommandFailure) {
             let bytes = try FileArgument.read(file, bytesMax: Self.bytesMax)
             let remote = try connection.remote()
-            let target = try await change.target(try await AuthorityArgument.listTarget(fingerprint, remote), at: remote)
+            let path: String = try await AuthorityArgument.listTarget(fingerprint, remote)
+            let target = try await change.target(moved ? path + "?moved=true" : path, at: remote)
             connection.format.show(change.report(try await remote.put(target, bytes, contentType: "application/pkix-crl")))
         }
     }

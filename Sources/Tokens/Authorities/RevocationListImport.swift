@@ -19,6 +19,8 @@ package struct RevocationListImport: Sendable {
     package enum Source: Sendable {
         /// A file or a new URL, which may be a second partition.
         case request
+        /// A file that the operator has declared to be the successor of the CA's CRL.
+        case movedList
         /// The CA's stored URL. What the CA publishes there is the successor of its CRL.
         case storedURL
     }
@@ -63,7 +65,7 @@ package struct RevocationListImport: Sendable {
         active = view.state.revocationList(ofAuthority: holder)
         if let complete { try checkPartitions(of: file, beside: complete, in: view.state, at: now) }
         // An import decides between two CRLs whose serial numbers a fetch has merged.
-        let endsTie: Bool = source == .request && contents.delta == nil && active?.contents.count != contents.count
+        let endsTie: Bool = source != .storedURL && contents.delta == nil && active?.contents.count != contents.count
         isNeeded = !superseded.isEmpty || !isActive || endsTie
         guard isNeeded else { return }
         serials = combined.serials
@@ -164,7 +166,7 @@ package struct RevocationListImport: Sendable {
         let lostCount: Int = state.serials(of: active).groups.subtracting(serials).serialCount
         guard lostCount > 0 else { return false }
         let scope: String = AuthorityWords.scope(of: contents)
-        guard source == .storedURL || !contents.isPartition(beside: active.contents) else {
+        guard source != .request || !contents.isPartition(beside: active.contents) else {
             throw .otherPartition(scope: scope, lostCount: lostCount)
         }
         guard state.supports(.partialRevocationLists) else { throw .needsUpgrade(scope: scope, lostCount: lostCount) }
@@ -181,7 +183,7 @@ extension RevocationListImport.Refusal: CustomStringConvertible {
         case .otherPartition(let scope, let lostCount):
             Self.loss(of: lostCount, outside: scope)
                 + "Partitioned CRLs are not supported, so configure the CA to publish one complete CRL. "
-                + "If the CA has only moved its CRL, remove the CA and add it again"
+                + "If the CA has only moved its CRL, import it once with moved=true (credence authority import-crl --moved)"
         case .needsUpgrade(let scope, let lostCount):
             Self.loss(of: lostCount, outside: scope)
                 + "Use a complete CRL, or upgrade every member to version 0.7.0, which keeps those revocations"

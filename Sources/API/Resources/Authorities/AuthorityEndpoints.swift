@@ -114,21 +114,26 @@ enum AuthorityEndpoints {
     private static let listImport = EndpointDocument(
         id: "importCRL", tag: .authorities, access: .admin, result: .nullable(CRLFields.schema),
         summary: "Import the CA's complete CRL, its delta CRL or both, in DER, PEM or base64. It is committed before the response, and every member enforces it within max_staleness",
-        query: [AuthorityChange.dryRun], body: [], bodyType: .crl,
+        query: [AuthorityChange.dryRun, RevocationListUpload.moved], body: [], bodyType: .crl,
         exceptions: [.ifMatch: "The number and the dates of a CRL decide whether it replaces the current one."])
 }
 
 /// Imports the CRL in the body of a request.
 private struct RevocationListUpload {
+    static let moved: EndpointDocument.Parameter = EndpointDocument.Parameter(
+        name: "moved", schema: .values(["true", "false"]),
+        summary: "Set to true to accept a CRL that looks like a second partition, because its distribution point has moved.")
+
     let exchange: Exchange
 
     func importRevocationList() async throws -> Answer {
         let authority = try AuthorityLookup(exchange: exchange).authorityOfPath()
         try requireListContentType()
+        let hasMoved: Bool = exchange.query.isGiven(Self.moved.name, as: "true")
         let file = try await parsedFile(of: authority)
         return try await AuthorityChange.perform(on: authority.fingerprint, exchange) { change in
             do {
-                change.imported = try await exchange.member.importRevocationList(file, of: authority.fingerprint, by: exchange.actor)
+                change.imported = try await exchange.member.importRevocationList(file, of: authority.fingerprint, hasMoved: hasMoved, by: exchange.actor)
             } catch RevocationListFetchError.notCommitted(let error) {
                 throw error
             } catch RevocationListFetchError.refused(let refusal) {
