@@ -130,7 +130,7 @@ package enum Feature: Sendable {
 
     // Level 8, version 0.8.0.
 
-    /// The state remembers that a revoked credential had the name of a trusted CA.
+    /// The state remembers that a revoked credential had the name of a trusted CA, or of an owner at an issuer.
     case revokedNames
 
     package var level: Int64 {

@@ -116,13 +116,14 @@ struct RepeatedRevocationTests {
         }
     }
 
-    @Test("it leaves an owner with the same name at an issuer alone")
-    func ownerAtIssuer() async throws {
+    @Test("it leaves an owner with the same name at an issuer alone", arguments: [Namesake.client, .certificate])
+    func ownerAtIssuer(namesake: Namesake) async throws {
         try await MockIdentityProvider.with { _, served in
-            _ = try await create(.client, served)
+            let record = try await create(namesake, served)
             let other = try await served.mint("corp:vpn", ["app"], ["name": "laptop"])
             let body: JSON = ["text": "vpn", "kind": "owner"]
             #expect(try await revoke(body, served).status == 200)
+            if let record { _ = try await served.operate("DELETE", record) }
             let second = try await revoke(body, served)
             #expect(second.status == 404 && second.text.contains("corp:vpn"), "\(second)")
             #expect(try await RoleKit(served: served).reason(other) == nil)

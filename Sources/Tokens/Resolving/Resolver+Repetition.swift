@@ -10,7 +10,7 @@ extension Resolver {
     func exceedsEarlierRevocation(_ match: Match, of text: String, kind: Match.Kind?) -> Bool {
         if isAuthorityName(match) { return wasRevoked(name: text, kind: kind) }
         // Without a kind, an owner at an issuer makes the text ambiguous instead of being passed over.
-        return kind == .owner && match.way == .subjectWithoutIssuer && wasRevoked(owner: text)
+        return kind == .owner && match.way == .subjectWithoutIssuer && wasRevoked(name: text, kind: nil)
     }
 
     /// How to revoke what `exceedsEarlierRevocation` has left out, for a text without another match.
@@ -21,10 +21,11 @@ extension Resolver {
                 "An earlier revocation used this name for another credential. A trusted CA has the same name, and is not affected. "
                 + "To revoke the CA, run `\(Remedy.revoke(authority.id).command)`."
         }
-        guard wasRevoked(owner: text),
+        guard wasRevoked(name: text, kind: nil),
             let other: Match = matches(of: text, kind: .owner).first(where: { $0.way == .subjectWithoutIssuer })
         else { return nil }
-        return "This owner is revoked already. An owner at an issuer has the same name, and is not affected. "
+        return
+            "An earlier revocation used this name for another credential. An owner at an issuer has the same name, and is not affected. "
             + "To revoke it, run `\(Remedy.revoke(other.id, kind: .owner).command)`."
     }
 

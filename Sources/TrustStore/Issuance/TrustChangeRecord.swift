@@ -18,7 +18,8 @@ package struct TrustChangeRecord: Sendable, Equatable {
         case deletedClient = "deleted_client"
         /// Keeps only the name of a client that held a role, for the audit log.
         case deletedRoleClient = "deleted_role_client"
-        /// A revoked credential or owner had the name of a trusted CA. Repeating that revocation must not reach the CA.
+        /// A revoked credential or owner had the same name as a trusted CA, or as an owner at an issuer. Repeating that
+        /// revocation must not reach the namesake.
         case revokedName = "revoked_name"
         case revokedCertificateName = "revoked_certificate_name"
         /// A suspended subject was resumed.
@@ -75,11 +76,12 @@ extension TrustState {
     /// Oldest first.
     package var trustChanges: AnySequence<TrustChangeRecord> { records(TrustChangeRecord.byAge) }
 
-    /// The record that outlives a revoked credential with this name. Nil unless a trusted CA has the same name.
-    func remnant(_ kind: TrustChangeRecord.Kind = .revokedName, named name: String?) -> TrustChangeRecord? {
-        guard let name, supports(.revokedNames), authorities.values.contains(where: { $0.name == name }) else {
-            return nil
-        }
+    /// The record that outlives a revoked credential with this name. Nil unless the name has another meaning.
+    func remnant(_ kind: TrustChangeRecord.Kind = .revokedName, named name: String?, hasOtherNamesake: Bool = false)
+        -> TrustChangeRecord?
+    {
+        guard let name, supports(.revokedNames) else { return nil }
+        guard hasOtherNamesake || authorities.values.contains(where: { $0.name == name }) else { return nil }
         return TrustChangeRecord(kind: kind, id: name, name: name)
     }
 

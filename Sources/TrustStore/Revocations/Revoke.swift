@@ -89,7 +89,7 @@ package struct Revoke: AppliedChange {
 
     func remnant(in state: TrustState) -> TrustChangeRecord? {
         switch target {
-        case .subject(let name, _): state.remnant(named: name).flatMap { state.hasCredential(of: name) ? $0 : nil }
+        case .subject(let name, _): state.remnant(ofOwner: name)
         case .issuer(let name, _): state.remnant(named: name)
         case .key(let kid): state.remnant(named: state.importedKeys[kid]?.name) ?? state.remnant(named: kid)
         case .certificate(let fingerprint):
@@ -151,9 +151,15 @@ package struct Revoke: AppliedChange {
 }
 
 extension TrustState {
-    /// Whether a stored credential has this owner.
-    fileprivate func hasCredential(of owner: String) -> Bool {
-        tokens(ofSubject: owner).contains { _ in true } || oauthClients.values.contains { $0.name == owner }
-            || addTokens.values.contains { $0.name == owner } || certificates.values.contains { $0.name == owner }
+    /// Nil unless the owner has a stored credential, and a CA or an owner at an issuer has the same name.
+    fileprivate func remnant(ofOwner name: String) -> TrustChangeRecord? {
+        let isAtIssuer: Bool = issuers.keys.contains { hasToken(of: "\($0):\(name)") }
+        guard let record: TrustChangeRecord = remnant(named: name, hasOtherNamesake: isAtIssuer) else { return nil }
+        let hasCredential: Bool =
+            hasToken(of: name) || oauthClients.values.contains { $0.name == name }
+            || addTokens.values.contains { $0.name == name } || certificates.values.contains { $0.name == name }
+        return hasCredential ? record : nil
     }
+
+    private func hasToken(of subject: String) -> Bool { tokens(ofSubject: subject).contains { _ in true } }
 }
