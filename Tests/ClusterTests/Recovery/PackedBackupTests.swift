@@ -39,7 +39,9 @@ extension ClusterTests {
                 reset; tar -czf b/a.tgz good; cp earlier/*.audit b; fails "good/${export#b/}, which the directory lacks"
                 reset; mv $export renamed; tar -czf b/a.tgz renamed; fails 'it has renamed'
                 reset; gzip -c $export > copy.audit.gz; rm $export; tar -cf b/a.tar copy.audit.gz; fails 'it has copy.audit.gz'
-                reset; tar -czf b/outer.tgz inner.tar; credence snapshot inspect b 2> said; grep 'WARNING.*the archive inner.tar' said
+                reset; tar -czf b/outer.tgz inner.tar; fails 'it has inner.tar, which was not searched'
+                reset; gzip -c $export > changes.audit.1.gz; tar -cf b/a.tar changes.audit.1.gz; fails 'it has changes.audit.1.gz'
+                reset; touch -d '1 hour ago' inner.tar; tar -czf b/outer.tgz inner.tar; passes
                 reset; cp $backup other; printf x | dd of=other bs=1 seek=9000 conv=notrunc
                 tar -cf b/a.tar other; fails 'it has other'
                 touch -d '1 hour ago' other; tar -cf b/a.tar other; passes
@@ -50,7 +52,7 @@ extension ClusterTests {
                 PATH=/nonexistent "$program" snapshot inspect b 2> said && exit 1
                 grep 'could not be read with gzip' said
                 grep -e --accept-loss said && exit 1
-                grep 'Install the program' said
+                grep 'not installed' said
                 """)
         }
 

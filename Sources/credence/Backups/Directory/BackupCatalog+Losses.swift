@@ -60,7 +60,6 @@ extension BackupCatalog {
     }
 
     private func losesEntries(_ file: DamagedFile, _ reach: Reach) -> Bool {
-        if case .archive? = file.content { return false }
         let name = BackupFileName(file.path)
         let isOutdated: Bool? = reach.isOutdated(name)
         switch file.kind {

@@ -99,16 +99,16 @@ final class BackupCatalog {
             damagedFiles.remove(at: position)
         case .entries(let path):
             damagedFiles[position].problem += " (it has \(path), which the directory lacks)"
-        case .archive(let path):
-            damagedFiles[position].problem += " (it has the archive \(path), which was not searched)"
-        case .unknown:
+        case .unsearched(let path):
+            damagedFiles[position].problem += " (it has \(path), which was not searched)"
+        case .unreadable:
             damagedFiles[position].problem += " (it could not be read\(packed.program.map { " with \($0)" } ?? ""))"
         }
     }
 
     /// Whether each of these losses is only an archive whose content is unknown.
     func areUnreadArchives(_ losses: [String]) -> Bool {
-        let unread: [DamagedFile] = damagedFiles.filter { $0.kind == .archive && $0.content == .unknown }
+        let unread: [DamagedFile] = damagedFiles.filter { $0.kind == .archive && $0.content?.isUncertain == true }
         return Set(losses).isSubset(of: unread.map(\.problem))
     }
 

@@ -18,7 +18,7 @@ struct PackedFile {
     /// The program that is needed to read it.
     var program: String? { compression == .zip ? "unzip" : compression?.decompressor }
 
-    /// The backups, exports and other archives in it. Nil unless it can be read completely.
+    /// The files in it that are backups or exports, or may contain them. Nil unless it can be read completely.
     func summaries() -> [FileSummary]? {
         let modifiedAt: Int64 = (try? FileFacts(of: path))?.modifiedAt ?? .max
         if compression == .zip { return summariesOfZip(modifiedAt: modifiedAt) }
@@ -103,5 +103,16 @@ extension FileSummary {
         return isGeneratedName || [LogExport.suffix, BackupDirectory.backupSuffix].contains(where: plainPath.hasSuffix)
     }
 
-    fileprivate var isOfInterest: Bool { mayHaveEntries || BackupFileName(path).kind == .archive }
+    /// A name such as `sudo.audit.log` is no reason for doubt if the content is other text.
+    fileprivate var isOfInterest: Bool {
+        if mayHaveEntries { return true }
+        guard BackupFileName(path).kind != nil, !start.starts(with: Self.appleDoubleMagic) else { return false }
+        return !isPlainText
+    }
+
+    /// False for a tar archive, and for compressed or encrypted data, also in base64.
+    private var isPlainText: Bool {
+        let hasControlBytes: Bool = start.contains { $0 < UInt8(ascii: "\t") }
+        return !hasControlBytes && !start.starts(with: "-----BEGIN".utf8) && !start.starts(with: "age-encryption".utf8)
+    }
 }

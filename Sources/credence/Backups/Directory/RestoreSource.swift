@@ -72,7 +72,10 @@ struct RestoreSource {
     private static func failure(unread archives: [String]) -> CommandFailure {
         var lines: [String] = ["these archives are newer than the backup, and may have later changes:"]
         lines += archives.map { "  " + Table.printable($0) }
-        lines.append("Install the program that reads them, or move them out of the directory.")
+        lines.append(
+            "If an archive has backups or exports, unpack it. It may be damaged, or need a program that is not installed."
+        )
+        lines.append("Then move it out of the directory.")
         return .refused(lines.joined(separator: "\n"))
     }
 

@@ -2,14 +2,21 @@ import EventLoop
 import Intake
 
 /// What an archive or a compressed file has that its directory lacks.
-enum PackedContent: Equatable {
+enum PackedContent {
     case nothing
     /// A backup or an export, with its path.
     case entries(String)
-    /// Another archive, which is not searched.
-    case archive(String)
+    /// Another archive, or a compressed or encrypted file, which is not searched.
+    case unsearched(String)
     /// The file cannot be read.
-    case unknown
+    case unreadable
+
+    var isUncertain: Bool {
+        switch self {
+        case .nothing, .entries: false
+        case .unsearched, .unreadable: true
+        }
+    }
 }
 
 /// Finds out whether an archive or a compressed file has anything that its directory lacks.
@@ -31,10 +38,10 @@ struct UnpackedFiles {
 
     /// - Parameter isLater: Whether a file in it may be newer than the backup that is restored.
     mutating func content(of packed: PackedFile, where isLater: (FileSummary) -> Bool) -> PackedContent {
-        guard let summaries: [FileSummary] = packed.summaries() else { return .unknown }
+        guard let summaries: [FileSummary] = packed.summaries() else { return .unreadable }
         let lacking: [FileSummary] = summaries.filter { isLater($0) && !contain($0) }
         if let file: FileSummary = lacking.first(where: \.mayHaveEntries) { return .entries(file.path) }
-        return lacking.first.map { .archive($0.path) } ?? .nothing
+        return lacking.first.map { .unsearched($0.path) } ?? .nothing
     }
 
     /// Whether the directory has the same file under any name, or a later version of a scheduled export.
