@@ -185,10 +185,11 @@ struct ImportPlan: Sendable {
         let expectsSecrets: Bool = mayBeDivided || record.apiKey?.awaitsCurrentSecret == true
         var added: [ImportAPIKeys.Key] = []
         var losesOverlap: Bool = false
+        var hasLateSecret: Bool = false
         for key in replaced {
             var outcome: ImportAPIKeys.Outcome = state.outcome(ofAdding: key.asPreviousSecret, to: record, at: now)
             if outcome == .imported, !expectsSecrets {
-                if isFromEarlierBatch(record) { differences.noteLateSecret(of: record) } else { outcome = .revoked }
+                if isFromEarlierBatch(record) { hasLateSecret = true } else { outcome = .revoked }
             }
             counts[outcome.rawValue] += 1
             if outcome == .revoked, mayBeValid(key.asPreviousSecret, of: record) { losesOverlap = true }
@@ -196,11 +197,12 @@ struct ImportPlan: Sendable {
             if outcome == .imported || (outcome == .alreadyStored && isStoredAsCurrent) { added.append(key) }
         }
         if !added.isEmpty { rotations.append(ImportKeyRotations.Rotation(of: record, adding: added)) }
+        if hasLateSecret { differences.noteLateSecret(of: record) }
         guard losesOverlap else { return noteEndedOverlap(of: replaced, in: record) }
         guard !mayBeDivided else { return differences.noteLostOverlap(of: record) }
         differences.noteUnappliedSecret(
             of: record,
-            because: "an earlier import had the key without these replaced secrets, so they are rejected here "
+            because: "the key was already imported without these replaced secrets, so they are rejected here "
                 + "(give their clients the current secret, and remove the key's lines that have \"replaced\")")
     }
 
