@@ -83,8 +83,8 @@ without_address() { (unset CREDENCE_ADDRESS && "$@"); } # command...
 first_line() { # credence argument...
     local line stream
     exec {stream}< <(exec env "$0" "${@:2}")
-    read -r -u "$stream" line
-    kill "$!" && echo "$line"
+    read -r -t 60 -u "$stream" line
+    kill "$!" && [ -n "$line" ] && echo "$line"
 }
 
 # Writes NAME.key and NAME.crt.
