@@ -73,7 +73,7 @@ struct RepeatedRevocationTests {
             if let record { _ = try await served.operate("DELETE", record) }
 
             let second = try await revoke(body, served)
-            #expect(second.status == 404 && second.text.contains("credence revoke \(fingerprint)"), "\(second)")
+            #expect(second.status == 404 && second.text.contains("\(fingerprint)`"), "\(second)")
             #expect(!isRevoked(fingerprint, served))
             #expect(try await revoke(["text": .string(fingerprint)], served).status == 200)
             #expect(isRevoked(fingerprint, served))
@@ -110,9 +110,22 @@ struct RepeatedRevocationTests {
             let fingerprint = try await trustAuthority(served)
             _ = try await create(.client, served)
             #expect(try await revoke(["text": "vpn"], served).status == 200)
-            #expect(!served.member.view.state.trustChanges.contains { $0.kind == .revokedName })
+            #expect(!served.member.view.state.trustChanges.contains { $0.kind == .revokedOwnerName })
             #expect(try await revoke(["text": "vpn"], served).status == 404)
             #expect(!isRevoked(fingerprint, served))
+        }
+    }
+
+    @Test("the revocation of a token does not count as that of an owner with its name")
+    func otherKind() async throws {
+        try await MockIdentityProvider.with { _, served in
+            _ = try await trustAuthority(served)
+            _ = try await create(.token, served)
+            let other = try await served.mint("corp:vpn", ["app"], ["name": "laptop"])
+            for kind in ["token", "owner"] as [JSON] {
+                #expect(try await revoke(["text": "vpn", "kind": kind], served).status == 200)
+            }
+            #expect(try await RoleKit(served: served).reason(other) == "subject_revoked")
         }
     }
 

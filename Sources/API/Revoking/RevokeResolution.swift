@@ -73,7 +73,8 @@ struct RevokeResolution: Sendable {
     }
 
     private mutating func reportNoMatch(for request: Body<RevokeRequestFields>, by resolver: Resolver) throws(Problem) {
-        let advice = request.text.map(resolver.advice) ?? "No secret of this cluster was found in the input."
+        let adviceForText: String? = request.text.map { resolver.advice(forUnmatched: $0, kind: request.wantedKind) }
+        let advice = adviceForText ?? "No secret of this cluster was found in the input."
         let message: String = (["No credential matches, so nothing was revoked.", advice] + warnings).joined(
             separator: " ")
         guard request.dryRun else { throw .notFound(message) }
@@ -101,7 +102,7 @@ extension Match {
 }
 
 extension Body<RevokeRequestFields> {
-    private var wantedKind: Match.Kind? { self.kind.flatMap(Match.Kind.init) }
+    fileprivate var wantedKind: Match.Kind? { self.kind.flatMap(Match.Kind.init) }
 
     fileprivate func matches(by resolver: Resolver) -> [Match] {
         guard let text = self.text else { return matchingSecrets(by: resolver) }

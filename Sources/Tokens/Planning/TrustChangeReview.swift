@@ -152,7 +152,7 @@ package struct TrustChangeReview {
                 "Suspended subjects that were resumed, last at \(time)",
                 .review(kind: "resume_subject", since: since))
         case .role, .client, .certificate, .enrollment, .deletedToken, .deletedCertificate, .deletedClient,
-            .deletedRoleClient, .revokedName, .revokedCertificateName, .gap:
+            .deletedRoleClient, .revokedName, .revokedCertificateName, .revokedOwnerName, .gap:
             return nil
         }
     }

@@ -45,12 +45,12 @@ extension Resolver {
     }
 
     /// What to do when the text matches nothing.
-    package func advice(forUnmatched text: String) -> String {
+    package func advice(forUnmatched text: String, kind: Match.Kind? = nil) -> String {
         if view.revocation(ofDeletedSecret: PlainText.trimmed(text)) != nil {
             return
                 "This secret belonged to an API key, and is revoked already. `credence token explain` has the details."
         }
-        if let advice: String = advice(forRepeated: text) { return advice }
+        if let advice: String = advice(forRepeated: text, kind: kind) { return advice }
         let identifier = Identifier(text)
         if identifier.fingerprint != nil {
             return

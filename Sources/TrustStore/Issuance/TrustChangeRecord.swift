@@ -22,6 +22,7 @@ package struct TrustChangeRecord: Sendable, Equatable {
         /// revocation must not reach the namesake.
         case revokedName = "revoked_name"
         case revokedCertificateName = "revoked_certificate_name"
+        case revokedOwnerName = "revoked_owner_name"
         /// A suspended subject was resumed.
         case resumption
         /// Changes up to this time may have no record.

@@ -154,7 +154,8 @@ extension TrustState {
     /// Nil unless the owner has a stored credential, and a CA or an owner at an issuer has the same name.
     fileprivate func remnant(ofOwner name: String) -> TrustChangeRecord? {
         let isAtIssuer: Bool = issuers.keys.contains { hasToken(of: "\($0):\(name)") }
-        guard let record: TrustChangeRecord = remnant(named: name, hasOtherNamesake: isAtIssuer) else { return nil }
+        guard let record: TrustChangeRecord = remnant(.revokedOwnerName, named: name, hasOtherNamesake: isAtIssuer)
+        else { return nil }
         let hasCredential: Bool =
             hasToken(of: name) || oauthClients.values.contains { $0.name == name }
             || addTokens.values.contains { $0.name == name } || certificates.values.contains { $0.name == name }
