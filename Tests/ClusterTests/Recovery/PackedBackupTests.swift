@@ -41,6 +41,7 @@ extension ClusterTests {
                 reset; gzip -c $export > copy.audit.gz; rm $export; tar -cf b/a.tar copy.audit.gz; fails 'it has copy.audit.gz'
                 reset; tar -czf b/outer.tgz inner.tar; fails 'it has inner.tar, which was not searched'
                 reset; gzip -c $export > changes.audit.1.gz; tar -cf b/a.tar changes.audit.1.gz; fails 'it has changes.audit.1.gz'
+                reset; openssl enc -aes-256-cbc -pbkdf2 -a -k secret < $export > a.audit.enc; tar -cf b/a.tar a.audit.enc; fails a.audit.enc
                 reset; touch -d '1 hour ago' inner.tar; tar -czf b/outer.tgz inner.tar; passes
                 reset; cp $backup other; printf x | dd of=other bs=1 seek=9000 conv=notrunc
                 tar -cf b/a.tar other; fails 'it has other'

@@ -91,6 +91,9 @@ extension FileSummary {
     /// On macOS, tar stores the attributes of each file in another file with the same suffix (RFC 1740, appendix B).
     private static let appleDoubleMagic: [UInt8] = [0x00, 0x05, 0x16, 0x07]
 
+    /// How the text formats of PGP, age and `openssl enc -a` begin.
+    private static let encryptedTextOpenings: [String] = ["-----BEGIN", "age-encryption", "U2FsdGVk"]
+
     /// Whether it begins like a backup or an export, or is named like one. It may be damaged, compressed or encrypted.
     var mayHaveEntries: Bool {
         let firstLine = String(decoding: start.prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self)
@@ -110,9 +113,9 @@ extension FileSummary {
         return !isPlainText
     }
 
-    /// False for a tar archive, and for compressed or encrypted data, also in base64.
+    /// False for a tar archive, and for compressed or encrypted data.
     private var isPlainText: Bool {
         let hasControlBytes: Bool = start.contains { $0 < UInt8(ascii: "\t") }
-        return !hasControlBytes && !start.starts(with: "-----BEGIN".utf8) && !start.starts(with: "age-encryption".utf8)
+        return !hasControlBytes && !Self.encryptedTextOpenings.contains { start.starts(with: $0.utf8) }
     }
 }

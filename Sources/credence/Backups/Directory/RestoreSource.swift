@@ -72,10 +72,8 @@ struct RestoreSource {
     private static func failure(unread archives: [String]) -> CommandFailure {
         var lines: [String] = ["these archives are newer than the backup, and may have later changes:"]
         lines += archives.map { "  " + Table.printable($0) }
-        lines.append(
-            "If an archive has backups or exports, unpack it. It may be damaged, or need a program that is not installed."
-        )
-        lines.append("Then move it out of the directory.")
+        lines.append("Unpack any backups and exports, and then move each archive out of the directory.")
+        lines.append("An archive that could not be read may be damaged, or need a program that is not installed.")
         return .refused(lines.joined(separator: "\n"))
     }
 
