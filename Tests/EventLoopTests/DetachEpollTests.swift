@@ -1,4 +1,3 @@
-import CUV
 import Glibc
 import Testing
 
@@ -13,17 +12,22 @@ struct DetachEpollTests {
             let pair = try await connection(family, on: loop)
             let server: ByteStream = pair.server
             let entry: String = "ino:\(String(try inode(of: #require(server.descriptor)), radix: 16)) "
-            let epoll: String = "/proc/self/fdinfo/\(unsafe uv_backend_fd(loop.uv))"
             let detached = Events<DetachedDescriptor?>()
             server.onBytes = { _ in
-                #expect(KernelFile.text(epoll)?.contains(entry) == true)
+                #expect(isInEpoll(entry) == true)
                 detached.send(try? server.detachDescriptor())
             }
             server.resumeReading()
             pair.client.write([1])
             let descriptor: DetachedDescriptor = try #require(await detached.next())
-            withExtendedLifetime(descriptor) { #expect(KernelFile.text(epoll)?.contains(entry) == false) }
+            withExtendedLifetime(descriptor) { #expect(isInEpoll(entry) == false) }
         }
+    }
+
+    /// Searches every epoll instance of this process. Nil if they cannot be listed.
+    private func isInEpoll(_ entry: String) -> Bool? {
+        let names = try? SharedDirectory.fileNames(in: "/proc/self/fdinfo")
+        return names?.contains { KernelFile.text("/proc/self/fdinfo/\($0)")?.contains(entry) == true }
     }
 
     private func inode(of descriptor: Int32) throws -> UInt {
