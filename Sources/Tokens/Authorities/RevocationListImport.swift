@@ -183,7 +183,8 @@ extension RevocationListImport.Refusal: CustomStringConvertible {
         case .otherPartition(let scope, let lostCount):
             Self.loss(of: lostCount, outside: scope)
                 + "Partitioned CRLs are not supported, so configure the CA to publish one complete CRL. "
-                + "If the CA has only moved its CRL, import it once with moved=true (credence authority import-crl --moved)"
+                + "If the CA has only moved its CRL, import the file once with moved=true (credence authority import-crl --moved). "
+                + "You can then set its new URL"
         case .needsUpgrade(let scope, let lostCount):
             Self.loss(of: lostCount, outside: scope)
                 + "Use a complete CRL, or upgrade every member to version 0.7.0, which keeps those revocations"
