@@ -20,9 +20,10 @@ extension Resolver {
             return nil
         }
         let namesake: String = kind == .owner ? "An owner at an issuer" : "A trusted CA"
+        let object: String = kind == .owner ? "that owner" : "the CA"
         return
             "An earlier revocation used this name for another credential. \(namesake) has the same name, and is not affected. "
-            + "To revoke it, run `\(Remedy.revoke(other.id, kind: kind).command)`."
+            + "To revoke \(object), run `\(Remedy.revoke(other.id, kind: kind).command)`."
     }
 
     private func isAuthorityName(_ match: Match) -> Bool {
