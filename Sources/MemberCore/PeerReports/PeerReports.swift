@@ -125,7 +125,9 @@ struct PeerReports {
     /// Stores the reports that a voter relayed, and returns the calls that waited for them.
     mutating func received(_ reports: [RelayedReport], _ context: MemberContext) -> [CallID] {
         for report in reports where report.member != context.id && context.state.members.keys.contains(report.member) {
-            table.record(report, at: context.clocks)
+            table.recordLinks(in: report, now: context.now)
+            // A voter decides who is online from direct reports only.
+            if context.isReplica { table.record(report, at: context.clocks) }
         }
         relayedAt = context.now
         return endRelayWaits()

@@ -29,6 +29,8 @@ struct ReportTable {
     private var directConnectivity: [MemberID: PeerConnectivity] = [:]
     /// The reports that a voter relayed to this replica.
     private var relayed: [MemberID: Relayed] = [:]
+    /// The connectivity in relayed reports, with the time of each report. A voter keeps no other part of them.
+    private var relayedLinks: [MemberID: (connectivity: PeerConnectivity, at: MonotonicInstant)] = [:]
 
     mutating func record(_ report: ReceivedReport, from peer: MemberID) { direct[peer] = report }
 
@@ -47,12 +49,21 @@ struct ReportTable {
         relayed[report.member] = Relayed(report: received, connectivity: report.connectivity)
     }
 
+    /// Records only which members the author of a relayed report can reach.
+    mutating func recordLinks(in report: RelayedReport, now: MonotonicInstant) {
+        guard let connectivity: PeerConnectivity = report.connectivity else { return }
+        let at: MonotonicInstant = now - .milliseconds(Int64(clamping: report.ageMilliseconds))
+        if let previous = relayedLinks[report.member], previous.at >= at { return }
+        relayedLinks[report.member] = (connectivity, at)
+    }
+
     /// Forgets all other peers.
     mutating func retain(_ peers: Set<MemberID>) {
         direct = direct.filter { peers.contains($0.key) }
         directConnectivity = directConnectivity.filter { peers.contains($0.key) }
         linkedAt = linkedAt.filter { peers.contains($0.key) }
         relayed = relayed.filter { peers.contains($0.key) }
+        relayedLinks = relayedLinks.filter { peers.contains($0.key) }
     }
 
     /// Returns true if a report has recently arrived from the peer itself.
@@ -99,6 +110,13 @@ struct ReportTable {
 
     func connectivity(of member: MemberID) -> PeerConnectivity? {
         directConnectivity[member] ?? relayed[member]?.connectivity
+    }
+
+    /// Like `connectivity`, but returns nil instead of what a member reported before its link to this member broke.
+    func currentConnectivity(of member: MemberID, now: MonotonicInstant) -> PeerConnectivity? {
+        if isReachable(member, now: now), let connectivity = directConnectivity[member] { return connectivity }
+        guard let links = relayedLinks[member], now - links.at < ReceivedReport.offlineAfter else { return nil }
+        return links.connectivity
     }
 
     /// Returns the direct reports in the form in which they are relayed to a replica.

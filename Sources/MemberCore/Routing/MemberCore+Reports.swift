@@ -29,8 +29,7 @@ extension MemberCore {
     /// Only voters receive the reports of all members, so only they may relay them.
     func received(_ relayed: [RelayedReport], from peer: MemberID) {
         guard context.isVoter(peer) else { return }
-        // A voter decides who is online from direct reports only.
-        resume(afterRelay: reports.received(context.isReplica ? relayed : [], context))
+        resume(afterRelay: reports.received(relayed, context))
         propagation.received(relayed)
         propagation.noteProgress(relayed, context)
         updatePropagation()

@@ -48,8 +48,7 @@ struct StatusBuilder {
     private func peerStatus(_ member: MemberRecord, snapshot: SnapshotProgress?) -> MemberStatus {
         let received = reports.latest(of: member.id)
         let isOnline = received?.isRecent(now: context.now) ?? false
-        // The connectivity of an offline member is out of date.
-        let connectivity = isOnline ? reports.connectivity(of: member.id) : nil
+        let connectivity = reports.currentConnectivity(of: member.id, now: context.now)
         return MemberStatus(
             id: member.id, name: member.name, role: role(of: member), isLeader: raft.leader == member.id,
             state: isOnline ? .online : .offline, appliedIndex: received?.report.appliedIndex, snapshot: snapshot,
@@ -61,7 +60,7 @@ struct StatusBuilder {
             },
             addresses: member.addresses, certificateExpiresAt: nil,
             lastContactMilliseconds: received.map { (context.now - $0.at).wholeMilliseconds },
-            hears: connectivity.map { names($0.hears) }, judged: connectivity?.judged,
+            hears: connectivity.map { names($0.hears) }, judged: isOnline ? connectivity?.judged : nil,
             useReportedAt: useReportedAt[member.id], trouble: isOnline ? received?.report.trouble : nil,
             reachedThrough: reports.detour(to: member.id, context).map(context.name(of:)))
     }
