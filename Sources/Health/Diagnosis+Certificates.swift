@@ -11,7 +11,7 @@ extension Diagnosis {
     private static let serverCertificateCheck: String = "certificate for clients"
     /// An alarm is the anchor of the section in docs/operating/alarms.md that explains a finding.
     private static let serverCertificateAlarm: String = "the-certificate-that-clients-see"
-    private static let resetAdvice: String =
+    static let resetAdvice: String =
         "run credence cluster update-certificate --reset; clients that pinned the old certificate must trust the new one"
 
     /// Returns nil if the status does not say when the member's certificate expires.

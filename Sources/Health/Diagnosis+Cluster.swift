@@ -9,6 +9,7 @@ extension Diagnosis {
         if let finding = clusterTime(status) { findings.append(finding) }
         findings += [quorum(members), versions(members)]
         for member in members { findings += memberFindings(member) }
+        findings += addressFindings(members)
         return findings
     }
 
@@ -60,50 +61,6 @@ extension Diagnosis {
         return Finding(
             check: "this member", outcome: .good,
             detail: "replicating normally, applied index \(Self.text(status["applied_index"]))")
-    }
-
-    private func quorum(_ members: [ListedMember]) -> Finding {
-        let voters = members.filter(\.isVoter)
-        let online = voters.filter(\.isOnline)
-        let impairedNames = online.filter(\.cannotCommit).map { Self.text($0.json["name"]) }
-        let needed = voters.count / 2 + 1
-        // The number of voters that can still fail. It is negative if the quorum is already lost.
-        let spare = online.count - impairedNames.count - needed
-
-        let exception = impairedNames.isEmpty ? "" : " (\(impairedNames.joined(separator: ", ")) cannot commit)"
-        let detail = "\(online.count) of \(voters.count) voters online\(exception), \(needed) needed"
-        let slowNames = online.filter { $0.hasSlowDisk && !$0.cannotCommit }.map { Self.text($0.json["name"]) }
-        if spare >= 0, slowNames.count > spare {
-            return Finding(
-                check: "quorum", outcome: .warning,
-                detail: "\(detail): changes wait for the disks of \(slowNames.joined(separator: ", "))",
-                advice: "see the checks of these members", alarm: "a-disk-is-slow")
-        }
-        let relays: [String] = online.compactMap(\.reachedThrough)
-        if spare > 0, relays.count >= spare {
-            return Finding(
-                check: "quorum", outcome: .warning,
-                detail:
-                    "\(detail): it depends on \(Set(relays).sorted().joined(separator: ", ")), because a link is broken",
-                advice: "repair the link before you stop or remove a voter", alarm: "members-do-not-reach-each-other")
-        }
-        if spare > 0 { return Finding(check: "quorum", outcome: .good, detail: "\(detail): \(spare) may fail") }
-
-        let advice =
-            if online.count < needed {
-                "start the offline voters; if they are permanently lost, run credence member recover"
-            } else if !impairedNames.isEmpty {
-                "repair the voters that cannot commit; see their own checks"
-            } else if online.count < voters.count {
-                "restart the offline voters, or replace them with credence cluster remove and credence cluster add"
-            } else {
-                "add members with credence cluster add NAME"
-            }
-        if spare < 0 {
-            return Finding(check: "quorum", outcome: .failure, detail: detail, advice: advice, alarm: "few-voters")
-        }
-        return Finding(
-            check: "quorum", outcome: .warning, detail: "\(detail): none may fail", advice: advice, alarm: "few-voters")
     }
 
     private func versions(_ members: [ListedMember]) -> Finding {

@@ -2,44 +2,63 @@ package import JOSE
 
 /// Checks the links between the members.
 extension Diagnosis {
-    /// The reason why a member's status could not be fetched.
-    package struct NoAnswer: Error, Equatable {
-        let reason: String
+    static let linkAlarm: String = "members-do-not-reach-each-other"
+    private static let linkCheckPrefix: String = "seen from "
 
-        package init(_ reason: String) { self.reason = reason }
-    }
-
-    /// Checks which other members each member can reach.
-    ///
-    /// - Parameter answers: Each member's name, with its status or the reason why the status could not be fetched.
-    package func reachability(_ answers: [(name: String, status: Result<JSON, NoAnswer>)]) -> [Finding] {
-        answers.map { name, answer in
-            switch answer {
-            case .failure(let failure):
-                return Finding(
-                    check: "seen from \(name)", outcome: .warning,
-                    detail: "the member cannot be queried from this machine: \(failure.reason)",
-                    advice:
-                        "check the member's address (credence cluster address) and that its port is open to this machine",
-                    alarm: "members-do-not-reach-each-other")
-            case .success(let status):
-                // Replicas that share a join token come and go, so an offline one does not indicate a broken link.
-                let permanent = ListedMember.all(in: status).filter { !$0.isReplaceable }
-                let unlinked = permanent.filter { !$0.isOnline || $0.reachedThrough != nil }
-                return links(of: name, unreachable: unlinked.compactMap(\.name))
-            }
-        }
-    }
-
-    /// Like `reachability`, but uses what the other members reported to the member that returned `status`. Older
-    /// members do not report this and are skipped.
+    /// Checks which other members each member can reach, as it has reported to the member that returned `status`.
+    /// Members of 0.1.0 do not report this and are skipped.
     package func hearing(_ status: JSON) -> [Finding] {
         let members = ListedMember.all(in: status)
         return members.compactMap { member in
-            guard let name = member.name, let reachable = member.json["hears"]?.arrayValue else { return nil }
+            guard let name = member.name, let reachable = member.hears else { return nil }
             let expected = expectedPeers(of: member, among: members).compactMap(\.name)
-            return links(of: name, unreachable: expected.filter { $0 != name && !reachable.contains(.string($0)) })
+            return links(of: name, unreachable: expected.filter { $0 != name && !reachable.contains($0) })
         }
+    }
+
+    /// Combines a member's findings with what the CLI found at the members' addresses. The findings about links come last.
+    ///
+    /// A broken link is a failure only if the CLI has confirmed it with the member's own status. If it weakens the
+    /// quorum, that check fails for every caller.
+    package func merging(_ findings: [Finding], with queries: [DirectQuery]) -> [Finding] {
+        var reported: [String: Finding] = [:]
+        for finding in findings where finding.check.hasPrefix(Self.linkCheckPrefix) {
+            reported[finding.check] = finding.outcome == .failure ? finding.with(.warning) : finding
+        }
+        var merged: [String: Finding] = reported
+        for query in queries {
+            let check: String = Self.linkCheckPrefix + query.name
+            merged[check] = finding(of: query, reported: reported[check])
+        }
+        let others: [Finding] = findings.filter { reported[$0.check] == nil }
+        return others + merged.values.sorted { $0.check < $1.check }
+    }
+
+    private func finding(of query: DirectQuery, reported: Finding?) -> Finding {
+        let check: String = Self.linkCheckPrefix + query.name
+        if case .status(let status) = query.result {
+            // Replicas that share a join token come and go, so an offline one does not indicate a broken link.
+            let unlinked = ListedMember.all(in: status).filter { !$0.isReplaceable && !$0.isLinked }
+            guard unlinked.isEmpty else { return links(of: query.name, unreachable: unlinked.compactMap(\.name)) }
+            // A replica also lists a member as online if it has only a relayed report of it.
+            let broken: Finding? = hearing(status).first { $0.check == check && $0.outcome != .good }
+            return broken?.with(.warning) ?? links(of: query.name, unreachable: [])
+        }
+        guard let problem: String = query.problem else {
+            let detail = "the member has not reported its connections"
+            return reported ?? Finding(check: check, outcome: .skipped, detail: detail).explained(by: Self.linkAlarm)
+        }
+        var details: [String] = ["the member cannot be queried from this machine: \(problem)"]
+        var outcome: Finding.Outcome = .warning
+        if let reported, reported.outcome != .good {
+            details.insert(reported.detail, at: 0)
+        } else if case .inconclusive = query.result {
+            outcome = .skipped
+        }
+        let finding = Finding(
+            check: check, outcome: outcome, detail: details.joined(separator: "; "),
+            advice: "check the member's address in credence cluster list, and that its port is open to this machine")
+        return finding.explained(by: Self.linkAlarm)
     }
 
     /// Replicas communicate only with voters. A voter should reach every member that is not expected to come and go.
@@ -48,7 +67,7 @@ extension Diagnosis {
     }
 
     private func links(of name: String, unreachable: [String]) -> Finding {
-        let check = "seen from \(name)"
+        let check: String = Self.linkCheckPrefix + name
         guard !unreachable.isEmpty else {
             return Finding(check: check, outcome: .good, detail: "can reach all members")
         }
@@ -56,6 +75,6 @@ extension Diagnosis {
             check: check, outcome: .failure, detail: "cannot reach \(unreachable.joined(separator: ", "))",
             advice:
                 "if a member has just started, run the doctor again; otherwise open the port between these machines in both directions, or from a verifier to the voters",
-            alarm: "members-do-not-reach-each-other")
+            alarm: Self.linkAlarm)
     }
 }

@@ -48,6 +48,10 @@ package struct Finding: Equatable, Sendable {
         return copy
     }
 
+    func with(_ outcome: Outcome) -> Finding {
+        Finding(check: check, outcome: outcome, detail: detail, advice: advice, alarm: alarm)
+    }
+
     package var json: JSON {
         Body<FindingFields> {
             $0.check = check
@@ -78,9 +82,10 @@ package enum StateCheck {
     package static let testCopy: String = "test copy"
     package static let keptChanges: String = "kept changes"
     package static let diskSpace: String = "disk space"
+    package static let newAddress: String = "new address"
     package static let all: [String] = [
         issuerURL, capacity, issuerName, renewal, expiry, previousMember, peerList, serviceNames, libraries, backup,
-        memory, clusterList, administrators, testCopy, keptChanges, diskSpace, secondCluster,
+        memory, clusterList, administrators, testCopy, keptChanges, diskSpace, secondCluster, newAddress,
     ]
 
     /// The name of a trusted CA follows these prefixes.

@@ -13,6 +13,15 @@ struct ListedMember {
 
     var name: String? { json["name"]?.stringValue }
 
+    /// The name for a finding.
+    var label: String { name ?? "?" }
+
+    /// The address that other members and clients try first. A verifier has none.
+    var address: String? { json["addresses"]?.arrayValue?.first?.stringValue }
+
+    /// The names of the members to which it has a direct link. Nil if it has not reported them.
+    var hears: [String]? { json["hears"]?.arrayValue?.compactMap(\.stringValue) }
+
     var isVoter: Bool { json["role"] == "voter" }
 
     var isOnline: Bool { json["state"] == "online" }
@@ -23,6 +32,9 @@ struct ListedMember {
 
     /// The voter in between, if the responding member has no direct link to this member.
     var reachedThrough: String? { json["reached_through"]?.stringValue }
+
+    /// Whether the responding member has a direct link to this member.
+    var isLinked: Bool { isOnline && reachedThrough == nil }
 
     var hasSlowDisk: Bool { json["trouble"] == "slow_disk" }
 

@@ -8,6 +8,7 @@ struct AvailabilityFindingTests {
     private func status(_ count: Int, _ fields: [String: JSON]) -> JSON {
         let members: [JSON] = (1...3).map { number in
             var member: JSONObject = ["name": .string("m\(number)"), "role": "voter", "state": "online"]
+            member["hears"] = .strings((1...3).filter { $0 != number }.map { "m\($0)" })
             if number <= count { for (name, value) in fields { member[name] = value } }
             return .object(member)
         }
@@ -34,8 +35,9 @@ struct AvailabilityFindingTests {
 
     @Test("a detour does not hide the broken link")
     func detour() {
-        let status = status(1, ["reached_through": "m2"])
-        #expect(outcomes(status) == [.warning, .warning])
-        #expect(Diagnosis(now: 0).reachability([("m3", .success(status))]).map(\.detail) == ["cannot reach m1"])
+        let status = status(1, ["reached_through": "m2", "hears": ["m2"]])
+        #expect(outcomes(status) == [.failure, .warning])
+        let findings = Diagnosis(now: 0).merging([], with: [DirectQuery(name: "m3", result: .status(status))])
+        #expect(findings.map(\.detail) == ["cannot reach m1"])
     }
 }

@@ -15,6 +15,7 @@ struct DiagnosisTests {
         var entry: JSONObject = [
             "name": .string(name), "role": "voter", "state": "online", "lag": 0, "clock_skew_ms": 3, "version": "1.0.0",
             "certificate_expires_at": .string(RFC3339.text(now + 300 * 86_400)), "last_contact_ms": 10,
+            "hears": .strings(["m1", "m2", "m3"].filter { $0 != name }),
         ]
         for change in changes.members { entry[change.name] = change.value }
         return .object(entry)
@@ -50,7 +51,8 @@ struct DiagnosisTests {
             ("certificate_expires_at", .string(RFC3339.text(now)), ["certificate of m3: failure"]),
         ] as [(String, JSON, [String])])
     func oneMember(field: String, value: JSON, expected: [String]) {
-        #expect(bad(Self.status([Self.member("m1"), Self.member("m2"), Self.member("m3", [field: value])])) == expected)
+        let others = field == "state" ? [Self.member("m1", ["hears": ["m2"]]), Self.member("m2", ["hears": ["m1"]])] : [Self.member("m1"), Self.member("m2")]
+        #expect(bad(Self.status(others + [Self.member("m3", [field: value])])) == expected)
     }
 
     @Test("a member whose address is not in the certificate that clients see is named, with the command")
@@ -73,7 +75,7 @@ struct DiagnosisTests {
             #expect(bad(Self.status(Self.three, [name: "why"])) == ["this member: failure"])
         }
         let away = ["m2", "m3"].map { Self.member($0, ["state": "offline"]) }
-        let findings = diagnosis.cluster(Self.status([Self.member("m1")] + away))
+        let findings = diagnosis.cluster(Self.status([Self.member("m1", ["hears": []])] + away))
         #expect(findings.contains { $0.check == "quorum" && $0.outcome == .failure })
         #expect(findings.allSatisfy { $0.outcome == .good || !$0.advice.isEmpty })
     }
@@ -81,8 +83,9 @@ struct DiagnosisTests {
     @Test("a link that is down one way shows on the side that does not hear")
     func pairs() {
         let deaf = Self.status([Self.member("m1"), Self.member("m2", ["state": "offline"]), Self.member("m3")])
-        let findings = diagnosis.reachability([
-            ("m1", .success(Self.status(Self.three))), ("m2", .failure(Diagnosis.NoAnswer("refused"))), ("m3", .success(deaf)),
+        let findings = diagnosis.merging([], with: [
+            DirectQuery(name: "m1", result: .status(Self.status(Self.three))), DirectQuery(name: "m2", result: .failed(reason: "refused")),
+            DirectQuery(name: "m3", result: .status(deaf)),
         ])
         #expect(findings.map(\.outcome) == [.good, .warning, .failure])
         #expect(findings[2].detail == "cannot reach m2")

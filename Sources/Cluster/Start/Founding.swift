@@ -1,6 +1,7 @@
 import Crypto
 import EventLoop
 import HashTreeCollections
+import Intake
 import JOSE
 import Notation
 import Raft
@@ -200,7 +201,7 @@ struct Founding {
         let template = CertificateTemplate(
             commonName: "credence member \(member.description.prefix(8))", notBeforeAt: beginning(issuedAt: now),
             notAfterAt: now + memberCertificateDays * secondsPerDay,
-            uriNames: ["credence://\(clusterID)/\(member)"],
+            uriNames: [MemberURI(clusterID: clusterID, memberID: member.description).text],
             // A joiner shows its secret to any server that the CA has signed, and gets the data key for that secret.
             usages: isVerifier ? [.pinnedOnly] : [.serverAuth, .clientAuth])
         return try Certificate.issue(template, publicKey: key, issuer: authority, key: authorityKey)

@@ -1,5 +1,6 @@
 import Crypto
 import HashTreeCollections
+import Intake
 import Raft
 import TrustStore
 
@@ -77,7 +78,8 @@ struct SuccessionProof {
         if state.members[member]?.publicKey == key { return true }
         if state.removedMembers[member]?.publicKey == key { return true }
         // A member that joined after a backup is unknown to the restored cluster, but has a certificate from its CA.
-        let namesMember = certificate.uriNames == ["credence://\(identity.clusterID)/\(member)"]
+        let namesMember =
+            certificate.uriNames == [MemberURI(clusterID: identity.clusterID, memberID: member.description).text]
         return namesMember && authorities.contains { certificate.isIssued(by: $0) }
     }
 

@@ -4,7 +4,11 @@ import JOSE
 extension Remote {
     /// The member's version, if it is before `0.minor.0`.
     func olderVersion(than minor: Int) async throws(CommandFailure) -> String? {
-        guard let version: String = try await server().environment?.serverVersion else { return nil }
+        Self.olderVersion(of: try await server(), than: minor)
+    }
+
+    static func olderVersion(of server: Body<ServerFields>, than minor: Int) -> String? {
+        guard let version: String = server.environment?.serverVersion else { return nil }
         let isOlder = (1..<minor).contains { version.hasPrefix("0.\($0).") }
         return isOlder ? version : nil
     }

@@ -40,6 +40,12 @@ export function assessHealth(findings, status, expiringCount) {
       summary: `Tokens are still verified, but changes are not possible. ${leader.advice && sentence(leader.advice)}`,
     };
   }
+  if (commits.outcome === 'failure' && commits.alarm === 'members-do-not-reach-each-other') {
+    return {
+      level: 'warn', title: 'The cluster cannot tolerate a failure', explains: ['quorum'],
+      summary: [commits.detail, commits.advice].map(sentence).join(' '),
+    };
+  }
   if (commits.outcome === 'failure') {
     return {
       level: 'outage', title: 'Outage: the cluster cannot store changes', explains: ['quorum'],

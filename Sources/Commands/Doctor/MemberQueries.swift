@@ -1,0 +1,126 @@
+import Bodies
+import Crypto
+import EventLoop
+import HTTP
+import HTTPTypes
+import Health
+import Intake
+import JOSE
+import TLS
+
+/// Connects to each member at its own address, and checks who responds there.
+struct MemberQueries: Sendable {
+    private static let tokenSeconds: Int64 = 60
+    private static let timeout: Duration = .seconds(5)
+    private static let concurrentMax: Int = 16
+
+    private typealias Target = (name: String, id: String, address: String)
+
+    private let targets: [Target]
+    /// The fingerprint of the server certificate, which all members share. Empty if the caller may not see it.
+    private let fingerprint: String
+
+    init(of status: Body<ClusterStatusFields>, _ server: Body<ServerFields>) {
+        targets = status.members.compactMap { member in member.addresses.first.map { (member.name, member.id, $0) } }
+        fingerprint = server.environment?.certificateFingerprint ?? ""
+    }
+
+    /// If the caller may create a token with the read scope, this also gets the status of each member.
+    func run(as caller: Remote) async -> [DirectQuery] {
+        var queries: [DirectQuery] = []
+        var mayCreateToken: Bool = !fingerprint.isEmpty
+        for start in stride(from: 0, to: targets.count, by: Self.concurrentMax) {
+            // Each group gets a new token, because unreachable members may have used up the lifetime of the last one.
+            let token: String? = mayCreateToken ? try? await Self.createToken(as: caller) : nil
+            mayCreateToken = token != nil
+            let tasks: [Task<DirectQuery, Never>] = targets[start...].prefix(Self.concurrentMax).map { target in
+                Task { DirectQuery(name: target.name, result: await query(target, token: token)) }
+            }
+            for task in tasks { queries.append(await task.value) }
+        }
+        return queries
+    }
+
+    /// Returns why a client cannot use the member at its address, or nil if it can.
+    func readiness(of name: String) async -> String? {
+        guard let target: Target = targets.first(where: { $0.name == name }) else { return "it has no address" }
+        do throws(CommandFailure) {
+            return try await remote(target, token: nil).reasonForNotReady(timeout: Self.timeout)
+        } catch {
+            return error.message
+        }
+    }
+
+    private static func createToken(as caller: Remote) async throws(CommandFailure) -> String {
+        let request = Body<NewTokenFields> {
+            $0.subject = "doctor"
+            $0.scopes = ["read"]
+            $0.expiresIn = tokenSeconds
+        }
+        return try await caller.post("/1.0/tokens", request.object).decoded(as: IssuedTokenFields.self).token
+    }
+
+    private func query(_ target: Target, token: String?) async -> DirectQuery.Result {
+        do throws(CommandFailure) {
+            let responder: Responder = try await responder(at: target, token: token)
+            switch responder {
+            case .member(target.name): break
+            case .member(let name): return .otherResponder("\(name) responds at its address \(target.address)")
+            case .stranger:
+                return .otherResponder("a server outside this cluster responds at its address \(target.address)")
+            case .unknownMember:
+                return .inconclusive(reason: "its version is too old to identify itself to this caller")
+            }
+            guard let token else { return .identified }
+            return .status(
+                try await remote(target, token: token).call(
+                    .get, "/1.0/cluster/status", body: nil, timeout: Self.timeout))
+        } catch {
+            return token == nil ? .inconclusive(reason: error.message) : .failed(reason: error.message)
+        }
+    }
+
+    private enum Responder {
+        case member(String)
+        case stranger
+        case unknownMember
+    }
+
+    /// Any certificate is accepted, because the request has no credential. The handshake shows the member certificate.
+    private func responder(at target: Target, token: String?) async throws(CommandFailure) -> Responder {
+        let shown = ShownCertificate()
+        let verification = PeerVerification.custom { chain in
+            shown.note(chain)
+            return true
+        }
+        let endpoint: HTTPEndpoint = try RemoteEndpoint.of(
+            target.address, nil, verification, offering: MemberContact.clusterCAProtocols)
+        let loop: EventLoop = try Remote.makeLoop()
+        defer { loop.shutdown() }
+        do throws(HTTPClientError) {
+            let request = ClientRequest(method: .get, target: "/healthz")
+            _ = try await HTTPClient(loop: loop).send(request, to: endpoint, timeout: Self.timeout)
+        } catch {
+            switch error {
+            case .unreachable(let reason): throw .unreachable("cannot connect to \(target.address): \(reason)")
+            case .tls(let reason): throw .unreachable("the TLS handshake with \(target.address) failed: \(reason)")
+            default: throw .unreachable("no member responds at \(target.address)")
+            }
+        }
+        guard let leaf: Certificate = shown.chain.first else { return .stranger }
+        if let uri = MemberURI(in: leaf) {
+            return targets.first { $0.id == uri.memberID }.map { .member($0.name) } ?? .stranger
+        }
+        // Members before 0.3.0 show only the server certificate.
+        guard fingerprint.isEmpty || leaf.fingerprint == fingerprint else { return .stranger }
+        guard let token, let name = try await remote(target, token: token).server().environment?.serverName else {
+            return .unknownMember
+        }
+        return .member(name)
+    }
+
+    private func remote(_ target: Target, token: String?) throws(CommandFailure) -> Remote {
+        let endpoint: HTTPEndpoint = try RemoteEndpoint.of(target.address, nil, .leafFingerprint(fingerprint))
+        return Remote(name: target.address, endpoint: endpoint, token: token)
+    }
+}
