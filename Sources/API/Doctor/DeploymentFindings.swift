@@ -19,6 +19,7 @@ enum DeploymentFindings {
         if mayCreateFromPeers, !isProtected {
             findings.append(peerList(member.listedPeers, voters: voters.map { ($0.name, $0.addresses) }))
         }
+        findings.append(member.unannouncedAddresses.map(newAddress))
         // A server certificate that an operator supplied is not checked here.
         if let cluster, !cluster.isServerCertificateOperators, let der = cluster.serverCertificate.first,
             let certificate = try? Certificate(der: der)
@@ -43,6 +44,14 @@ enum DeploymentFindings {
                 + "a second cluster if they lose their data",
             advice: "list every voter in --peer on all members, or set --create-cluster false",
             alarm: "the-peer-list-is-incomplete")
+    }
+
+    private static func newAddress(_ addresses: [String]) -> Finding {
+        Finding(
+            check: StateCheck.newAddress, outcome: .warning,
+            detail:
+                "this member advertises \(addresses.joined(separator: ", ")), but the cluster has not stored that yet",
+            advice: "wait until this member reaches a leader", alarm: "members-do-not-reach-each-other")
     }
 
     static func serviceNames(_ addresses: [String], in certificate: Certificate) -> Finding? {

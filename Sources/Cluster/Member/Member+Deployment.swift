@@ -16,6 +16,12 @@ extension Member {
     /// True while this restarted voter is unready because other running voters have not connected to it yet.
     package var awaitsInboundConnections: Bool { shared.awaitsInboundConnections }
 
+    /// The addresses from `--advertise`, while the cluster still has others for this member.
+    package var unannouncedAddresses: [String]? {
+        guard shared.announcesAddresses, !isVerifier, let record = view.state.members[id] else { return nil }
+        return record.addresses == shared.advertisedAddresses ? nil : shared.advertisedAddresses
+    }
+
     /// Returns true if the address is meant to lead to this cluster: it is a member's, a service address or the issuer's.
     package func isAddressOfCluster(_ address: String) -> Bool {
         let state: TrustState = view.state

@@ -13,7 +13,7 @@ struct ClusterCommand: Noun {
     static let configuration = CommandConfiguration(
         commandName: "cluster", abstract: "Manage cluster members, the server certificate and the cluster CA.",
         groupedSubcommands: [
-            CommandGroup(name: "Inspect", subcommands: [List.self, Show.self, Status.self, Top.self]),
+            CommandGroup(name: "Inspect", subcommands: [List.self, Show.self, Status.self, Top.self, Wait.self]),
             CommandGroup(name: "Add and remove members", subcommands: [Add.self, Remove.self, DeclareGoneCommand.self, ListTokens.self, RevokeToken.self]),
             CommandGroup(name: "Maintain", subcommands: [Role.self, Rename.self, Address.self, Transfer.self, SetTime.self]),
             CommandGroup(
