@@ -19560,6 +19560,9 @@ components:
         authority:
           type: string
           description: "The fingerprint of the CA that issued a custom server certificate."
+        token:
+          type: string
+          description: "The complete token, for `credence init --join` or `credence remote add`. Absent if the secret is empty."
       description: "The content of a join token or an enrollment token."
     OperationResponse:
       type: object

@@ -1,4 +1,5 @@
 import JOSE
+import Notation
 
 /// An add token as a client of Incus builds it from the operation: base64 of JSON. Only the secret decides; the rest tells
 /// the client where to go.
@@ -12,6 +13,18 @@ package struct AddTokenText {
     package let authority: String?
     /// `HOST:PORT`.
     package let addresses: [String]
+
+    /// Assembles a token as a client of Incus does. A token that does not expire has Go's zero time as its expiry.
+    package static func text(
+        name: String, fingerprint: String, authority: String?, addresses: [String], secret: String, expiresAt: Int64?
+    ) -> String {
+        var token: JSONObject = [
+            "client_name": .string(name), "fingerprint": .string(fingerprint), "addresses": .strings(addresses),
+            "secret": .string(secret), "expires_at": .string(expiresAt.map(RFC3339.text) ?? "0001-01-01T00:00:00Z"),
+        ]
+        token["authority"] = authority.map(JSON.string)
+        return Base64.encode(JSON.object(token).encoded())
+    }
 
     /// Of whoever runs this, with whatever was copied along. Nil for anything else.
     package init?(_ text: String) {

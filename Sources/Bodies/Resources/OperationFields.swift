@@ -44,6 +44,9 @@ package struct OperationMetadataFields: Fields {
         "request", .object(EnrollmentRequestFields.self), "Present only for an enrollment token.")
     package let authority = OptionalField(
         "authority", .string, "The fingerprint of the CA that issued a custom server certificate.")
+    package let token = OptionalField(
+        "token", .string,
+        "The complete token, for `credence init --join` or `credence remote add`. Absent if the secret is empty.")
 
     package init() {}
 }

@@ -132,16 +132,11 @@ extension TrustCommand {
 }
 
 private enum EnrollmentTokens {
-    /// As in Incus, the client assembles the token from the operation's metadata. A token that does not expire has Go's
-    /// zero time as its expiry.
+    /// Members before 0.8.0 return only the parts of the token.
     static func text(of metadata: Body<OperationMetadataFields>, for name: String) -> String {
-        var token: JSONObject = [
-            "client_name": .string(name), "fingerprint": .string(metadata.fingerprint),
-            "addresses": .strings(metadata.addresses),
-            "secret": .string(metadata.secret), "expires_at": metadata[\.expiresAt] ?? "0001-01-01T00:00:00Z",
-        ]
-        token["authority"] = metadata[\.authority]
-        return Base64.encode(JSON.object(token).encoded())
+        AddTokenText.text(
+            name: name, fingerprint: metadata.fingerprint, authority: metadata.authority, addresses: metadata.addresses,
+            secret: metadata.secret, expiresAt: metadata.expiresAt)
     }
 
     /// Join tokens are listed by `credence cluster list-tokens`.

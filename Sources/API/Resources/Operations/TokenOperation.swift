@@ -6,7 +6,7 @@ import JOSE
 import Notation
 import TrustStore
 
-/// A join token or a certificate add token in the form of an Incus operation. The client makes the token's text of it.
+/// A join token or a certificate add token in the form of an Incus operation.
 struct TokenOperation {
     enum Kind { case join, add }
 
@@ -67,6 +67,11 @@ struct TokenOperation {
             if admission.isForVerifiers { $0.verifier = true }
             $0.replicas = admission.replicas
             if admission.isEphemeral { $0.ephemeral = true }
+            guard !secret.isEmpty else { return }
+            $0.token = JoinToken(
+                serverName: name, fingerprint: fingerprint, addresses: addresses, secret: secret, expiresAt: expiresAt,
+                isForVerifiers: admission.isForVerifiers, isEphemeral: admission.isEphemeral
+            ).text
         }
     }
 
@@ -83,6 +88,9 @@ struct TokenOperation {
             metadata.authority = Hex.encode(SHA256.hash(cluster.shownAuthority))
         }
         metadata.expiresAt = expiresAt
+        guard !secret.isEmpty else { return metadata }
+        metadata.token = AddTokenText.text(
+            name: name, fingerprint: shown, authority: metadata.authority, addresses: addresses, secret: secret, expiresAt: expiresAt)
         return metadata
     }
 
