@@ -55,7 +55,7 @@ struct LayerRule: Sendable, CustomTestStringConvertible {
     /// `WordScan` calls `memchr` and `memcmp`.
     static let filesThatMayImportC: Set = [
         "Commands/Terminal.swift", "credence/InheritedState.swift", "Commands/Arguments/StreamArgument.swift", "Notation/WordScan.swift",
-        "Commands/Renewal/StagedFile.swift", "Commands/Renewal/RenewalLock.swift", "Commands/Renewal/RenewalHook.swift",
+        "Commands/Renewal/StagedFile.swift", "Commands/Renewal/RenewalLock.swift", "Commands/ShellCommand.swift",
         "Commands/Renewal/FileLocation.swift", "Commands/Renewal/FileAccess.swift", "Commands/ProgramOutput.swift",
     ]
 }

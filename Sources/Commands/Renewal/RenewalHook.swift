@@ -1,5 +1,4 @@
 import ArgumentParser
-internal import Glibc
 
 /// The command that tells an application about a renewed credential.
 struct RenewalHook: ParsableArguments {
@@ -10,54 +9,14 @@ struct RenewalHook: ParsableArguments {
             valueName: "command"))
     var command: String?
 
-    /// The hook's output goes to standard error, so that it does not mix with `--format json`.
     func run() throws(CommandFailure) {
         guard let command, !command.isEmpty else { return }
-        guard let process = Self.spawn(command) else {
-            throw .refused("the credential was renewed, but /bin/sh could not be started for --then")
+        switch ShellCommand.run(command) {
+        case .succeeded: return
+        case .notStarted: throw .refused("the credential was renewed, but /bin/sh could not be started for --then")
+        case .failed(let outcome):
+            throw .refused(
+                "the credential was renewed, but the --then command failed (\(outcome)); the next run repeats it")
         }
-        var status: Int32 = 0
-        var waited: pid_t
-        repeat { waited = unsafe waitpid(process, &status, 0) } while waited < 0 && errno == EINTR
-        if waited == process, status == 0 { return }
-        // The macros WTERMSIG and WEXITSTATUS are not available in Swift.
-        let signal = status & 0x7F
-        let exitCode = (status >> 8) & 0xFF
-        let outcome = signal == 0 ? "exit code \(exitCode)" : "signal \(signal)"
-        throw .refused(
-            "the credential was renewed, but the --then command failed (\(outcome)); the next run repeats it")
-    }
-
-    private static func spawn(_ command: String) -> pid_t? {
-        var actions = unsafe posix_spawn_file_actions_t()
-        guard unsafe posix_spawn_file_actions_init(&actions) == 0 else { return nil }
-        defer { unsafe posix_spawn_file_actions_destroy(&actions) }
-        var attributes = posix_spawnattr_t()
-        guard unsafe posix_spawnattr_init(&attributes) == 0 else { return nil }
-        defer { unsafe posix_spawnattr_destroy(&attributes) }
-        guard resetSignals(in: &attributes) else { return nil }
-        guard unsafe posix_spawn_file_actions_adddup2(&actions, STDERR_FILENO, STDOUT_FILENO) == 0 else { return nil }
-        var arguments: [UnsafeMutablePointer<CChar>?] = unsafe [strdup("sh"), strdup("-c"), strdup(command), nil]
-        defer { for position in unsafe arguments.indices { unsafe free(arguments[position]) } }
-        var process = pid_t()
-        guard unsafe posix_spawn(&process, "/bin/sh", &actions, &attributes, &arguments, environ) == 0 else {
-            return nil
-        }
-        return process
-    }
-
-    /// A child inherits blocked and ignored signals, and this process has both. Returns false on failure.
-    private static func resetSignals(in attributes: inout posix_spawnattr_t) -> Bool {
-        var blocked = sigset_t()
-        unsafe sigemptyset(&blocked)
-        guard unsafe posix_spawnattr_setsigmask(&attributes, &blocked) == 0 else { return false }
-
-        var restored = sigset_t()
-        unsafe sigemptyset(&restored)
-        unsafe sigaddset(&restored, SIGPIPE)
-        guard unsafe posix_spawnattr_setsigdefault(&attributes, &restored) == 0 else { return false }
-
-        let flags = Int16(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF)
-        return unsafe posix_spawnattr_setflags(&attributes, flags) == 0
     }
 }
