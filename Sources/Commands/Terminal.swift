@@ -134,6 +134,11 @@ package enum Terminal {
         return text.isEmpty ? nil : text
     }
 
+    /// `environment` returns nil for such a variable too.
+    package static func isSetButEmpty(_ name: String) -> Bool {
+        environment(name) == nil && (unsafe getenv(name) != nil)
+    }
+
     package static var userID: UInt32 { geteuid() }
 
     /// CLOCK_MONOTONIC, as systemd counts.
@@ -291,6 +296,9 @@ package enum Terminal {
         guard unsafe stat(path, &information) == 0 else { return nil }
         return information.st_uid
     }
+
+    /// Makes this process's user the owner of a directory, without its contents. Returns false on failure.
+    package static func takeOwnership(of path: String) -> Bool { unsafe chown(path, geteuid(), getegid()) == 0 }
 
     package static func isWritable(_ path: String) -> Bool { unsafe access(path, W_OK) == 0 }
 

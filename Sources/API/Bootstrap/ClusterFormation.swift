@@ -25,7 +25,8 @@ struct ClusterFormation {
     func startMember(onHalt: @escaping @Sendable (String) -> Void) async throws(ServerError) -> StartedMember {
         while true {
             var member = options.member
-            member.issuesAdminToken = member.saveToken != nil
+            // A member that waits indefinitely runs unattended, and would print the token to its log.
+            member.issuesAdminToken = member.saveToken != nil || options.peerWaitMax != nil
             if member.joinToken == nil, let directory = try lockEmptyDirectory() {
                 defer { directory.release() }
                 member.joinToken = try await waitForPeers()?.text
@@ -84,6 +85,7 @@ struct ClusterFormation {
     ) async throws(ServerError) -> JoinToken? {
         var lastLogged: LoggedWait?
         var previous: [String: BootstrapPlan.PeerState] = [:]
+        let deadline: MonotonicInstant? = options.peerWaitMax.map { .now() + $0 }
         while true {
             let states = await client.states(of: own.peers)
             defer { previous = states }
@@ -108,6 +110,7 @@ struct ClusterFormation {
                     wait = .notAdmitted(reason: error.reason)
                 }
             }
+            if let deadline, .now() >= deadline { throw .start(.peersNotReady(wait)) }
             handler.report(wait)
             log(wait, missingPeers: Self.missingPeers(own.peers, in: states), after: &lastLogged)
             try await pause(Self.queryInterval)

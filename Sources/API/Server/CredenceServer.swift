@@ -62,7 +62,7 @@ package final class CredenceServer: Sendable {
             try await addresses.probe(on: loops[0], withTLS: !Member.startsAsVerifier(options.member))
             let endNotice = EndNotice()
             let isEphemeral: Bool = options.member.isEphemeral
-            let started = try await startMember(options, logger) { endNotice.end(isEphemeral ? .rejoin : .halted($0)) }
+            let started = try await startMember(options, listen: addresses.tls, logger) { endNotice.end(isEphemeral ? .rejoin : .halted($0)) }
             onStart(started)
             if watchesSignals { await watchForStop(on: loops[0], logger, endNotice) }
             events.attach(to: started.member, on: loops[0])
@@ -83,16 +83,31 @@ package final class CredenceServer: Sendable {
         }
     }
 
-    /// For `--exit-after-init` too, which founds or joins and serves nobody.
-    package static func startMember(
-        _ options: ServerOptions, _ logger: Logger, onHalt: @escaping @Sendable (String) -> Void = { _ in }
+    /// For `--exit-after-init`: creates or joins a cluster, and stops the member without serving.
+    ///
+    /// - Parameter onStart: As in `start`.
+    package static func initialize(_ options: ServerOptions, logger: Logger, onStart: (StartedMember) -> Void) async throws(ServerError) {
+        let loop = try makeLoops(1)[0]
+        defer { loop.shutdown() }
+        // The directory may be prepared for another machine, so a listen address that does not work here is no error.
+        let listen = await ListenAddresses.usableAddress(for: options.listen, on: loop)
+        let started = try await startMember(options, listen: listen, logger) { _ in }
+        onStart(started)
+        await started.member.stop()
+        if started.isJoiner { await started.member.reportAddressConflicts(on: loop) }
+    }
+
+    private static func startMember(
+        _ options: ServerOptions, listen: SocketAddress?, _ logger: Logger, onHalt: @escaping @Sendable (String) -> Void
     ) async throws(ServerError) -> StartedMember {
         let started: StartedMember
         if let secret = options.clusterSecret {
             started = try await ClusterFormation(options: options, secret: secret, logger: logger).startMember(onHalt: onHalt)
         } else {
+            var member = options.member
+            member.reachabilityListener = listen
             do throws(StartError) {
-                started = try await Member.start(options.member, logger: logger, onHalt: onHalt)
+                started = try await Member.start(member, logger: logger, onHalt: onHalt)
             } catch {
                 throw .start(error)
             }
@@ -116,7 +131,9 @@ package final class CredenceServer: Sendable {
             endNotice.end(.stopSignal)
         }
         let search = SuccessorSearch(for: member, on: loops[0]) { endNotice.end(.rejoin) }
+        async let conflicts: Void = member.reportAddressConflicts(on: loops[0])
         await search.sweepAtStart()
+        await conflicts
         var serving = options.listener.serverSettings
         serving.operatorUserIDs = [0, options.ownUserID]
         serving.fit(openFilesMax: raiseOpenFileLimit(), loops: loops.count)

@@ -26,6 +26,13 @@ struct ListenAddresses: Sendable {
             } ?? []
     }
 
+    /// The address on which the TLS listener would open. Nil if the text cannot be resolved.
+    static func usableAddress(for text: String, on loop: EventLoop) async -> SocketAddress? {
+        guard let address = try? await resolve(text, on: loop) else { return nil }
+        guard let failure = await failure(on: address, loop) else { return address }
+        return withoutIPv6(address, failure) ?? address
+    }
+
     private static func resolve(_ text: String, on loop: EventLoop) async throws(ServerError) -> SocketAddress {
         let target: HostPort
         do throws(EventLoopError) {

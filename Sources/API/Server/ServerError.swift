@@ -20,7 +20,7 @@ extension ServerError {
     package var isConfigurationError: Bool {
         switch self {
         case .start(.passphraseRequired), .start(.joinTokenMalformed), .start(.addressesTooMany), .start(.addressInvalid),
-            .start(.nameInvalid), .socketPathTooLong:
+            .start(.nameInvalid), .start(.clusterRunning), .socketPathTooLong:
             true
         case .resolve(let address, _): (try? HostPort(parsing: address)) == nil
         default: false

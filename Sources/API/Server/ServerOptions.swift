@@ -16,6 +16,8 @@ package struct ServerOptions: Sendable {
     package var signatureCacheMebibytes: Int = SharedSignatureCache.mebibytesDefault
     /// With a secret, an empty data directory creates or joins a cluster as the listed peers decide (`ClusterFormation`).
     package var clusterSecret: ClusterSecret?
+    /// How long such a member waits for its peers. Nil means indefinitely.
+    package var peerWaitMax: Duration?
 
     package init(member: MemberOptions, listen: String, loopbackPort: UInt16?, requestLoops: Int, ownUserID: UInt32) {
         self.member = member

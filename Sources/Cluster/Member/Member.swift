@@ -23,6 +23,8 @@ package final class Member: Sendable {
     let loop: EventLoop
     let storage: StorageThread
     let directory: DataDirectory
+    /// The first address that the cluster had for this member, before this run could announce another.
+    let addressAtStart: String?
     private let tlsIdentity: Mutex<TLSServerIdentity>
     /// The cluster's own imported key, in the version that is known to be everywhere.
     let settledImportedKey = Mutex(LogIndex.zero)
@@ -39,6 +41,7 @@ package final class Member: Sendable {
         loop = shared.loop
         self.storage = storage
         self.directory = directory
+        addressAtStart = shared.view.state.members[shared.identity.id]?.addresses.first
         subjectIndex = SharedSubjectIndex(path: directory.auditIndexPath)
         do {
             tlsIdentity = Mutex(try await driver.outcome { (driver: isolated MemberDriver) async throws in try driver.serverIdentity() }.get())

@@ -1,4 +1,5 @@
 package import Crypto
+package import EventLoop
 package import TrustStore
 
 /// How one member is started: what `credence serve` was told, checked.
@@ -18,10 +19,16 @@ package struct MemberOptions: Sendable {
     package var serviceAddresses: [String] = []
     /// False forbids creating a cluster in an empty data directory.
     package var mayCreateCluster: Bool = true
+    /// No cluster is created while a member of any cluster responds at one of these addresses.
+    package var existingClusterAddresses: [String] = []
+    /// Where a new member listens to find out whether the others can reach it. Nil skips that check.
+    package var reachabilityListener: SocketAddress?
     /// The value to which the member raises the setting `voters_max` after its start.
     package var voters: Int?
     /// The text of a join token; nil founds a cluster when the directory is empty.
     package var joinToken: String?
+    /// True fails the start if the directory already has a member, and the join token is for another one.
+    package var requiresOwnJoinToken: Bool = false
     /// False keeps the data key in a 0600 file instead of under a passphrase.
     package var encryptsKeystore: Bool
     package var passphrase: SecretBytes?

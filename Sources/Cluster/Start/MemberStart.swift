@@ -18,6 +18,7 @@ struct MemberStart {
     static let appliedPerTurn = 512
     /// Of entries that were applied before the start. A member that lacks older ones gets them from the disk.
     static let recalledBytesMax = 1 << 20
+    private static let probeTimeout: Duration = .seconds(2)
     private var adminToken: String?
     private var isFounder = false
     private var isJoiner = false
@@ -50,6 +51,10 @@ struct MemberStart {
             made = try await join(file, JoinToken(text: token))
         case (nil, nil), (.founding, nil):
             guard options.mayCreateCluster else { throw .creationForbidden(path: options.dataDirectory) }
+            let probe = AddressProbe(loop: loop, timeout: Self.probeTimeout)
+            if let running = await probe.responders(at: options.existingClusterAddresses).first {
+                throw .clusterRunning(address: running.address)
+            }
             made = try found()
         case (.founding, let token?):
             try directory.clear()
@@ -57,15 +62,29 @@ struct MemberStart {
         case (.joining, nil):
             throw .joinUnfinished(path: options.dataDirectory)
         case (.ready, let text?):
-            guard let file, RepeatedJoin.isForOwnCluster(try JoinToken(text: text), file: file, directory: directory) else {
+            let token = try JoinToken(text: text)
+            guard let file, RepeatedJoin.isForOwnCluster(token, file: file, directory: directory) else {
                 throw .alreadyMember(cluster: file?.clusterID ?? "", path: options.dataDirectory)
             }
-            logger.notice("ignoring the join token, because this member has already joined its cluster")
+            try await ignore(token, of: file)
         case (.ready, nil): break
         case (.restoring, _), (.recovering, _), (.wiping, _):
             throw .unfinished(path: options.dataDirectory, command: file?.phase.command ?? "")
         }
         return try await reopen(keystore: made, onHalt: onHalt)
+    }
+
+    /// A template may give every member of a cluster the same token, so a token for another member stops `serve` only if the
+    /// directory is certainly a copy. A second running copy of a voter can halt the cluster.
+    private func ignore(_ token: JoinToken, of file: MemberFile) async throws(StartError) {
+        if RepeatedJoin.isForThisMember(token, file: file, directory: directory) {
+            return logger.notice("ignoring the join token, because this member has already joined its cluster")
+        }
+        let problem = StartError.otherMember(name: file.name, path: options.dataDirectory, tokenName: token.serverName)
+        guard !options.requiresOwnJoinToken else { throw problem }
+        let responders = await AddressProbe(loop: loop, timeout: Self.probeTimeout).responders(at: token.addresses)
+        guard !responders.contains(where: { $0.member?.memberID == file.memberID.description }) else { throw problem }
+        logger.warning("ignoring the join token: \(problem)")
     }
 
     /// Nothing outside this directory knows of the cluster before `ready` is on disk, so whatever an
@@ -213,6 +232,10 @@ struct MemberStart {
             throw StartError(error, doing: "cannot load this member's identity")
         }
         let (driver, storage) = try await makeDriver(identity, peers: file.peers, onHalt: onHalt)
+        let hasNeverReplicated = driver.shared.view.index == .zero && !file.peers.isEmpty
+        if hasNeverReplicated, !file.isVerifier, let listen = options.reachabilityListener {
+            await ReachabilityCheck(identity: identity, peers: file.peers, advertise: options.advertise, listen: listen, loop: loop, logger: logger).run()
+        }
         let member = try await Member(driver: driver, storage: storage, directory: directory)
         if let successor = directory.successor { await member.supersede(by: successor) }
         return StartedMember(member: member, adminToken: adminToken, isFounder: isFounder, isJoiner: isJoiner)

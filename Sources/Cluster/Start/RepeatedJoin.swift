@@ -21,6 +21,19 @@ enum RepeatedJoin {
         return hasJoinedWithToken || clusterFingerprints.contains(token.fingerprint)
     }
 
+    /// Whether the token has the name with which this member joined. `member.json` keeps that name after a rename.
+    static func hasOwnName(_ token: JoinToken, file: MemberFile) -> Bool { file.name == token.serverName }
+
+    /// Whether a token of this member's cluster is meant for this member, and not for a new one.
+    ///
+    /// A member's name is available for another token only after its removal. Members that share a token have names of
+    /// their own, so that token may be replaced at any time.
+    static func isForThisMember(_ token: JoinToken, file: MemberFile, directory: DataDirectory) -> Bool {
+        guard hasOwnName(token, file: file) else { return false }
+        guard let record = storedState(of: file, in: directory)?.members[file.memberID] else { return true }
+        return record.name != token.serverName || record.joinTokenID == JoinSecret.tokenID(of: token.secret)
+    }
+
     private static func storedState(of file: MemberFile, in directory: DataDirectory) -> TrustState? {
         guard let clusterID = file.clusterID,
             let store = try? StateStore.open(path: directory.statePath, clusterID: clusterID)

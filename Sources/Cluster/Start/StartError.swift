@@ -18,12 +18,18 @@ package enum StartError: Error, Sendable {
     case passphraseRequired
     case keystore(KeystoreError)
     case alreadyMember(cluster: String, path: String)
+    /// The directory has the member `name`, and the join token is for a new member.
+    case otherMember(name: String, path: String, tokenName: String)
     case joinUnfinished(path: String)
     /// Something other than a join has not finished; `command` finishes it.
     case unfinished(path: String, command: String)
     case noMember(path: String)
     /// The directory is empty, and `--create-cluster` is false.
     case creationForbidden(path: String)
+    /// The directory is empty, and the member's options name an address at which a cluster is running.
+    case clusterRunning(address: String)
+    /// `credence init` does not wait indefinitely for the listed peers.
+    case peersNotReady(BootstrapWait)
     case notEmpty(path: String)
     /// For `member recover`.
     case nothingToRecover(path: String, reason: String)
@@ -69,6 +75,9 @@ extension StartError: CustomStringConvertible {
             "the cluster is at feature level \(needed), but this binary supports only level \(known); install the version that the other members run"
         case .alreadyMember(let cluster, let path):
             "\(path) already belongs to cluster \(cluster); start without --join, or join with an empty --data directory"
+        case .otherMember(let name, let path, let tokenName):
+            "\(path) already contains the member \(name), so this machine has not joined as a new member \(PrintableText.of(tokenName)). "
+                + "If it is a clone of another machine, or if \(name) was removed, stop the member here, delete that directory, and join again"
         case .joinUnfinished(let path):
             "the member in \(path) has not finished joining; start it again with the same --join TOKEN"
         case .unfinished(let path, let command):
@@ -76,6 +85,12 @@ extension StartError: CustomStringConvertible {
         case .noMember(let path): "\(path) does not contain a member's data"
         case .creationForbidden(let path):
             "\(path) does not contain a member's data, and --create-cluster false forbids a new cluster; check that the volume is mounted, join with --join TOKEN, or restore a backup"
+        case .clusterRunning(let address):
+            "a cluster is already running at \(address), so no new one was created; to join it, pass --join with a token from `credence cluster add NAME`. "
+                + "To create a separate cluster on purpose, pass --create-cluster always"
+        case .peersNotReady(let wait):
+            "cluster-secret-file is set, and this member can neither create nor join a cluster yet: \(wait). "
+                + "Start all members, which then form the cluster automatically. To create it on this machine alone, pass --create-cluster always"
         case .notEmpty(let path): "\(path) already contains a member's data; choose an empty --data directory, or delete the data with `credence member wipe`"
         case .nothingToRecover(let path, let reason): "cannot recover the member in \(path): \(reason)"
         case .backup(let error): error.description

@@ -7,8 +7,7 @@ import Intake
 enum FirstStartOptions {
     /// The flag, or else its environment variable.
     ///
-    /// An empty variable is an error. It usually comes from a template whose value is missing, and ignoring it would create a
-    /// second cluster or print the admin token.
+    /// A variable with only white space is an error. An empty one counts as unset, and `warnings` reports it.
     static func value(
         _ name: String, _ flag: String?, environment: (String) -> String? = Terminal.environment
     ) throws(CommandFailure) -> String? {
@@ -17,6 +16,28 @@ enum FirstStartOptions {
         guard let text = environment(variable).map({ PlainText.trimmed($0) }) else { return nil }
         guard !text.isEmpty else { throw .usage("\(variable) is empty; give it a value, or unset it") }
         return text
+    }
+
+    /// The warnings for a member that has just created a cluster without a cluster secret.
+    ///
+    /// An empty variable often comes from a template whose value is missing. It is no error, because a template for all
+    /// members leaves the join token empty for the first one.
+    static func warningsAfterCreation() -> [String] {
+        let remedy =
+            "so this member has created a new cluster; if it should have joined one, stop it, delete its data directory, and"
+        var warnings: [String] = ["join", "cluster-secret-file"].map(OptionSources.variable)
+            .filter(Terminal.isSetButEmpty).map { "\($0) is empty, \(remedy) set the variable" }
+        if Terminal.environment("CREDENCE_JOIN_TOKEN") != nil {
+            warnings.append("CREDENCE_JOIN_TOKEN is not an option, \(remedy) set CREDENCE_JOIN")
+        }
+        return warnings
+    }
+
+    /// The warning for a member that prints its admin token.
+    static func warningAboutPrintedToken() -> String? {
+        let variable: String = OptionSources.variable("save-token")
+        guard Terminal.isSetButEmpty(variable) else { return nil }
+        return "\(variable) is empty, so the admin token is printed; if this output is stored, revoke the token"
     }
 
     static func clusterSecret(file: String?, peers: [String]) throws(CommandFailure) -> ClusterSecret? {

@@ -36,9 +36,9 @@ struct Serve: Verb {
     var peer: [String] = []
     @Option(help: "File with a secret of at least 32 bytes that all members share. With an empty data directory, the member joins the cluster of its peers, or creates one when all of them are empty.", completion: .file())
     var clusterSecretFile: String?
-    @Option(help: "Whether an empty data directory may become a new cluster: true (default) or false. Set it to false once the cluster exists, so that lost data causes an outage and not an empty cluster.")
+    @Option(help: "Whether an empty data directory may become a new cluster: true (default), false or always. Unless it is always, no cluster is created while one responds at --peer, --service-address or --advertise. Set it to false once the cluster exists, so that lost data causes an outage and not an empty cluster.")
     var createCluster: String?
-    @Option(help: "HOST:PORT of a load balancer or Kubernetes Service for all members. The default server certificate includes it, and the first one is the issuer URL of a new cluster. Members query the first one before they create a cluster, and to find out whether theirs was replaced. Can be repeated.")
+    @Option(help: "HOST:PORT of a load balancer or Kubernetes Service for all members. The default server certificate includes it, and the first one is the issuer URL of a new cluster. Members also query the first one to find out whether their cluster was replaced. Can be repeated.")
     var serviceAddress: [String] = []
     @Option(help: "After starting, raise the setting voters_max to this number (1, 3, 5 or 7) if it is lower. Default: leave it unchanged.")
     var voters: String?
@@ -89,22 +89,17 @@ struct Serve: Verb {
         let logLevel = SharedLogLevel(settings.logLevel)
         let logger = settings.logger(logLevel, to: try ErrorLines.start(settings.logFormat))
         let options = try settings.serverOptions(join: join, saveToken: saveToken)
-        guard !exitAfterInit || !options.member.isEphemeral else {
-            throw .usage("an ephemeral verifier joins at every start; run `credence serve` with the token in --join or CREDENCE_JOIN")
+        if exitAfterInit {
+            _ = try await Self.initialize(options, logger)
+            return
         }
         let manager = ServiceManager(environment: Terminal.environment)
         var end: ServiceEnd
         do throws(ServerError) {
-            if exitAfterInit {
-                let started = try await CredenceServer.startMember(options, logger)
-                announce(started, options, logger)
-                await started.member.stop()
-                return
-            }
             let reload = Reload(flags: self, former: settings, logLevel: logLevel, logger: logger, manager: manager)
             var server: CredenceServer
             repeat {
-                server = try await CredenceServer.start(options, logger: logger, watchesSignals: true) { announce($0, options, logger) }
+                server = try await CredenceServer.start(options, logger: logger, watchesSignals: true) { Self.announce($0, options, logger) }
                 logger.notice("serving", metadata: ["address": "\(server.address)"])
                 await Self.keepInformed(manager, of: server)
                 hangUps.reload(with: reload.run)
@@ -125,11 +120,36 @@ struct Serve: Verb {
             await server.stop()
             logger.notice("stopped")
         } catch {
-            if error.isConfigurationError { throw .usage("\(error)") }
-            throw error.isUnreachable ? CommandFailure.unreachable("\(error)") : .refused("\(error)")
+            throw Self.failure(error)
         }
         // A failure status, so that a supervisor starts it again or an operator looks.
         if case .halted(let reason) = end { throw CommandFailure.refused(reason) }
+    }
+
+    /// What a start did with the data directory.
+    enum Initialization { case created, joined, unchanged }
+
+    /// Creates or joins a cluster without serving.
+    static func initialize(_ options: ServerOptions, _ logger: Logger) async throws(CommandFailure) -> Initialization {
+        guard !options.member.isEphemeral else {
+            throw .usage("an ephemeral verifier joins at every start; run `credence serve` with the token in --join or CREDENCE_JOIN")
+        }
+        var result = Initialization.unchanged
+        do throws(ServerError) {
+            try await CredenceServer.initialize(options, logger: logger) { started in
+                announce(started, options, logger)
+                if started.isFounder { result = .created }
+                if started.isJoiner { result = .joined }
+            }
+        } catch {
+            throw failure(error)
+        }
+        return result
+    }
+
+    private static func failure(_ error: ServerError) -> CommandFailure {
+        if error.isConfigurationError { return .usage("\(error)") }
+        return error.isUnreachable ? .unreachable("\(error)") : .refused("\(error)")
     }
 
     /// Tells the service manager that the member serves, and while its cluster loop makes progress that it still does.
@@ -152,8 +172,12 @@ struct Serve: Verb {
 
     /// The first token is shown once and kept nowhere; standard output carries nothing else, so that
     /// a script can take it.
-    private func announce(_ started: StartedMember, _ options: ServerOptions, _ logger: Logger) {
+    private static func announce(_ started: StartedMember, _ options: ServerOptions, _ logger: Logger) {
+        if started.isFounder, options.clusterSecret == nil {
+            for warning in FirstStartOptions.warningsAfterCreation() { logger.warning("\(warning)") }
+        }
         if let token = started.adminToken {
+            if let warning = FirstStartOptions.warningAboutPrintedToken() { logger.warning("\(warning)") }
             // Not by way of the log's thread: it comes before the token.
             let notice = "The admin token of the new cluster follows. It is shown only once. Anyone who has it is a cluster administrator."
             Terminal.writeError((JSONLog.line(notice, .notice) ?? notice) + "\n")

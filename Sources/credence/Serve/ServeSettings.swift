@@ -20,7 +20,7 @@ struct ServeSettings {
     let isAdvertiseGiven: Bool
     let peers: [String]
     let clusterSecretFile: String?
-    let mayCreateCluster: Bool
+    let creation: ClusterCreation
     let serviceAddresses: [String]
     let voters: Int?
     let loopbackPort: UInt16?
@@ -55,7 +55,7 @@ struct ServeSettings {
         peers = try sources.values("peer", flags.peer).map { AddressText.normalized($0, defaultPort: port) }
         guard peers.count <= MemberOptions.peersMax else { throw .usage("--peer: pass at most \(MemberOptions.peersMax) addresses; one reachable member is enough to find the others") }
         clusterSecretFile = try sources.value("cluster-secret-file", flags.clusterSecretFile)
-        mayCreateCluster = try Self.flag("create-cluster", try sources.value("create-cluster", flags.createCluster)) ?? true
+        creation = try ClusterCreation(try sources.value("create-cluster", flags.createCluster))
         serviceAddresses = try sources.values("service-address", flags.serviceAddress).map { AddressText.normalized($0, defaultPort: port) }
         guard serviceAddresses.count <= MemberOptions.peersMax else { throw .usage("--service-address: pass at most \(MemberOptions.peersMax) addresses") }
         voters = try Self.voters(try sources.value("voters", flags.voters))
@@ -169,7 +169,7 @@ struct ServeSettings {
         let pairs: [(String, Bool)] = [
             ("data", data == former.data), ("listen", listen == former.listen), ("advertise", advertise == former.advertise),
             ("peer", peers == former.peers), ("cluster-secret-file", clusterSecretFile == former.clusterSecretFile),
-            ("create-cluster", mayCreateCluster == former.mayCreateCluster), ("service-address", serviceAddresses == former.serviceAddresses),
+            ("create-cluster", creation == former.creation), ("service-address", serviceAddresses == former.serviceAddresses),
             ("voters", voters == former.voters),
             ("listen-loopback", loopbackPort == former.loopbackPort), ("request-loops", requestLoops == former.requestLoops),
             ("encrypt-keystore", encryptsKeystore == former.encryptsKeystore), ("keystore-passphrase-file", passphraseFile == former.passphraseFile),
@@ -189,6 +189,14 @@ struct ServeSettings {
         try serverOptions(withJoin: FirstStartOptions.value("join", join), saveToken: FirstStartOptions.value("save-token", saveToken))
     }
 
+    /// The addresses at which a running cluster prevents a new one. With a cluster secret, the listed peers have just
+    /// reported that they are empty.
+    private var existingClusterAddresses: [String] {
+        guard creation != .always else { return [] }
+        guard clusterSecretFile == nil else { return Array(serviceAddresses.prefix(1)) }
+        return peers + serviceAddresses + (isAdvertiseGiven ? advertise : [])
+    }
+
     /// Does not read the environment.
     func serverOptions(withJoin join: String?, saveToken: String?) throws(CommandFailure) -> ServerOptions {
         let clusterSecret = try FirstStartOptions.clusterSecret(file: clusterSecretFile, peers: peers)
@@ -203,7 +211,8 @@ struct ServeSettings {
         member.announcesAddresses = isAdvertiseGiven
         member.peers = peers
         member.serviceAddresses = serviceAddresses
-        member.mayCreateCluster = mayCreateCluster
+        member.mayCreateCluster = creation != .never
+        member.existingClusterAddresses = existingClusterAddresses
         member.voters = voters
         if let logKeptEntries { member.logKeptEntries = logKeptEntries }
         if let scrubSeconds { member.scrubPeriod = .seconds(scrubSeconds) }
@@ -238,8 +247,9 @@ final class OptionSources {
         "hold-feature-level", "console", "signature-cache",
     ]
 
+    /// - Parameter ignoring: The options that are not taken from the file.
     init(
-        file path: String?, environment: @escaping (String) -> String? = Terminal.environment
+        file path: String?, ignoring: Set<String> = [], environment: @escaping (String) -> String? = Terminal.environment
     ) throws(CommandFailure) {
         self.path = path ?? ""
         self.environment = environment
@@ -247,8 +257,12 @@ final class OptionSources {
             file = [:]
             return
         }
-        file = try SettingsFile.read(path, names: Self.names)
+        var options = try SettingsFile.read(path, names: Self.names)
+        for name in ignoring { options[name] = nil }
+        file = options
     }
+
+    func isInFile(_ name: String) -> Bool { (file[name] ?? .null) != .null }
 
     /// Where the value stands of which a failure speaks, if it came from the file.
     func placed(_ failure: CommandFailure) -> CommandFailure {
@@ -276,7 +290,7 @@ final class OptionSources {
     private func given(_ name: String, _ flag: String?) throws(CommandFailure) -> String? {
         if let flag { return flag }
         // The file was named on the command line, which is closer to it than what some parent process exported.
-        if let value = file[name], value != .null { fromFile.insert(name) }
+        if isInFile(name) { fromFile.insert(name) }
         switch file[name] {
         case nil, .null: return environment(Self.variable(name))
         case .string(let text): return text

@@ -76,7 +76,9 @@ enum SettingsFile {
             let place = pair.key.place
             guard let name = pair.key.text else { throw Failure(place, "an option name must be a plain string") }
             guard names.contains(name) else { throw Failure(place, explanation(of: name, names)) }
-            if object[name] != nil, let first = pairs.first(where: { $0.key.text == name }) {
+            // `init` writes this option, and a script may append it again. The last value counts.
+            let mayRepeat: Bool = name == ClusterCreation.option
+            if object[name] != nil, !mayRepeat, let first = pairs.first(where: { $0.key.text == name }) {
                 throw Failure(first.key.place, "\"\(name)\" is set twice, here and on line \(place.line)")
             }
             object[name] = try json(pair.value, of: name)

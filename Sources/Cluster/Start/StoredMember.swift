@@ -1,0 +1,29 @@
+import EventLoop
+import Intake
+import JOSE
+
+/// What `member.json` says about a member that has created or joined a cluster. It is read without the directory's lock.
+package struct StoredMember: Sendable {
+    private let directory: String
+    private let file: MemberFile
+
+    /// Returns nil if the directory has no such member, or if the file cannot be read.
+    package init?(in directory: String) {
+        guard let bytes = try? PrivateFile.read(directory + "/member.json", bytesMax: MemberFile.bytesMax),
+            let file = try? MemberFile(JSON(parsing: bytes)), file.phase == .ready
+        else { return nil }
+        self.directory = directory
+        self.file = file
+    }
+
+    package var name: String { file.name }
+
+    /// The cluster CA at the time of the bootstrap or the join, in DER.
+    package var authority: [UInt8]? { file.caCertificate }
+
+    /// Throws if the token is for a member with another name. The start reports a malformed token.
+    package func checkName(inJoinToken text: String) throws(StartError) {
+        guard let token = try? JoinToken(text: text), !RepeatedJoin.hasOwnName(token, file: file) else { return }
+        throw .otherMember(name: file.name, path: directory, tokenName: token.serverName)
+    }
+}
