@@ -38,7 +38,9 @@ struct SpellingTests {
 
     @Test("an option has the same name in each command")
     func options() throws {
-        let answers = try InitAnswers(parsed("init --advertise a:1 --encrypt-keystore false", as: Init.self)).complete()
+        let answers = try InitAnswers(
+            parsed("init --advertise a:1 --encrypt-keystore false", as: Init.self), OptionSources(file: nil)
+        ).complete()
         #expect(answers.address == "a:1" && answers.passphraseFile(beside: "/c") == nil)
         #expect(try parsed("init --keystore-passphrase-file p", as: Init.self).passphraseFile == "p")
         #expect(
@@ -55,6 +57,6 @@ struct SpellingTests {
         arguments: ["true --no-passphrase", "false --passphrase-file p", "perhaps"])
     func contradiction(options: String) throws {
         let flags = try parsed("init --encrypt-keystore \(options)", as: Init.self)
-        #expect(throws: CommandFailure.self) { try InitAnswers(flags) }
+        #expect(throws: CommandFailure.self) { try InitAnswers(flags, OptionSources(file: nil)) }
     }
 }

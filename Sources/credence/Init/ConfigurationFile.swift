@@ -7,6 +7,11 @@ import JOSE
 struct ConfigurationFile {
     let path: String
 
+    /// The options of `serve` in this file, which need not exist, and in the environment.
+    func sources(ignoring: Set<String> = []) throws(CommandFailure) -> OptionSources {
+        try OptionSources(file: PrivateFile.exists(path) ? path : nil, ignoring: ignoring)
+    }
+
     /// The whole text with these options in it.
     func adding(_ options: [(name: String, value: String)]) throws(CommandFailure) -> String {
         guard PrivateFile.exists(path) else { return Self.head + lines(options) }
@@ -28,12 +33,25 @@ struct ConfigurationFile {
             }
         }
         guard !missing.isEmpty else { return text }
-        let whole = text + (text.last?.isNewline ?? true ? "\n" : "\n\n") + lines(missing)
-        // Behind JSON, or the mark that ends a document, nothing can be added.
-        guard (try? SettingsFile.parse(whole, names: OptionSources.names)) != nil else {
+        guard let whole = Self.appending(lines(missing), to: text) else {
             throw .refused("cannot append options to \(path) because of its format; add these lines manually:\n" + lines(missing))
         }
         return whole
+    }
+
+    /// Returns the text with `create-cluster: false`. Returns nil if it has another value, or cannot be extended.
+    static func forbiddingCreation(in text: String) -> String? {
+        let value: JSON? = (try? SettingsFile.parse(text, names: OptionSources.names))?[ClusterCreation.option]
+        guard let value, value != .null else {
+            return appending("# A lost data directory must not become a new, empty cluster.\n\(ClusterCreation.option): false\n", to: text)
+        }
+        return (try? ClusterCreation(Self.text(of: value))) == .never ? text : nil
+    }
+
+    private static func appending(_ lines: String, to text: String) -> String? {
+        let whole = text + (text.last?.isNewline ?? true ? "\n" : "\n\n") + lines
+        // Behind JSON, or the mark that ends a document, nothing can be added.
+        return (try? SettingsFile.parse(whole, names: OptionSources.names)) == nil ? nil : whole
     }
 
     func write(_ text: String) throws(CommandFailure) {
@@ -48,19 +66,26 @@ struct ConfigurationFile {
 
     private static let head = "# Options of this member, read by `credence serve --config`. See credence-serve(1).\n"
 
-    /// A list of one is what it holds, and a truth value is its word.
+    /// The options whose value is a list. `init` handles it as text with commas.
+    static let listOptions: Set<String> = ["peer", "service-address"]
+
+    /// A list is its elements with commas, and a truth value is its word.
     private static func text(of value: JSON) -> String? {
         switch value {
         case .string(let text): text
         case .bool(let flag): flag ? "true" : "false"
         case .integer(let number): String(number)
-        case .array(let elements): elements.count == 1 ? text(of: elements[0]) : nil
+        case .array(let elements): elements.compactMap(text).joined(separator: ",")
         default: nil
         }
     }
 
     private func lines(_ options: [(name: String, value: String)]) -> String {
-        options.map { "\($0.name): \(Self.scalar($0.value))\n" }.joined()
+        options.map { option in
+            guard Self.listOptions.contains(option.name) else { return "\(option.name): \(Self.scalar(option.value))\n" }
+            let elements = option.value.split(separator: ",").map { Self.scalar(String($0)) }
+            return "\(option.name): [\(elements.joined(separator: ", "))]\n"
+        }.joined()
     }
 
     /// JSON's strings are YAML's too.

@@ -1,8 +1,11 @@
+import API
 import ArgumentParser
+import Cluster
 import Commands
 import Crypto
 import EventLoop
 import JOSE
+import Logging
 import Notation
 
 /// The first minutes of a member: asks what cannot be guessed, founds or joins, and writes the configuration that
@@ -15,52 +18,93 @@ struct Init: Verb {
             options provide them. Without a terminal, options or a --preseed file must provide everything. If \
             the command fails, fix the cause and run it again.
 
+            An existing configuration file is obeyed, and missing options are added to it. With --join or \
+            --start, the command also adds create-cluster: false.
+
             Examples:
-              credence init --advertise m1.example:8443 --keystore-passphrase-file pass.txt
-              credence init --advertise m2.example:8443 --encrypt-keystore false --join -
+              credence init --advertise m1.example:8443 --generate-passphrase --start
+              credence init --advertise m2.example:8443 --generate-passphrase --start --join -
             """)
 
     @Option(help: "Join token from `credence cluster add`, or - to read it from standard input. Without a token, a new cluster is bootstrapped.")
     var join: String?
     @Option(name: [.customLong("advertise"), .long], help: "HOST:PORT at which other members and clients reach this member. Default: the host name and port 8443.") var address: String?
     @Option(help: "HOST:PORT to listen on. Default: all addresses of this machine, with the port of --advertise.") var listen: String?
+    @Option(help: "HOST:PORT of another member, which may join later. The server certificate of a new cluster includes it. Can be repeated.")
+    var peer: [String] = []
+    @Option(help: "HOST:PORT of a load balancer or DNS name for all members. The server certificate of a new cluster includes it, and the first one is the issuer URL. Can be repeated.")
+    var serviceAddress: [String] = []
+    @Option(help: "Pass always to bootstrap a cluster even if the options name a running one, or a cluster secret. The value is not written to the configuration.")
+    var createCluster: String?
     @Option(help: "Port on 127.0.0.1 and ::1 where local proxies and services can verify tokens.") var listenLoopback: String?
     @Option(help: "Name of the member when it bootstraps a cluster. Default: the host name.") var name: String?
     @Option(help: "Data directory of the member.", completion: .directory) var data: String?
     @Option(name: [.customLong("keystore-passphrase-file"), .long], help: "File with the keystore passphrase. The member reads it at every start.", completion: .file())
     var passphraseFile: String?
+    @Flag(help: "Encrypt the keystore with a random passphrase, and write it to the file passphrase beside the configuration. An existing file is used instead.")
+    var generatePassphrase: Bool = false
     @Option(help: "Whether to encrypt the keystore with a passphrase: true (default) or false. An unencrypted keystore is protected only by file permissions.")
     var encryptKeystore: String?
     @Flag(help: "The same as --encrypt-keystore false.") var noPassphrase = false
     @Option(help: "Configuration file to write. Default: /etc/credence/credence.yaml for root, otherwise $XDG_CONFIG_HOME/credence/credence.yaml.", completion: .file())
     var config: String?
-    @Option(help: "File with answers for a non-interactive setup, or - for standard input. Each line is NAME: VALUE, where NAME is one of these options or passphrase.", completion: .file())
+    @Option(help: "File with answers for a non-interactive setup, or - for standard input. Each line is NAME: VALUE, where NAME is passphrase, or one of the options that describe the member.", completion: .file())
     var preseed: String?
     @Option(help: "Write the initial admin token to this file (mode 0600) instead of printing it.", completion: .file()) var saveToken: String?
+    @Option(help: "Write the certificate of the cluster CA to this file. Clients need it to verify the members.", completion: .file()) var saveCa: String?
+    @Flag(help: "Enable and start the systemd service, and wait until the member is ready.") var start: Bool = false
+
+    /// How long a configuration with a cluster secret makes `init` wait for the other members.
+    private static let peerWaitMax: Duration = .seconds(10)
 
     func perform() async throws(CommandFailure) {
-        let given = try InitAnswers(self)
-        var answers = try Terminal.isInteractive ? given.asked() : given.complete()
+        guard createCluster == nil || (try? ClusterCreation(createCluster)) == .always else {
+            throw .usage("--create-cluster must be always here; to forbid a new cluster, set create-cluster: false in the configuration")
+        }
         let config = ConfigurationFile(path: FilePaths.absolute(config ?? Self.standardConfig))
+        let given = try InitAnswers(self, config.sources())
+        var answers = try Terminal.isInteractive ? given.asked() : given.complete()
         if Self.isForUnit(config.path) { try answers.bringPassphrase(to: Self.systemPassphrase) }
         if case .passphraseFile(let path) = answers.keystore, StreamArgument.isInherited(path) {
             throw .usage("--keystore-passphrase-file \(path) cannot be read again at the next start; pass a file or a named pipe")
         }
+        if let join = answers.join { try Offline.run { () throws(StartError) in try StoredMember(in: answers.data)?.checkName(inJoinToken: join) } }
+        let authority = try saveCa.map { (path) throws(CommandFailure) in try AuthorityOutput(path: path) }
+        let service = start ? MemberService(configPath: config.path, dataDirectory: answers.data) : nil
+        try service?.check()
+        try service?.releaseDirectory()
         try Offline.checkOwner(of: answers.data, "init")
+        let result = try await setUp(answers, config)
+        try authority?.write(from: answers.data, joinToken: answers.join, isNewMember: result != .unchanged)
+        try await service?.start()
+        sayNext(answers, config.path, result)
+    }
+
+    /// Creates the passphrase file, the member and the configuration.
+    private func setUp(_ answers: InitAnswers, _ config: ConfigurationFile) async throws(CommandFailure) -> Serve.Initialization {
         let passphraseFile = answers.passphraseFile(beside: config.path)
         let options = answers.options(passphraseFile: passphraseFile)
         // What the file says otherwise is found before anything is made.
-        let text = try config.adding(written(options, config.path))
+        let text = try config.adding(written(options, config.path).filter { !answers.configured.contains($0.name) })
         let isPassphraseNew = try answers.storePassphrase(at: passphraseFile)
+        let result: Serve.Initialization
         do throws(CommandFailure) {
-            try await serve(answers, options)
+            result = try await serve(answers, options, config)
         } catch {
             // Of a member that never was. Where a keystore was made already, the next try opens it with the same.
             if isPassphraseNew, let passphraseFile, !PrivateFile.exists(answers.data + "/keystore.json") { try? PrivateFile.remove(passphraseFile) }
             throw error
         }
-        try config.write(text)
-        sayNext(answers, config.path)
+        if result == .created, answers.isJoinAnswerEmpty { Terminal.error("WARNING: join is empty in --preseed, so this member has created a new cluster") }
+        if case .generated = answers.keystore, let passphraseFile { Terminal.error("The keystore passphrase is in \(passphraseFile). Keep a copy elsewhere.") }
+        guard answers.join != nil || start else {
+            try config.write(text)
+            return result
+        }
+        let protected = ConfigurationFile.forbiddingCreation(in: text)
+        try config.write(protected ?? text)
+        if protected == nil { Terminal.error("WARNING: set create-cluster to false in \(config.path), or a lost data directory becomes a new, empty cluster") }
+        return result
     }
 
     static var standardConfig: String {
@@ -70,18 +114,41 @@ struct Init: Verb {
     }
 
     /// Founds or joins, as `serve` does, and ends.
-    private func serve(_ answers: InitAnswers, _ options: [(name: String, value: String)]) async throws(CommandFailure) {
+    private func serve(
+        _ answers: InitAnswers, _ options: [(name: String, value: String)], _ config: ConfigurationFile
+    ) async throws(CommandFailure) -> Serve.Initialization {
         // A join may take its time, and says how far it is; whoever founds waits for nothing.
-        var arguments = ["--exit-after-init", "--log-level", answers.join == nil ? "warning" : "notice"] + options.flatMap { ["--\($0.name)", $0.value] }
-        if let join = answers.join { arguments += ["--join", join] }
-        if let saveToken { arguments += ["--save-token", saveToken] }
-        let serve: Serve
+        var arguments = ["--log-level", answers.join == nil ? "warning" : "notice"]
+        for (name, value) in options {
+            let values = ConfigurationFile.listOptions.contains(name) ? value.split(separator: ",").map(String.init) : [value]
+            arguments += values.flatMap { ["--\(name)", $0] }
+        }
+        if let createCluster { arguments += ["--create-cluster", createCluster] }
+        let flags: Serve
         do {
-            serve = try Serve.parse(arguments)
+            flags = try Serve.parse(arguments)
         } catch {
             throw .usage(Serve.message(for: error))
         }
-        try await serve.perform()
+        let sources = try config.sources(ignoring: ignoredOptions(answers, config))
+        let settings: ServeSettings
+        do throws(CommandFailure) { settings = try ServeSettings(flags, sources) } catch { throw sources.placed(error) }
+        Terminal.endOnSignalsAsFirstProcess()
+        let logger = settings.logger(SharedLogLevel(settings.logLevel), to: try ErrorLines.start(settings.logFormat))
+        var server = try settings.serverOptions(withJoin: answers.join, saveToken: FirstStartOptions.value("save-token", saveToken))
+        server.member.requiresOwnJoinToken = true
+        if sources.isInFile("cluster-secret-file") { server.peerWaitMax = Self.peerWaitMax }
+        return try await Serve.initialize(server, logger)
+    }
+
+    /// The options in the configuration that do not apply to this command. It was asked for a new cluster, so
+    /// `create-cluster: false` does not stop it.
+    private func ignoredOptions(_ answers: InitAnswers, _ config: ConfigurationFile) throws(CommandFailure) -> Set<String> {
+        var ignored: Set<String> = ["log-format", "console"]
+        if try ClusterCreation(config.sources().value(ClusterCreation.option, nil)) == .never { ignored.insert(ClusterCreation.option) }
+        let needsNoPeers = answers.join != nil || createCluster != nil || StoredMember(in: answers.data) != nil
+        if needsNoPeers { ignored.insert("cluster-secret-file") }
+        return ignored
     }
 
     /// The unit hands the passphrase to the service, whose user cannot read root's file.
@@ -97,10 +164,19 @@ struct Init: Verb {
         config == systemConfig && ["/usr/lib/systemd/system/credence.service", "/lib/systemd/system/credence.service", "/etc/systemd/system/credence.service"].contains { PrivateFile.exists($0) }
     }
 
-    private func sayNext(_ answers: InitAnswers, _ config: String) {
-        let start = Self.isForUnit(config) ? "systemctl enable --now credence" : "credence serve --config \(ShellWord.quoted(config))"
-        Terminal.error("Wrote \(config). Start the member with:")
-        Terminal.error("    \(start)")
+    private func sayNext(_ answers: InitAnswers, _ config: String, _ result: Serve.Initialization) {
+        switch result {
+        case .created: Terminal.error("Created a new cluster, with this machine as its only member.")
+        case .joined: Terminal.error("Joined the cluster.")
+        case .unchanged: Terminal.error("\(answers.data) already contains a member, which was kept.")
+        }
+        if start {
+            Terminal.error("Wrote \(config), and started the service. The member is ready.")
+        } else {
+            let command = Self.isForUnit(config) ? "systemctl enable --now credence" : "credence serve --config \(ShellWord.quoted(config))"
+            Terminal.error("Wrote \(config). Start the member with:")
+            Terminal.error("    \(command)")
+        }
         guard answers.join == nil else { return }
         Terminal.error("To add another member, create a join token on this machine and pass it to `credence init` on the new machine:")
         Terminal.error("    credence cluster add NAME --data \(ShellWord.quoted(answers.data))")

@@ -6,11 +6,12 @@ import Intake
 import JOSE
 import Notation
 
-/// What somebody who sets up a member must say, from options, a file of answers, and a person, in this order.
+/// What somebody who sets up a member must say, from options, a file of answers, the configuration, and a person, in this order.
 struct InitAnswers {
     enum Keystore {
         case passphraseFile(String)
         case passphrase(SecretBytes)
+        case generated
         case open
     }
 
@@ -21,31 +22,71 @@ struct InitAnswers {
     var name: String?
     var data: String
     var keystore: Keystore?
+    let peers: [String]
+    let serviceAddresses: [String]
+    /// True if the file of answers has `join` without a value.
+    let isJoinAnswerEmpty: Bool
+    /// The options whose values come from the configuration, and which are therefore not written to it.
+    private(set) var configured: Set<String> = []
+    /// The passphrase file that the configuration or the environment names, for a generated passphrase.
+    private var generatedFile: String?
     /// False while nobody has said whether to found or to join.
     private var isJoinDecided: Bool
 
-    private static let names: Set = ["join", "address", "listen", "listen-loopback", "name", "data", "passphrase", "passphrase-file", "no-passphrase", "advertise", "keystore-passphrase-file", "encrypt-keystore"]
+    private static let names: Set = ["join", "address", "listen", "listen-loopback", "name", "data", "passphrase", "passphrase-file", "no-passphrase", "advertise", "keystore-passphrase-file", "encrypt-keystore",
+        "generate-passphrase", "peer", "service-address"]
     static let port: UInt16 = 8443
 
-    init(_ flags: Init) throws(CommandFailure) {
+    /// - Parameter sources: The existing configuration, and the environment.
+    init(_ flags: Init, _ sources: OptionSources) throws(CommandFailure) {
         let preseed = try Self.preseed(flags.preseed)
         func answer(_ name: String, _ flag: String?) -> String? { flag ?? preseed[name]?.stringValue }
+        func answers(_ name: String, _ flags: [String]) -> [String] {
+            guard flags.isEmpty, let value = preseed[name] else { return flags }
+            return (value.arrayValue ?? [value]).compactMap(\.stringValue)
+        }
+        var configured: Set<String> = []
         // The environment of `serve` comes last. It counts here, because the written configuration would override it.
-        let environment = try OptionSources(file: nil)
+        func value(_ name: String, _ answer: String?) throws(CommandFailure) -> String? {
+            if answer == nil, sources.isInFile(name) { configured.insert(name) }
+            return try sources.value(name, answer)
+        }
         join = try FirstStartOptions.value("join", answer("join", flags.join)).map { (text) throws(CommandFailure) in try TokenArgument.read(text) }
         isJoinDecided = join != nil || flags.preseed != nil
-        address = try environment.value("advertise", answer("advertise", flags.address) ?? preseed["address"]?.stringValue)
-        listen = try environment.value("listen", answer("listen", flags.listen))
-        listenLoopback = try environment.value("listen-loopback", answer("listen-loopback", flags.listenLoopback) ?? preseed["listen-loopback"]?.integerValue.map { String($0) })
-        name = try environment.value("name", answer("name", flags.name))
-        data = FilePaths.absolute(DataDirectory.choose(answer("data", flags.data)))
+        isJoinAnswerEmpty = preseed["join"] == .null
+        address = try value("advertise", answer("advertise", flags.address) ?? preseed["address"]?.stringValue)
+        listen = try value("listen", answer("listen", flags.listen))
+        listenLoopback = try value("listen-loopback", answer("listen-loopback", flags.listenLoopback) ?? preseed["listen-loopback"]?.integerValue.map { String($0) })
+        name = try value("name", answer("name", flags.name))
+        var directory = answer("data", flags.data)
+        if sources.isInFile("data") { directory = try value("data", directory) }
+        data = FilePaths.absolute(DataDirectory.choose(directory))
+        peers = answers("peer", flags.peer)
+        serviceAddresses = answers("service-address", flags.serviceAddress)
         let said = try Self.keystore(flags)
         let answered = try Self.keystore(preseed)
         keystore = said ?? answered
-        if keystore == nil { keystore = try Self.keystore(environment, encrypts: flags.encryptKeystore) }
+        if keystore == nil {
+            keystore = try Self.keystore(sources, encrypts: flags.encryptKeystore)
+            configured.formUnion(["encrypt-keystore", "keystore-passphrase-file"].filter(sources.isInFile))
+        }
+        if case .generated = keystore { generatedFile = try value("keystore-passphrase-file", nil) }
+        self.configured = configured
+        try checkEncryption(against: sources)
         if case .open = keystore, try Self.encrypts(flags.encryptKeystore) == true {
             throw .usage("--encrypt-keystore true needs a passphrase; pass --keystore-passphrase-file FILE, and omit --no-passphrase")
         }
+    }
+
+    /// The member would not read the passphrase, and a new keystore would not be encrypted.
+    private func checkEncryption(against sources: OptionSources) throws(CommandFailure) {
+        guard let keystore, try ServeSettings.flag("encrypt-keystore", sources.value("encrypt-keystore", nil)) == false else { return }
+        switch keystore {
+        case .open: return
+        case .passphrase, .passphraseFile: guard sources.isInFile("encrypt-keystore") else { return }
+        case .generated: break
+        }
+        throw .usage("the configuration or the environment sets encrypt-keystore to false; remove that option to use a passphrase")
     }
 
     private static func encrypts(_ text: String?) throws(CommandFailure) -> Bool? {
@@ -56,7 +97,14 @@ struct InitAnswers {
 
     /// An option beats the file of answers; of two that contradict each other, none.
     private static func keystore(_ flags: Init) throws(CommandFailure) -> Keystore? {
-        switch (flags.passphraseFile, try encrypts(flags.encryptKeystore) == false || flags.noPassphrase) {
+        let isUnencrypted = try encrypts(flags.encryptKeystore) == false || flags.noPassphrase
+        if flags.generatePassphrase {
+            guard flags.passphraseFile == nil, !isUnencrypted else {
+                throw .usage("--generate-passphrase cannot be combined with --keystore-passphrase-file, --encrypt-keystore false or --no-passphrase")
+            }
+            return .generated
+        }
+        switch (flags.passphraseFile, isUnencrypted) {
         case (nil, false): return nil
         case (nil, true): return .open
         case (let file?, false): return .passphraseFile(file)
@@ -72,9 +120,10 @@ struct InitAnswers {
     private static func keystore(_ preseed: JSONObject) throws(CommandFailure) -> Keystore? {
         var found: [Keystore] = []
         if preseed["no-passphrase"] == true || preseed["encrypt-keystore"] == false { found.append(.open) }
+        if preseed["generate-passphrase"] == true { found.append(.generated) }
         found += ["keystore-passphrase-file", "passphrase-file"].compactMap { preseed[$0]?.stringValue }.map(Keystore.passphraseFile)
         if let text = preseed["passphrase"]?.stringValue, !text.isEmpty { found.append(.passphrase(SecretBytes(Array(text.utf8)))) }
-        guard found.count <= 1 else { throw .usage("--preseed: set only one of passphrase, passphrase-file and no-passphrase") }
+        guard found.count <= 1 else { throw .usage("--preseed: set only one of passphrase, passphrase-file, generate-passphrase and no-passphrase") }
         return found.first
     }
 
@@ -95,7 +144,7 @@ struct InitAnswers {
     /// Where nobody can be asked.
     func complete() throws(CommandFailure) -> InitAnswers {
         guard keystore != nil else {
-            throw .usage("choose how to protect the keystore: pass --keystore-passphrase-file FILE or --no-passphrase")
+            throw .usage("choose how to protect the keystore: pass --generate-passphrase, --keystore-passphrase-file FILE or --no-passphrase")
         }
         return self
     }
@@ -110,7 +159,7 @@ struct InitAnswers {
         }
         // Nobody dials a verifier.
         if answers.address == nil, answers.join.flatMap({ try? JoinToken(text: $0) })?.isForVerifiers != true {
-            let proposal = "\(Terminal.hostName):\(Self.port)"
+            let proposal = defaultAddress
             let text = Terminal.readAnswer(prompt: "Address at which other machines reach this one [\(proposal)]: ")
             answers.address = text.isEmpty ? proposal : text
         }
@@ -133,7 +182,7 @@ struct InitAnswers {
         switch keystore {
         case nil, .open: nil
         case .passphraseFile(let path): FilePaths.absolute(path)
-        case .passphrase: FilePaths.directory(of: config) + "/passphrase"
+        case .passphrase, .generated: generatedFile.map(FilePaths.absolute) ?? FilePaths.directory(of: config) + "/passphrase"
         }
     }
 
@@ -148,7 +197,7 @@ struct InitAnswers {
     ///
     /// - Returns: whether it was made now.
     func storePassphrase(at path: String?) throws(CommandFailure) -> Bool {
-        guard case .passphrase(let secret) = keystore, let path else { return false }
+        guard let path, let secret = try passphraseToStore(at: path) else { return false }
         if PrivateFile.exists(path) {
             guard try Passphrase.read(path) == secret else {
                 throw .refused("\(path) already contains a different passphrase; pass --keystore-passphrase-file \(ShellWord.quoted(path)) to use it, or move the file away")
@@ -164,11 +213,38 @@ struct InitAnswers {
         return true
     }
 
+    /// A generated passphrase is kept for all later attempts, because a keystore may already depend on it.
+    private func passphraseToStore(at path: String) throws(CommandFailure) -> SecretBytes? {
+        switch keystore {
+        case nil, .open, .passphraseFile: return nil
+        case .passphrase(let secret): return secret
+        case .generated:
+            guard !PrivateFile.exists(path) else { return nil }
+            guard !PrivateFile.exists(data + "/keystore.json") else {
+                throw .refused("\(data) already contains a keystore, which a new passphrase would not protect; pass the keystore's own options, or change its passphrase with `credence member rekey`")
+            }
+            return SecretBytes(Array((Hex.encode(SecureRandom.bytes(32)) + "\n").utf8))
+        }
+    }
+
+    /// Like `serve`, `init` derives the address from a configured `listen`.
+    private var defaultAddress: String {
+        guard configured.contains("listen"), let listen,
+            let derived = try? ServeSettings.advertised([], listen: AddressText.listening(listen)).first
+        else { return "\(Terminal.hostName):\(Self.port)" }
+        return derived
+    }
+
     /// For `serve`, and for its configuration.
     func options(passphraseFile: String?) -> [(name: String, value: String)] {
-        let address = AddressText.normalized(address ?? "\(Terminal.hostName):\(Self.port)")
-        var options = [("data", data), ("advertise", address)]
+        let isList = configured.contains("advertise")
+        let first = isList ? address?.split(separator: ",").first.map { PlainText.trimmed($0) } : address
+        let address = AddressText.normalized(first ?? defaultAddress)
+        var options = [("data", data)]
+        if !isList { options.append(("advertise", address)) }
         options.append(("listen", listen ?? Self.listening(for: address)))
+        if !peers.isEmpty { options.append(("peer", peers.joined(separator: ","))) }
+        if !serviceAddresses.isEmpty { options.append(("service-address", serviceAddresses.joined(separator: ","))) }
         if let listenLoopback { options.append(("listen-loopback", listenLoopback)) }
         if let name { options.append(("name", name)) }
         if let passphraseFile {
