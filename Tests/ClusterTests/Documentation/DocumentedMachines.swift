@@ -95,6 +95,8 @@ struct DocumentedMachines {
                 mkdir -p "$home/data-backups"
                 BACKUP_DIRECTORY=$home/data-backups KEEP_DAYS=7 CREDENTIALS_DIRECTORY=$home/etc exec @root@/cluster/systemd/backup save ;;
             "enable --now credence-backup.timer") exit 0 ;;
+            "show --property ExecStart credence") exec echo "credence serve --config $home/etc/credence.yaml" ;;
+            "is-active --quiet credence") exec test -s "$home.pid" ;;
             "enable --now credence credence-backup.timer" | *" credence") ;;
             *) exit 5 ;;
         esac
