@@ -43,12 +43,16 @@ struct PeerReports {
     /// Sends this member's connectivity if that is due, and returns the peers that are due for a report.
     mutating func takeDuePeers(_ context: MemberContext, _ effects: inout Effects) -> [MemberID] {
         if schedule.isConnectivityDue(now: context.now) {
-            let connectivity = PeerConnectivity(hears: table.linkedMembers(context), judged: judged)
+            let connectivity = ownConnectivity(context)
             for peer in context.isSparse ? context.otherVoters : context.connectedPeers {
                 effects.send(.connectivity(connectivity), to: peer)
             }
         }
         return schedule.takeDuePeers(context)
+    }
+
+    func ownConnectivity(_ context: MemberContext) -> PeerConnectivity {
+        PeerConnectivity(hears: table.linkedMembers(context), judged: judged)
     }
 
     /// Returns the replicas that should receive a report together with these Raft messages. A write costs more than its
@@ -80,8 +84,8 @@ struct PeerReports {
     /// Call this for each report that arrives on a direct link.
     mutating func noteLink(from peer: MemberID, now: MonotonicInstant) { table.recordLink(from: peer, at: now) }
 
-    mutating func received(_ connectivity: PeerConnectivity, from peer: MemberID) {
-        table.record(connectivity, from: peer)
+    mutating func received(_ connectivity: PeerConnectivity, from peer: MemberID, now: MonotonicInstant) {
+        table.record(connectivity, from: peer, at: now)
     }
 
     /// Forgets all other peers.

@@ -29,15 +29,16 @@ struct ReportTable {
     private var directConnectivity: [MemberID: PeerConnectivity] = [:]
     /// The reports that a voter relayed to this replica.
     private var relayed: [MemberID: Relayed] = [:]
-    /// The connectivity in relayed reports, with the time of each report. A voter keeps no other part of them.
-    private var relayedLinks: [MemberID: (connectivity: PeerConnectivity, at: MonotonicInstant)] = [:]
+    /// Each member's newest connectivity, direct or relayed. A voter keeps no other part of a relayed report.
+    private var links: [MemberID: (connectivity: PeerConnectivity, at: MonotonicInstant)] = [:]
 
     mutating func record(_ report: ReceivedReport, from peer: MemberID) { direct[peer] = report }
 
     mutating func recordLink(from peer: MemberID, at now: MonotonicInstant) { linkedAt[peer] = now }
 
-    mutating func record(_ connectivity: PeerConnectivity, from peer: MemberID) {
+    mutating func record(_ connectivity: PeerConnectivity, from peer: MemberID, at now: MonotonicInstant) {
         directConnectivity[peer] = connectivity
+        links[peer] = (connectivity, now)
     }
 
     /// Records a relayed report, unless a newer relayed report of the same member is known.
@@ -53,8 +54,8 @@ struct ReportTable {
     mutating func recordLinks(in report: RelayedReport, now: MonotonicInstant) {
         guard let connectivity: PeerConnectivity = report.connectivity else { return }
         let at: MonotonicInstant = now - .milliseconds(Int64(clamping: report.ageMilliseconds))
-        if let previous = relayedLinks[report.member], previous.at >= at { return }
-        relayedLinks[report.member] = (connectivity, at)
+        if let previous = links[report.member], previous.at >= at { return }
+        links[report.member] = (connectivity, at)
     }
 
     /// Forgets all other peers.
@@ -63,7 +64,7 @@ struct ReportTable {
         directConnectivity = directConnectivity.filter { peers.contains($0.key) }
         linkedAt = linkedAt.filter { peers.contains($0.key) }
         relayed = relayed.filter { peers.contains($0.key) }
-        relayedLinks = relayedLinks.filter { peers.contains($0.key) }
+        links = links.filter { peers.contains($0.key) }
     }
 
     /// Returns true if a report has recently arrived from the peer itself.
@@ -112,11 +113,10 @@ struct ReportTable {
         directConnectivity[member] ?? relayed[member]?.connectivity
     }
 
-    /// Like `connectivity`, but returns nil instead of what a member reported before its link to this member broke.
+    /// Like `connectivity`, but returns nil instead of an outdated value.
     func currentConnectivity(of member: MemberID, now: MonotonicInstant) -> PeerConnectivity? {
-        if isReachable(member, now: now), let connectivity = directConnectivity[member] { return connectivity }
-        guard let links = relayedLinks[member], now - links.at < ReceivedReport.offlineAfter else { return nil }
-        return links.connectivity
+        guard let latest = links[member], now - latest.at < ReceivedReport.offlineAfter else { return nil }
+        return latest.connectivity
     }
 
     /// Returns the direct reports in the form in which they are relayed to a replica.

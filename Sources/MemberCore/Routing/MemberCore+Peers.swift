@@ -108,7 +108,7 @@ extension MemberCore {
             effects.send(.roster(roster), to: peer)
         case .roster(let roster): discovery.received(roster, from: peer)
         case .status(let report): received(report, from: peer)
-        case .connectivity(let connectivity): reports.received(connectivity, from: peer)
+        case .connectivity(let connectivity): reports.received(connectivity, from: peer, now: context.now)
         case .use(let message): received(message, from: peer)
         case .audit(let message): backfill.received(message, from: peer, context, &effects)
         case .relayAsked: relayReports(to: peer)

@@ -50,6 +50,8 @@ extension MemberCore {
         let all =
             reports.table.reportsToRelay(now: context.now, withTrouble: withTrouble)
             + propagation.reportsOfRemovedMembers(now: context.now)
+        // A voter's periodic connectivity goes only to the other voters.
+        effects.send(.connectivity(reports.ownConnectivity(context)), to: replica)
         effects.send(.relayed(all), to: replica)
         propagation.sendStaleMembers(to: [replica], reports.table, context, &effects)
     }
