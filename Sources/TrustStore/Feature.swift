@@ -132,6 +132,8 @@ package enum Feature: Sendable {
 
     /// The state remembers that a revoked credential had the name of a trusted CA, or of an owner at an issuer.
     case revokedNames
+    /// Voters dial a member that has just joined, even if it has connected to them first.
+    case welcomeDials
 
     package var level: Int64 {
         switch self {
@@ -155,7 +157,7 @@ package enum Feature: Sendable {
             .certificateLabels, .partialRevocationLists, .importedRotations, .requestNotes, .secondClusters,
             .servingRemovedMembers:
             7
-        case .revokedNames:
+        case .revokedNames, .welcomeDials:
             8
         }
     }

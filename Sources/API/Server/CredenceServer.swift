@@ -62,11 +62,11 @@ package final class CredenceServer: Sendable {
             try await addresses.probe(on: loops[0], withTLS: !Member.startsAsVerifier(options.member))
             let endNotice = EndNotice()
             let isEphemeral: Bool = options.member.isEphemeral
-            let started = try await startMember(options, listen: addresses.tls, logger) { endNotice.end(isEphemeral ? .rejoin : .halted($0)) }
+            let started = try await startMember(options, logger) { endNotice.end(isEphemeral ? .rejoin : .halted($0)) }
             onStart(started)
             if watchesSignals { await watchForStop(on: loops[0], logger, endNotice) }
             events.attach(to: started.member, on: loops[0])
-            return try await serve(started.member, options, addresses, loops, events, logger, endNotice)
+            return try await serve(started, options, addresses, loops, events, logger, endNotice)
         } catch {
             for loop in loops { loop.shutdown() }
             throw error
@@ -90,24 +90,23 @@ package final class CredenceServer: Sendable {
         let loop = try makeLoops(1)[0]
         defer { loop.shutdown() }
         // The directory may be prepared for another machine, so a listen address that does not work here is no error.
-        let listen = await ListenAddresses.usableAddress(for: options.listen, on: loop)
-        let started = try await startMember(options, listen: listen, logger) { _ in }
+        var options = options
+        if options.clusterSecret == nil { options.member.reachabilityListener = await ListenAddresses.usableAddress(for: options.listen, on: loop) }
+        let started = try await startMember(options, logger) { _ in }
         onStart(started)
         await started.member.stop()
         if started.isJoiner { await started.member.reportAddressConflicts(on: loop) }
     }
 
     private static func startMember(
-        _ options: ServerOptions, listen: SocketAddress?, _ logger: Logger, onHalt: @escaping @Sendable (String) -> Void
+        _ options: ServerOptions, _ logger: Logger, onHalt: @escaping @Sendable (String) -> Void
     ) async throws(ServerError) -> StartedMember {
         let started: StartedMember
         if let secret = options.clusterSecret {
             started = try await ClusterFormation(options: options, secret: secret, logger: logger).startMember(onHalt: onHalt)
         } else {
-            var member = options.member
-            member.reachabilityListener = listen
             do throws(StartError) {
-                started = try await Member.start(member, logger: logger, onHalt: onHalt)
+                started = try await Member.start(options.member, logger: logger, onHalt: onHalt)
             } catch {
                 throw .start(error)
             }
@@ -119,9 +118,10 @@ package final class CredenceServer: Sendable {
     }
 
     private static func serve(
-        _ member: Member, _ options: ServerOptions, _ addresses: ListenAddresses, _ loops: [EventLoop], _ events: EventHub,
+        _ started: StartedMember, _ options: ServerOptions, _ addresses: ListenAddresses, _ loops: [EventLoop], _ events: EventHub,
         _ logger: Logger, _ endNotice: EndNotice
     ) async throws(ServerError) -> CredenceServer {
+        let member = started.member
         var settings = APISettings(ownUserID: options.ownUserID, events: events, signatureCacheMebibytes: options.signatureCacheMebibytes)
         settings.console = options.console
         settings.bootstrap = options.clusterSecret.map { BootstrapAdmission(secret: $0, logger: logger) }
@@ -169,6 +169,8 @@ package final class CredenceServer: Sendable {
             await http.replaceTLSContext { member.serverTLS.context }
             var tasks: [Task<Void, Never>] = [Task { await search.run() }]
             tasks.append(Task { [settings] in await settings.repeatedFailures.reportPeriodically(to: logger) })
+            // Members with a cluster secret have reached each other before, and a new pod's DNS record may take a while.
+            if options.clusterSecret == nil { tasks.append(Task { await member.warnIfUnreachable(hasJoinedNow: started.isJoiner) }) }
             if let voters = options.member.voters { tasks.append(Task { await member.raiseVoters(to: voters) }) }
             return CredenceServer(member, address, loops, http, logger, endNotice, settings.shutdown, tasks)
         } catch {

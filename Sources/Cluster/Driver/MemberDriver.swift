@@ -1,4 +1,5 @@
 import EventLoop
+import HashTreeCollections
 import Logging
 import Raft
 import Storage
@@ -29,6 +30,8 @@ actor MemberDriver {
     /// Keeps a restarted voter unready until the other running voters have connected to it. Nil if this member does not
     /// wait, or once the wait is over.
     private var inboundWait: InboundWait?
+    /// The log index of the latest join that the transport knows of.
+    private var latestJoin: LogIndex = .zero
 
     private var callers: [CallID: CheckedContinuation<CallResult, Never>] = [:]
     private var lastCallID: UInt64 = 0
@@ -275,9 +278,17 @@ actor MemberDriver {
         applier.publish(update)
     }
 
+    /// Returns the members that have joined since the last call. A member that is starting or catching up learns of joins
+    /// that are long past, and returns none.
+    private func takeNewcomers() -> [MemberID] {
+        let joined: [MemberRecord] = core.state.members.values.filter { $0.joinedIndex > latestJoin }
+        latestJoin = joined.map(\.joinedIndex).max() ?? latestJoin
+        return core.freshness(at: .now()).isFresh ? joined.map(\.id) : []
+    }
+
     private func setPeers(_ peers: PeerSet) {
         addresses.follow(peers.dial.flatMap(\.addresses))
-        let hasNewPeers: Bool = transport.update(peers)
+        let hasNewPeers: Bool = transport.update(peers, newcomers: takeNewcomers())
         // A replica's next tick may be far off, so new peers are dialed without waiting for it.
         if hasNewPeers { handleLater(.deferred(.dial)) }
     }

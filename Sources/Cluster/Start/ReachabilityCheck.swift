@@ -5,15 +5,18 @@ import Logging
 import Raft
 import TLS
 
-/// Warns a new member's operator if the other members cannot connect to it.
+/// Warns after a join without serving if the other members cannot connect to the new member.
 ///
 /// Voters of every version dial a new member until they have a connection to it. The check therefore only listens, and
 /// must do so before this member dials them. It takes no part in the log, so the leader cannot promote a member that is about
-/// to exit.
+/// to exit. A member that serves uses `warnIfUnreachable` instead, because scripts take an open port for a running server.
 struct ReachabilityCheck {
     /// A voter dials again within a second, and an attempt takes up to two.
-    private static let timeout: Duration = .seconds(5)
+    static let timeout: Duration = .seconds(5)
     private static let probeTimeout: Duration = .seconds(1)
+
+    static let warning: Logger.Message =
+        "the other members cannot reach this member at its advertised address; check --advertise and --listen, and open the port in the firewall"
 
     let identity: MemberIdentity
     /// The members in the join response.
@@ -41,9 +44,7 @@ struct ReachabilityCheck {
             // If no other member is running, nothing is known about the address.
             let probe = AddressProbe(loop: loop, timeout: Self.probeTimeout)
             guard await !probe.responders(at: peers.compactMap(\.addresses.first)).isEmpty else { return }
-            logger.warning(
-                "the other members cannot reach this member at its advertised address; check --advertise and --listen, and open the port in the firewall",
-                metadata: ["advertise": addresses, "listen": "\(listen)"])
+            logger.warning(Self.warning, metadata: ["advertise": addresses, "listen": "\(listen)"])
         }
     }
 }

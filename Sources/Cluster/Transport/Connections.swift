@@ -52,8 +52,8 @@ final class Connections {
         guard now >= nextSweep else { return }
         nextSweep = now + BackoffFactor(amongMembers: links.count).stretch(Self.sweepPeriod)
         let unconnected: [PeerLink] = links.compactMap { member, link in
-            let isServedByInbound = inbound[member]?.servesBothWays == true
-            return isServedByInbound || others.contains(member) ? nil : link
+            let needsNoDial = isServedByInbound(member) && link.welcomeDials == 0
+            return needsNoDial || others.contains(member) ? nil : link
         }
         let waiting = unconnected.compactMap { link in link.dueAt.map { (dueAt: $0, link: link) } }
         let longestWaitingFirst: [PeerLink] = waiting.sorted { $0.dueAt < $1.dueAt }.map(\.link)
@@ -65,9 +65,13 @@ final class Connections {
         var started = 0
         for link in links {
             guard started < count else { return }
-            if link.dialIfDue(now: now, seeds: &seeds) { started += 1 }
+            guard link.dialIfDue(now: now, seeds: &seeds) else { continue }
+            started += 1
+            if isServedByInbound(link.peer.id) { link.countWelcomeDial() }
         }
     }
+
+    private func isServedByInbound(_ member: MemberID) -> Bool { inbound[member]?.servesBothWays == true }
 
     func closeLinks() {
         for link in links.values { link.close() }

@@ -23,6 +23,10 @@ final class PeerLink {
     /// The number of checks that tolerate a silent peer. After this member was stalled, every peer looks silent until
     /// the data that arrived in the meantime has been read.
     static let silentChecksMax = 1
+    /// How often a new member is dialed although it has connected itself. Each dial uses the next of its addresses.
+    static let welcomeDialsMax = 4
+    /// How long a new member is dialed only at its own addresses.
+    static let welcomePeriod: Duration = .seconds(15)
     private static let immediately = MonotonicInstant(nanoseconds: 0)
 
     private(set) var peer: Peer
@@ -37,6 +41,9 @@ final class PeerLink {
     /// The number of consecutive failures, which determines the retry delay.
     private var failures = 0
     private var silentChecks = 0
+    /// The dials that a new member still gets while its own connection would be enough.
+    private(set) var welcomeDials = 0
+    private var usesHintsFrom = PeerLink.immediately
     /// The peer's last reason for closing the connection. The same reason is not reported twice in a row.
     private var lastDismissal: String?
 
@@ -56,6 +63,16 @@ final class PeerLink {
         self.onChange = onChange
         self.onProblem = onProblem
     }
+
+    /// Call this for a member that has just joined. It takes a connection from this member as proof that its advertised
+    /// address works, so the link dials even if that is not needed, and does not use the seed addresses yet.
+    func welcome(now: MonotonicInstant) {
+        welcomeDials = Self.welcomeDialsMax
+        usesHintsFrom = now + Self.welcomePeriod
+    }
+
+    /// Call this after a dial that only the welcome required.
+    func countWelcomeDial() { welcomeDials = max(0, welcomeDials - 1) }
 
     /// Updates the addresses of the same member. A working connection is kept.
     func moved(to peer: Peer) {
@@ -101,7 +118,7 @@ final class PeerLink {
             return false
         }
         // All links share the seed addresses, so they take turns dialing them.
-        if addresses.isOnlyHint(address), !seeds.take(address, now: now) {
+        if addresses.isOnlyHint(address), now < usesHintsFrom || !seeds.take(address, now: now) {
             state = .waiting(until: now)
             return false
         }

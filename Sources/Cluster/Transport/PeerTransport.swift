@@ -2,6 +2,7 @@ import Crypto
 import EventLoop
 import Logging
 import Raft
+import Synchronization
 import TLS
 import TrustStore
 
@@ -48,9 +49,10 @@ final class PeerTransport {
     // MARK: - Peers
 
     /// Opens and closes connections to match the set of peers. Returns true if there are new peers to dial.
-    func update(_ peers: PeerSet) -> Bool {
+    func update(_ peers: PeerSet, newcomers: [MemberID]) -> Bool {
         shared.peerKeys.update(introducedKeys: peers.introducedKeys)
         let hasNewPeers = connections.link(to: peers.dial, making: makeLink)
+        for member in newcomers { connections.links[member]?.welcome(now: .now()) }
         for link in connections.links.values { link.backoff = peers.backoff }
         connections.closeInbound { peer, _ in !peers.allowed.contains(peer) }.forEach(reportConnection)
         return hasNewPeers
@@ -165,6 +167,7 @@ final class PeerTransport {
 
     private func acceptedHello(from peer: MemberID, isDialed: Bool) {
         if !isDialed {
+            shared.hasBeenDialed.store(true, ordering: .relaxed)
             connections.links[peer]?.renew(now: .now())
             driver?.assumeIsolated { $0.acceptedConnection(from: peer) }
         }
