@@ -23,7 +23,8 @@ data: /var/lib/credence
 # A file with a secret that all members share. The members in `peer` then form one cluster without join tokens. Default: none.
 # cluster-secret-file: /etc/credence/cluster-secret
 
-# Whether an empty data directory may become a new cluster. `credence init` sets it to false with --join or --start.
+# Whether an empty data directory may become a new cluster. Default: only if no cluster responds at `peer`,
+# `service-address` or `advertise`. `credence init` sets it to false with --join or --start.
 # create-cluster: true
 
 # Addresses of a load balancer for all members, which the default server certificate includes. Default: none.

@@ -21,7 +21,9 @@ package struct MemberOptions: Sendable {
     package var mayCreateCluster: Bool = true
     /// No cluster is created while a member of any cluster responds at one of these addresses.
     package var existingClusterAddresses: [String] = []
-    /// Where a new member listens to find out whether the others can reach it. Nil skips that check.
+    /// True turns such a member into a warning.
+    package var mayCreateSecondCluster: Bool = false
+    /// Where a new member that does not serve listens to find out whether the others can reach it. Nil skips that check.
     package var reachabilityListener: SocketAddress?
     /// The value to which the member raises the setting `voters_max` after its start.
     package var voters: Int?

@@ -56,7 +56,9 @@ struct AddressProbe: Sendable {
         guard let leaf: Certificate = shown.certificate.withLock({ $0 }) else { return nil }
         if let member = MemberURI(in: leaf) { return Responder(address: address, member: member) }
         let body: JSON? = response.flatMap { try? JSON(parsing: $0.body) }
-        let isMember: Bool = leaf.dnsNames.contains(Self.serverName) || body?["metadata"]?["endorsements"] != nil
+        // A member before 0.3.0 responds with an error, because it lacks the route.
+        let isOldMember: Bool = leaf.dnsNames.contains(Self.serverName) && body?["type"] == "error"
+        let isMember: Bool = isOldMember || body?["metadata"]?["endorsements"] != nil
         return isMember ? Responder(address: address, member: nil) : nil
     }
 }

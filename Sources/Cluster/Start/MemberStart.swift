@@ -51,10 +51,7 @@ struct MemberStart {
             made = try await join(file, JoinToken(text: token))
         case (nil, nil), (.founding, nil):
             guard options.mayCreateCluster else { throw .creationForbidden(path: options.dataDirectory) }
-            let probe = AddressProbe(loop: loop, timeout: Self.probeTimeout)
-            if let running = await probe.responders(at: options.existingClusterAddresses).first {
-                throw .clusterRunning(address: running.address)
-            }
+            try await checkThatNoClusterIsRunning()
             made = try found()
         case (.founding, let token?):
             try directory.clear()
@@ -74,14 +71,23 @@ struct MemberStart {
         return try await reopen(keystore: made, onHalt: onHalt)
     }
 
+    private func checkThatNoClusterIsRunning() async throws(StartError) {
+        let probe = AddressProbe(loop: loop, timeout: Self.probeTimeout)
+        guard let running = await probe.responders(at: options.existingClusterAddresses).first else { return }
+        guard options.mayCreateSecondCluster else { throw .clusterRunning(address: running.address) }
+        logger.warning(
+            "a cluster is already running, and this member creates a separate one because create-cluster is true", metadata: ["address": "\(running.address)"])
+    }
+
     /// A template may give every member of a cluster the same token, so a token for another member stops `serve` only if the
-    /// directory is certainly a copy. A second running copy of a voter can halt the cluster.
+    /// directory is certainly a copy. So it is for `init` on a member whose shared token may have been replaced.
+    /// A second running copy of a voter can halt the cluster.
     private func ignore(_ token: JoinToken, of file: MemberFile) async throws(StartError) {
         if RepeatedJoin.isForThisMember(token, file: file, directory: directory) {
             return logger.notice("ignoring the join token, because this member has already joined its cluster")
         }
         let problem = StartError.otherMember(name: file.name, path: options.dataDirectory, tokenName: token.serverName)
-        guard !options.requiresOwnJoinToken else { throw problem }
+        if options.requiresOwnJoinToken, !RepeatedJoin.hasJoinedWithSharedToken(file, directory: directory) { throw problem }
         let responders = await AddressProbe(loop: loop, timeout: Self.probeTimeout).responders(at: token.addresses)
         guard !responders.contains(where: { $0.member?.memberID == file.memberID.description }) else { throw problem }
         logger.warning("ignoring the join token: \(problem)")

@@ -34,6 +34,12 @@ enum RepeatedJoin {
         return record.name != token.serverName || record.joinTokenID == JoinSecret.tokenID(of: token.secret)
     }
 
+    /// Returns false until the member has replicated its own join.
+    static func hasJoinedWithSharedToken(_ file: MemberFile, directory: DataDirectory) -> Bool {
+        let name: String? = storedState(of: file, in: directory)?.members[file.memberID]?.name
+        return name == Admission(replicas: 1).name(of: file.memberID, after: file.name)
+    }
+
     private static func storedState(of file: MemberFile, in directory: DataDirectory) -> TrustState? {
         guard let clusterID = file.clusterID,
             let store = try? StateStore.open(path: directory.statePath, clusterID: clusterID)

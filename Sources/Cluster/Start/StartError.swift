@@ -87,10 +87,10 @@ extension StartError: CustomStringConvertible {
             "\(path) does not contain a member's data, and --create-cluster false forbids a new cluster; check that the volume is mounted, join with --join TOKEN, or restore a backup"
         case .clusterRunning(let address):
             "a cluster is already running at \(address), so no new one was created; to join it, pass --join with a token from `credence cluster add NAME`. "
-                + "To create a separate cluster on purpose, pass --create-cluster always"
+                + "To create a separate cluster on purpose, pass --create-cluster true"
         case .peersNotReady(let wait):
             "cluster-secret-file is set, and this member can neither create nor join a cluster yet: \(wait). "
-                + "Start all members, which then form the cluster automatically. To create it on this machine alone, pass --create-cluster always"
+                + "Start all members, which then form the cluster automatically. To create it on this machine alone, pass --create-cluster true"
         case .notEmpty(let path): "\(path) already contains a member's data; choose an empty --data directory, or delete the data with `credence member wipe`"
         case .nothingToRecover(let path, let reason): "cannot recover the member in \(path): \(reason)"
         case .backup(let error): error.description

@@ -1,4 +1,4 @@
-import Raft
+package import Raft
 
 /// The kind of member that a join token admits. The token determines this, never the joining machine.
 package struct Admission: Sendable, Equatable {
@@ -34,7 +34,7 @@ package struct Admission: Sendable, Equatable {
 
     /// The name of a member that joins with a token named `tokenName`. Machines that share a token get a prefix of
     /// their ID appended to that name.
-    func name(of member: MemberID, after tokenName: String) -> String {
+    package func name(of member: MemberID, after tokenName: String) -> String {
         guard replicas != nil else { return tokenName }
         return "\(tokenName)-\(member.description.prefix(Self.suffixLength))"
     }

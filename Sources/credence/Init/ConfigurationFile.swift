@@ -39,6 +39,10 @@ struct ConfigurationFile {
         return whole
     }
 
+    func contains(exactly text: String) -> Bool {
+        (try? PrivateFile.read(path, bytesMax: SettingsFile.bytesMax)).map(PlainText.of) == text
+    }
+
     /// Returns the text with `create-cluster: false`. Returns nil if it has another value, or cannot be extended.
     static func forbiddingCreation(in text: String) -> String? {
         let value: JSON? = (try? SettingsFile.parse(text, names: OptionSources.names))?[ClusterCreation.option]

@@ -34,7 +34,7 @@ struct Init: Verb {
     var peer: [String] = []
     @Option(help: "HOST:PORT of a load balancer or DNS name for all members. The server certificate of a new cluster includes it, and the first one is the issuer URL. Can be repeated.")
     var serviceAddress: [String] = []
-    @Option(help: "Pass always to bootstrap a cluster even if the options name a running one, or a cluster secret. The value is not written to the configuration.")
+    @Option(help: "Pass true to bootstrap a cluster even if the options name a running one, or a cluster secret. The value is not written to the configuration.")
     var createCluster: String?
     @Option(help: "Port on 127.0.0.1 and ::1 where local proxies and services can verify tokens.") var listenLoopback: String?
     @Option(help: "Name of the member when it bootstraps a cluster. Default: the host name.") var name: String?
@@ -59,7 +59,7 @@ struct Init: Verb {
 
     func perform() async throws(CommandFailure) {
         guard createCluster == nil || (try? ClusterCreation(createCluster)) == .always else {
-            throw .usage("--create-cluster must be always here; to forbid a new cluster, set create-cluster: false in the configuration")
+            throw .usage("--create-cluster must be true here; to forbid a new cluster, set create-cluster: false in the configuration")
         }
         let config = ConfigurationFile(path: FilePaths.absolute(config ?? Self.standardConfig))
         let given = try InitAnswers(self, config.sources())
@@ -68,24 +68,31 @@ struct Init: Verb {
         if case .passphraseFile(let path) = answers.keystore, StreamArgument.isInherited(path) {
             throw .usage("--keystore-passphrase-file \(path) cannot be read again at the next start; pass a file or a named pipe")
         }
-        if let join = answers.join { try Offline.run { () throws(StartError) in try StoredMember(in: answers.data)?.checkName(inJoinToken: join) } }
         let authority = try saveCa.map { (path) throws(CommandFailure) in try AuthorityOutput(path: path) }
         let service = start ? MemberService(configPath: config.path, dataDirectory: answers.data) : nil
-        try service?.check()
-        try service?.releaseDirectory()
-        try Offline.checkOwner(of: answers.data, "init")
-        let result = try await setUp(answers, config)
+        let text: String
+        do throws(CommandFailure) {
+            try service?.check()
+            // What the file says otherwise is found before anything is made.
+            let options = written(answers.options(passphraseFile: answers.passphraseFile(beside: config.path)), config.path)
+            text = try config.adding(options.filter { !answers.configured.contains($0.name) })
+            try service?.releaseDirectory()
+            try Offline.checkOwner(of: answers.data, "init")
+        } catch {
+            // A clone fails these checks too, and their advice would not help there.
+            if let join = answers.join { try Offline.run { () throws(StartError) in try StoredMember(in: answers.data)?.checkName(inJoinToken: join) } }
+            throw error
+        }
+        let result = try await setUp(answers, config, text: text)
         try authority?.write(from: answers.data, joinToken: answers.join, isNewMember: result != .unchanged)
         try await service?.start()
         sayNext(answers, config.path, result)
     }
 
     /// Creates the passphrase file, the member and the configuration.
-    private func setUp(_ answers: InitAnswers, _ config: ConfigurationFile) async throws(CommandFailure) -> Serve.Initialization {
+    private func setUp(_ answers: InitAnswers, _ config: ConfigurationFile, text: String) async throws(CommandFailure) -> Serve.Initialization {
         let passphraseFile = answers.passphraseFile(beside: config.path)
         let options = answers.options(passphraseFile: passphraseFile)
-        // What the file says otherwise is found before anything is made.
-        let text = try config.adding(written(options, config.path).filter { !answers.configured.contains($0.name) })
         let isPassphraseNew = try answers.storePassphrase(at: passphraseFile)
         let result: Serve.Initialization
         do throws(CommandFailure) {
@@ -97,7 +104,9 @@ struct Init: Verb {
         }
         if result == .created, answers.isJoinAnswerEmpty { Terminal.error("WARNING: join is empty in --preseed, so this member has created a new cluster") }
         if case .generated = answers.keystore, let passphraseFile { Terminal.error("The keystore passphrase is in \(passphraseFile). Keep a copy elsewhere.") }
-        guard answers.join != nil || start else {
+        // An interrupted run may have joined without writing the configuration.
+        let isRepetition = result == .unchanged && config.contains(exactly: text)
+        guard start || (answers.join != nil && !isRepetition) else {
             try config.write(text)
             return result
         }
@@ -142,9 +151,9 @@ struct Init: Verb {
     }
 
     /// The options in the configuration that do not apply to this command. It was asked for a new cluster, so
-    /// `create-cluster: false` does not stop it.
+    /// `create-cluster: false` does not stop it. A new cluster has no earlier version to roll back to.
     private func ignoredOptions(_ answers: InitAnswers, _ config: ConfigurationFile) throws(CommandFailure) -> Set<String> {
-        var ignored: Set<String> = ["log-format", "console"]
+        var ignored: Set<String> = ["log-format", "console", "hold-feature-level"]
         if try ClusterCreation(config.sources().value(ClusterCreation.option, nil)) == .never { ignored.insert(ClusterCreation.option) }
         let needsNoPeers = answers.join != nil || createCluster != nil || StoredMember(in: answers.data) != nil
         if needsNoPeers { ignored.insert("cluster-secret-file") }

@@ -36,7 +36,7 @@ struct Serve: Verb {
     var peer: [String] = []
     @Option(help: "File with a secret of at least 32 bytes that all members share. With an empty data directory, the member joins the cluster of its peers, or creates one when all of them are empty.", completion: .file())
     var clusterSecretFile: String?
-    @Option(help: "Whether an empty data directory may become a new cluster: true (default), false or always. Unless it is always, no cluster is created while one responds at --peer, --service-address or --advertise. Set it to false once the cluster exists, so that lost data causes an outage and not an empty cluster.")
+    @Option(help: "Whether an empty data directory may become a new cluster: true or false. Default: only if no cluster responds at --peer, --service-address or --advertise. Set it to false once the cluster exists, so that lost data causes an outage and not an empty cluster.")
     var createCluster: String?
     @Option(help: "HOST:PORT of a load balancer or Kubernetes Service for all members. The default server certificate includes it, and the first one is the issuer URL of a new cluster. Members also query the first one to find out whether their cluster was replaced. Can be repeated.")
     var serviceAddress: [String] = []

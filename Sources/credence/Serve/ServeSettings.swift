@@ -192,7 +192,6 @@ struct ServeSettings {
     /// The addresses at which a running cluster prevents a new one. With a cluster secret, the listed peers have just
     /// reported that they are empty.
     private var existingClusterAddresses: [String] {
-        guard creation != .always else { return [] }
         guard clusterSecretFile == nil else { return Array(serviceAddresses.prefix(1)) }
         return peers + serviceAddresses + (isAdvertiseGiven ? advertise : [])
     }
@@ -213,6 +212,7 @@ struct ServeSettings {
         member.serviceAddresses = serviceAddresses
         member.mayCreateCluster = creation != .never
         member.existingClusterAddresses = existingClusterAddresses
+        member.mayCreateSecondCluster = creation == .always
         member.voters = voters
         if let logKeptEntries { member.logKeptEntries = logKeptEntries }
         if let scrubSeconds { member.scrubPeriod = .seconds(scrubSeconds) }

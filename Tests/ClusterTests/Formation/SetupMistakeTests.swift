@@ -51,8 +51,8 @@ extension ClusterTests {
                     #expect(Files.text("\(second.data)/member.json").isEmpty)
                 }
                 let created = try await initialize(
-                    second, ["--service-address", running, "--create-cluster", "always"])
-                #expect(created.exitCode == 0, "\(created.transcript)")
+                    second, ["--service-address", running, "--create-cluster", "true"])
+                #expect(created.exitCode == 0 && created.errorOutput.contains("separate one"), "\(created.transcript)")
                 try Files.remove(second.data)
                 let restarted = try await startOnce(second)
                 #expect(restarted.exitCode == 2, "The request counts only once: \(restarted.transcript)")
@@ -127,6 +127,44 @@ extension ClusterTests {
             }
         }
 
+        @Test("a repeated init keeps a member whose shared token was replaced, and does not change its configuration")
+        func replacedToken() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let first = await cluster[0]
+                let replica = try await spare("edge", in: cluster)
+                let old = try await cluster.joinToken(for: "old", madeOn: first, options: ["--replicas", "2"])
+                #expect(try await initialize(replica, ["--join", old]).exitCode == 0)
+                try await cluster.start(replica)
+                _ = try await cluster.end(replica, by: .terminate)
+                let text = Files.text("\(replica.data).yaml").replacing("create-cluster: false\n", with: "")
+                try Files.write(text, to: "\(replica.data).yaml")
+                let new = try await cluster.joinToken(for: "new", madeOn: first, options: ["--replicas", "2"])
+                let repeated = try await initialize(replica, ["--join", new])
+                #expect(repeated.exitCode == 0 && repeated.errorOutput.contains("was kept"), "\(repeated.transcript)")
+                #expect(Files.text("\(replica.data).yaml") == text)
+            }
+        }
+
+        @Test("a new replica warns about a wrong address, even if a voter's peer list has the right one", .slow)
+        func unreachableReplica() async throws {
+            let port = try await FreePorts.take()
+            try await withCluster(["m1"], firstArguments: ["--peer", "127.0.0.1:\(port)"]) { cluster in
+                let token = try await cluster.joinToken(for: "edge", madeOn: cluster[0], options: ["--replicas", "2"])
+                let reachable = try await cluster.join("reachable", with: token)
+                let wrong = Member(name: "wrong", port: port, directory: cluster.directory)
+                let options = ["--data", wrong.data, "--listen", wrong.address, "--advertise", "127.0.0.1:1"]
+                let server = try await Server.start(
+                    ["serve", "--join", token, "--encrypt-keystore", "false", "--disk-reserve", "0"] + options,
+                    log: wrong.log)
+                defer { server.send(.kill) }
+                _ = try await eventually("it warns") {
+                    Files.text(wrong.log).contains("cannot reach this member") ? true : nil
+                }
+                #expect(!Files.text(reachable.log).contains("advertised address"), "\(Files.tail(reachable.log))")
+                try await server.end(by: .kill)
+            }
+        }
+
         @Test("init does not report a join for the data of a removed member with the same name")
         func replacedMember() async throws {
             try await withCluster(["m1", "m2", "m3"]) { cluster in
@@ -169,7 +207,7 @@ extension ClusterTests {
                     advertise: ["\(member.address)", "127.0.0.2:1"]
                     service-address: ["127.0.0.9:1"]
                     encrypt-keystore: false
-                    hold-feature-level: false
+                    hold-feature-level: true
 
                     """
                 try Files.write(text, to: path)
@@ -195,7 +233,7 @@ extension ClusterTests {
                 let failed = try await initialize(member)
                 #expect(
                     failed.exitCode == 1 && failed.errorOutput.contains("Start all members"), "\(failed.transcript)")
-                let created = try await initialize(member, ["--create-cluster", "always"])
+                let created = try await initialize(member, ["--create-cluster", "true"])
                 #expect(created.exitCode == 0 && created.output.hasPrefix("eyJ"), "\(created.transcript)")
             }
         }
