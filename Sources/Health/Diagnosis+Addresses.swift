@@ -3,7 +3,7 @@ import EventLoop
 /// Checks the addresses that the cluster has stored for its members, without connecting to them.
 extension Diagnosis {
     static let addressAdvice: String =
-        "set advertise on that member to an address at which other machines reach it, and restart it"
+        "correct the options advertise and listen on the member with the wrong address, and restart it"
 
     func addressFindings(_ members: [ListedMember]) -> [Finding] {
         Self.addressProblems(members).sorted { $0.key < $1.key }.map { name, problem in

@@ -6,11 +6,19 @@ extension Diagnosis {
     private static let linkAdvice: String =
         "before you stop a voter, check the addresses in credence cluster list, and open the port between these machines"
 
-    /// Whether a link between running voters is broken or not reported. Reports are up to a second old, so this is
-    /// also true for a moment after a voter has started or stopped.
-    package static func hasDoubtfulLink(_ status: JSON) -> Bool {
+    /// Whether a voter may have just started or stopped, because a link between running voters is broken or not
+    /// reported, or because such a voter was not found at its address. The members' reports lag by a few seconds.
+    package static func mayBeOutdated(_ status: JSON, queries: [DirectQuery]) -> Bool {
         let links = VoterLinks(ListedMember.all(in: status))
-        return !links.pairs(.broken).isEmpty || !links.pairs(.unknown).isEmpty
+        let missed: [String] = queries.filter { $0.problem != nil }.map(\.name)
+        let hasMissedVoter: Bool = links.running.contains { missed.contains($0.label) }
+        return hasMissedVoter || !links.pairs(.broken).isEmpty || !links.pairs(.unknown).isEmpty
+    }
+
+    package static func hasSameLinks(_ first: JSON, _ second: JSON) -> Bool {
+        ListedMember.all(in: first).elementsEqual(ListedMember.all(in: second)) {
+            $0.name == $1.name && $0.isOnline == $1.isOnline && $0.hears == $1.hears
+        }
     }
 
     func quorum(_ members: [ListedMember]) -> Finding {

@@ -83,9 +83,10 @@ package enum StateCheck {
     package static let keptChanges: String = "kept changes"
     package static let diskSpace: String = "disk space"
     package static let newAddress: String = "new address"
+    package static let copy: String = "copy of this member"
     package static let all: [String] = [
         issuerURL, capacity, issuerName, renewal, expiry, previousMember, peerList, serviceNames, libraries, backup,
-        memory, clusterList, administrators, testCopy, keptChanges, diskSpace, secondCluster, newAddress,
+        memory, clusterList, administrators, testCopy, keptChanges, diskSpace, secondCluster, newAddress, copy,
     ]
 
     /// The name of a trusted CA follows these prefixes.

@@ -15,13 +15,20 @@ package struct Obstacle: Equatable, Sendable, CustomStringConvertible {
 
     package var description: String { "\(subject): \(detail)" + (advice.isEmpty ? "" : "; \(advice)") }
 
-    /// The findings that fail the doctor, and those that describe an unfinished change.
+    /// The findings that fail the doctor, and those that leave the quorum or this member's address in doubt.
     package static func among(_ findings: [Finding]) -> [Obstacle] {
         let blocking: [Finding] = findings.filter { finding in
             let isQuorumUnknown: Bool = finding.check == Diagnosis.quorumCheck && finding.outcome == .skipped
-            return finding.outcome == .failure || isQuorumUnknown || finding.check == StateCheck.newAddress
+            let isUnsettled: Bool = [StateCheck.newAddress, StateCheck.copy].contains(finding.check)
+            return finding.outcome == .failure || isQuorumUnknown || isUnsettled
         }
         return blocking.map { Obstacle(subject: $0.check, detail: $0.detail, advice: $0.advice) }
+    }
+
+    /// The warnings about addresses and links. They do not block, because a member behind NAT has them too.
+    package static func warnings(among findings: [Finding]) -> [Obstacle] {
+        findings.filter { $0.outcome == .warning && $0.alarm == Diagnosis.linkAlarm }
+            .map { Obstacle(subject: $0.check, detail: $0.detail, advice: $0.advice) }
     }
 
     /// The signing keys in a response to `GET /1.0/keys` that wait only for the members. A key that is scheduled for
@@ -50,7 +57,7 @@ package struct Obstacle: Equatable, Sendable, CustomStringConvertible {
         guard voters.count < expected else { return nil }
         let advice: String =
             if !invited.isEmpty {
-                "the join token for \(invited.joined(separator: " and for ")) has not been used, so run credence init --join with it on the new machine"
+                "no machine has joined as \(invited.joined(separator: " or ")), so run credence init --join with the unused join token"
             } else if members.contains(where: { $0.json["role"] == "replica" }) {
                 "if no replica is promoted, check the setting voters_max and the roles in credence cluster list"
             } else {
@@ -72,7 +79,8 @@ package struct Obstacle: Equatable, Sendable, CustomStringConvertible {
                 return Obstacle(subject: subject, detail: problem, advice: Diagnosis.addressAdvice)
             }
             if let problem = queries.first(where: { $0.name == voter.name })?.problem {
-                let advice = "check that the member runs, that its option advertise is right, and that its port is open"
+                let advice =
+                    "if the address is wrong, correct the options advertise and listen on that member, and restart it"
                 return Obstacle(subject: subject, detail: problem, advice: advice)
             }
             guard let missing = ServerNames.missing(in: server, of: ["members": [voter.json]]).first else { return nil }

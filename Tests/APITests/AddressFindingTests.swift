@@ -81,6 +81,6 @@ struct AddressFindingTests {
         let status = LinkedVoters(count: 2).status(on: 1)
         #expect(Obstacle.missingVoters(status, expected: 2, invited: ["m3"]) == nil)
         let text = Obstacle.missingVoters(status, expected: 3, invited: ["m3"])?.description ?? ""
-        #expect(text.contains("has 2 of 3 (m1, m2)") && text.contains("the join token for m3 has not been used"))
+        #expect(text.contains("has 2 of 3 (m1, m2)") && text.contains("no machine has joined as m3"))
     }
 }

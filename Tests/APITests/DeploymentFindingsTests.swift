@@ -44,6 +44,7 @@ struct DeploymentFindingsTests {
             [
                 "name": .string("m\(number)"), "role": "voter", "state": "online",
                 "trouble": number < troubles.count ? .string(troubles[number]) : .null,
+                "hears": .strings((0..<3).filter { $0 != number }.map { "m\($0)" }),
             ]
         }
         let findings: [Finding] = Diagnosis(now: 0).cluster(["members": .array(members)])

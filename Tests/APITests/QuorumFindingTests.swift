@@ -88,7 +88,7 @@ struct QuorumFindingTests {
         func outcome(_ status: JSON) -> Finding.Outcome {
             Diagnosis(now: 0).quorum(ListedMember.all(in: status)).outcome
         }
-        #expect(outcome(status) == .skipped && Diagnosis.hasDoubtfulLink(status))
+        #expect(outcome(status) == .skipped && Diagnosis.mayBeOutdated(status, queries: []))
         for (broken, expected) in [([], .good), ([[2, 3]], .failure)] as [(Set<Set<Int>>, Finding.Outcome)] {
             let voters = LinkedVoters(count: 3, broken: broken)
             let queries = (1...2).map { DirectQuery(name: "m\($0)", result: .status(voters.status(on: $0))) }

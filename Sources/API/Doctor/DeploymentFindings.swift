@@ -20,6 +20,7 @@ enum DeploymentFindings {
             findings.append(peerList(member.listedPeers, voters: voters.map { ($0.name, $0.addresses) }))
         }
         findings.append(member.unannouncedAddresses.map(newAddress))
+        findings.append(member.copyAddress.map(runningCopy))
         // A server certificate that an operator supplied is not checked here.
         if let cluster, !cluster.isServerCertificateOperators, let der = cluster.serverCertificate.first,
             let certificate = try? Certificate(der: der)
@@ -44,6 +45,17 @@ enum DeploymentFindings {
                 + "a second cluster if they lose their data",
             advice: "list every voter in --peer on all members, or set --create-cluster false",
             alarm: "the-peer-list-is-incomplete")
+    }
+
+    private static func runningCopy(at address: String) -> Finding {
+        Finding(
+            check: StateCheck.copy, outcome: .warning,
+            detail:
+                "a copy of this member was running at \(address) when it started, and the two do not share revocations",
+            advice:
+                "if this machine is a clone, stop the member, delete its data directory, and join with a new token; "
+                + "if the copy is gone, restart this member",
+            alarm: "a-member-left-the-log")
     }
 
     private static func newAddress(_ addresses: [String]) -> Finding {

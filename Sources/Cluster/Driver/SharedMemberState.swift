@@ -45,6 +45,8 @@ final class SharedMemberState: Sendable {
     let staleness = DurationCounts()
     /// True while neither this member nor a quorum of other voters can write.
     let isDiskTroubleShared: Atomic<Bool> = Atomic(false)
+    /// The address at which a copy of this member responded when this run started.
+    let copyAddress: Mutex<String?> = Mutex(nil)
     /// True once another member has connected to this one in this run.
     let hasBeenDialed: Atomic<Bool> = Atomic(false)
     /// This has a lock because request loops read it for readiness checks.

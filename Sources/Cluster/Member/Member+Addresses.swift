@@ -12,6 +12,9 @@ extension Member {
 
     private static let readinessInterval: Duration = .milliseconds(250)
 
+    /// The address at which `reportAddressConflicts` has found a copy of this member.
+    package var copyAddress: String? { shared.copyAddress.withLock { $0 } }
+
     /// Warns if no member connects to this one at its first start. Call this once it listens. Returns when the task is
     /// canceled, or when the result is known.
     ///
@@ -49,12 +52,13 @@ extension Member {
         let own = MemberURI(clusterID: clusterID, memberID: id.description)
         for responder in await AddressProbe(loop: loop, timeout: Self.conflictTimeout).responders(at: addresses) {
             if responder.member == own {
+                shared.copyAddress.withLock { $0 = responder.address }
                 logger.error(
                     "a copy of this member is running at another address, and the two do not share revocations; if this machine is a clone, stop the member here, delete its data directory, and join with a new token",
                     metadata: ["member": "\(name)", "address": "\(responder.address)"])
             } else if responder.address == advertised {
                 logger.warning(
-                    "another member responds at this member's advertised address; set --advertise to an address of this machine",
+                    "another member responds at this member's advertised address; set the option advertise to an address of this machine, and restart the member",
                     metadata: ["advertise": "\(responder.address)", "member": "\(name(of: responder.member))"])
             }
         }

@@ -5,8 +5,8 @@ import JOSE
 
 /// One run of the doctor: a member's findings, and what only this machine can see.
 struct Examination {
-    /// Members report their links more often than this.
-    private static let linkReportDelay: Duration = .milliseconds(1_500)
+    /// By then, members have reported a new link, and count a stopped member as offline.
+    private static let settlingTime: Duration = .seconds(3)
     /// Members before 0.8.0 judge the quorum by the number of voters alone.
     private static let minorVersionMin: Int = 8
 
@@ -16,10 +16,19 @@ struct Examination {
     let findings: [Finding]
 
     init(through remote: Remote) async throws(CommandFailure) {
-        let status: Body<ClusterStatusFields> = try await Self.settledStatus(remote)
+        let startedAt = MonotonicInstant.now()
+        var status: Body<ClusterStatusFields> = try await remote.status()
         let server: Body<ServerFields> = try await remote.server()
+        var queries: [DirectQuery] = await MemberQueries(of: status, server).run(as: remote)
+        if Diagnosis.mayBeOutdated(status.json, queries: queries) {
+            try? await Task.sleep(for: max(.zero, Self.settlingTime - (.now() - startedAt)))
+            let earlier: JSON = status.json
+            status = try await remote.status()
+            if !Diagnosis.hasSameLinks(earlier, status.json) {
+                queries = await MemberQueries(of: status, server).run(as: remote)
+            }
+        }
         let reported: Result<[Finding], CommandFailure> = await Self.reportedFindings(remote)
-        let queries: [DirectQuery] = await MemberQueries(of: status, server).run(as: remote)
         let diagnosis = Diagnosis(now: WallClock.nowSeconds())
         let findings: [Finding]
         if case .success(let complete) = reported, Remote.olderVersion(of: server, than: Self.minorVersionMin) == nil {
@@ -32,14 +41,6 @@ struct Examination {
         self.server = server
         self.queries = queries
         self.findings = diagnosis.merging(findings, with: queries)
-    }
-
-    /// A voter that has just started must not be taken for a broken link.
-    private static func settledStatus(_ remote: Remote) async throws(CommandFailure) -> Body<ClusterStatusFields> {
-        let status: Body<ClusterStatusFields> = try await remote.status()
-        guard Diagnosis.hasDoubtfulLink(status.json) else { return status }
-        try? await Task.sleep(for: linkReportDelay)
-        return try await remote.status()
     }
 
     private static func reportedFindings(_ remote: Remote) async -> Result<[Finding], CommandFailure> {

@@ -102,7 +102,7 @@ struct MemberQueries: Sendable {
             _ = try await HTTPClient(loop: loop).send(request, to: endpoint, timeout: Self.timeout)
         } catch {
             switch error {
-            case .unreachable(let reason): throw .unreachable("cannot connect to \(target.address): \(reason)")
+            case .unreachable(let reason): throw .unreachable("\(reason)")
             case .tls(let reason): throw .unreachable("the TLS handshake with \(target.address) failed: \(reason)")
             default: throw .unreachable("no member responds at \(target.address)")
             }

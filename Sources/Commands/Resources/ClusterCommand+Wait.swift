@@ -32,7 +32,7 @@ extension ClusterCommand {
         private static let quietPeriod: Duration = .seconds(5)
 
         private enum Progress {
-            case done(Body<ClusterStatusFields>)
+            case done(Examination)
             case waiting([Obstacle], ExitStatus)
         }
 
@@ -45,7 +45,7 @@ extension ClusterCommand {
             var shownSubjects: Set<String> = []
             while true {
                 switch try await progress(remote) {
-                case .done(let status): return report(status)
+                case .done(let examination): return report(examination)
                 case .waiting(let obstacles, let status):
                     let elapsed: Duration = .now() - startedAt
                     guard elapsed < .seconds(seconds) else {
@@ -71,7 +71,7 @@ extension ClusterCommand {
                     obstacles += Obstacle.pendingKeys(keys, now: now)
                 }
                 if let voters { obstacles += await voterObstacles(examination, expected: voters, remote) }
-                return obstacles.isEmpty ? .done(examination.status) : .waiting(obstacles, .refused)
+                return obstacles.isEmpty ? .done(examination) : .waiting(obstacles, .refused)
             } catch {
                 if error.status == .usage || error.code == .missingScope || error.code == .roleForbids { throw error }
                 let detail: String = Redaction.applied(to: error.message)
@@ -109,8 +109,11 @@ extension ClusterCommand {
             status.members.filter { $0.role == "voter" }.map(\.name)
         }
 
-        private func report(_ status: Body<ClusterStatusFields>) {
-            let names: [String] = Self.voters(in: status)
+        private func report(_ examination: Examination) {
+            for warning in Obstacle.warnings(among: examination.findings) {
+                Terminal.error("WARNING: " + Table.printable(warning.description))
+            }
+            let names: [String] = Self.voters(in: examination.status)
             if let text = connection.format.text(of: ["voters": .strings(names)]) { return Terminal.out(text) }
             let result: String = voters == nil ? "no check fails; the voters are" : "clients can use each voter:"
             Terminal.error("\(result) \(Table.printable(names.joined(separator: ", ")))")

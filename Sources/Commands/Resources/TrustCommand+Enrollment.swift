@@ -132,7 +132,7 @@ extension TrustCommand {
 }
 
 private enum EnrollmentTokens {
-    /// Members before 0.8.0 return only the parts of the token.
+    /// Assembles the token from its parts, which members of every version return.
     static func text(of metadata: Body<OperationMetadataFields>, for name: String) -> String {
         AddTokenText.text(
             name: name, fingerprint: metadata.fingerprint, authority: metadata.authority, addresses: metadata.addresses,

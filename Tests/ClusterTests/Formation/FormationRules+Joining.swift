@@ -37,9 +37,9 @@ extension FormationRules {
         let hasJoined = snapshot.hosts[host].identity?.name == FormationPlan.name(host)
         // If a clone has halted every member, no member list is left.
         if hasJoined && snapshot.hasStartedClone { return ["halted"] }
-        guard let kind = plan.setupMistake(on: host)?.kind else { return ["join"] }
+        guard let kind = plan.setupMistake(on: host)?.kind else { return ["cannot join", "rejected the join"] }
         switch kind.category {
-        case .address, .firewall: return ["join"]
+        case .address, .firewall: return ["cannot join", "rejected the join"]
         case .clone: return ["already", "join token", "a copy of"]
         case .missingToken: return kind == .emptyJoinVariable ? ["CREDENCE_JOIN"] : ["already running"]
         case .lostData: return ["create-cluster", "empty"]

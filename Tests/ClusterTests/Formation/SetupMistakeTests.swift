@@ -127,6 +127,41 @@ extension ClusterTests {
             }
         }
 
+        @Test("a running clone is reported by its doctor, and cluster wait does not pass there")
+        func runningClone() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let first = await cluster[0]
+                let second = try await spare("m2", in: cluster)
+                _ = try await cluster.end(first, by: .terminate)
+                _ = try await Command.run("cp", ["-a", first.data, second.data])
+                try await cluster.start(first)
+                try await cluster.start(second)
+                let waited = try await second.operate("cluster", "wait", "--timeout", "0")
+                #expect(
+                    waited.exitCode == 1 && waited.errorOutput.contains("running at \(first.address)"),
+                    "\(waited.transcript)")
+                #expect(try await first.operate("cluster", "wait").exitCode == 0)
+            }
+        }
+
+        @Test("the doctor does not count a voter that has just stopped, or an address that is not stored yet", .slow)
+        func stoppedVoter() async throws {
+            try await withCluster { cluster in
+                let first = await cluster[0]
+                #expect(try await first.operate("cluster", "wait", "--voters", "3").exitCode == 0)
+                try await cluster.kill(cluster[2])
+                let doctor = try await first.operate("doctor", "--format", "csv")
+                #expect(doctor.exitCode == 1 && !doctor.output.contains("1 may fail"), "\(doctor.transcript)")
+                _ = try await cluster.end(first, by: .terminate)
+                try await cluster.kill(cluster[1])
+                try await cluster.launch(first, arguments: ["--advertise", "127.0.0.1:1"])
+                _ = try await eventually("it reports its new address") {
+                    try await first.operate("doctor", "--format", "csv").output.contains("new address,warning")
+                        ? true : nil
+                }
+            }
+        }
+
         @Test("a repeated init keeps a member whose shared token was replaced, and does not change its configuration")
         func replacedToken() async throws {
             try await withCluster(["m1"]) { cluster in
@@ -264,7 +299,7 @@ extension ClusterTests {
                 let token = try await cluster.joinToken(for: "m2", madeOn: first)
                 let early = try await first.operate("cluster", "wait", "--voters", "2", "--timeout", "0")
                 #expect(
-                    early.exitCode == 1 && early.errorOutput.contains("token for m2 has not"), "\(early.transcript)")
+                    early.exitCode == 1 && early.errorOutput.contains("joined as m2"), "\(early.transcript)")
                 let second = try await spare("m2", in: cluster)
                 let address = "127.0.0.2:\(second.port)"
                 let options = [
