@@ -173,6 +173,15 @@ package enum Terminal {
         return Int(size.ws_col)
     }
 
+    /// The beginning of standard input if it is a regular file. It is not consumed.
+    package static func peekAtInputFile(bytesMax: Int) -> [UInt8]? {
+        var information = stat()
+        guard unsafe fstat(STDIN_FILENO, &information) == 0, information.st_mode & S_IFMT == S_IFREG else { return nil }
+        var bytes = [UInt8](repeating: 0, count: bytesMax)
+        let count = unsafe pread(STDIN_FILENO, &bytes, bytesMax, 0)
+        return count < 0 ? nil : Array(bytes.prefix(count))
+    }
+
     package static var isInputTerminal: Bool { isatty(STDIN_FILENO) == 1 }
 
     static var isOutputTerminal: Bool { isatty(STDOUT_FILENO) == 1 }

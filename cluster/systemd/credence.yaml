@@ -24,7 +24,7 @@ data: /var/lib/credence
 # cluster-secret-file: /etc/credence/cluster-secret
 
 # Whether an empty data directory may become a new cluster. Default: only if no cluster responds at `peer`,
-# `service-address` or `advertise`. `credence init` sets it to false with --join or --start.
+# `service-address` or `advertise`. True allows a second cluster. `credence init` sets it to false with --join or --start.
 # create-cluster: true
 
 # Addresses of a load balancer for all members, which the default server certificate includes. Default: none.

@@ -4,6 +4,7 @@ import HTTP
 import HTTPTypes
 import Intake
 import JOSE
+import Raft
 import Synchronization
 import TLS
 
@@ -33,6 +34,10 @@ struct AddressProbe: Sendable {
             for await case let responder? in group { found[responder.address] = responder }
             return addresses.compactMap { found.removeValue(forKey: $0) }
         }
+    }
+
+    func finds(_ member: MemberID, at addresses: [String]) async -> Bool {
+        await responders(at: addresses).contains { $0.member?.memberID == member.description }
     }
 
     private final class ShownLeaf: Sendable {

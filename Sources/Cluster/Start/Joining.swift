@@ -99,6 +99,8 @@ struct Joining {
         } catch HTTPClientError.tls(.peerNotTrusted) {
             return .unavailable(
                 "its certificate does not match the join token (expected fingerprint \(token.fingerprint)); it belongs to another cluster, or was replaced after the token was created")
+        } catch HTTPClientError.unreachable(let cause) {
+            return .unavailable("\(cause)")
         } catch {
             return .unavailable("\(error)")
         }

@@ -18,7 +18,7 @@ struct MemberStart {
     static let appliedPerTurn = 512
     /// Of entries that were applied before the start. A member that lacks older ones gets them from the disk.
     static let recalledBytesMax = 1 << 20
-    private static let probeTimeout: Duration = .seconds(2)
+    static let probeTimeout: Duration = .seconds(2)
     private var adminToken: String?
     private var isFounder = false
     private var isJoiner = false
@@ -79,17 +79,17 @@ struct MemberStart {
             "a cluster is already running, and this member creates a separate one because create-cluster is true", metadata: ["address": "\(running.address)"])
     }
 
-    /// A template may give every member of a cluster the same token, so a token for another member stops `serve` only if the
-    /// directory is certainly a copy. So it is for `init` on a member whose shared token may have been replaced.
-    /// A second running copy of a voter can halt the cluster.
+    /// Throws if the token shows that the directory is a copy, because a second running copy of a voter can halt the cluster.
+    ///
+    /// A token for another member does not prove that: a template may give every member the same one, and a shared token may
+    /// have been replaced. In those cases, the member stops only if its original responds.
     private func ignore(_ token: JoinToken, of file: MemberFile) async throws(StartError) {
         if RepeatedJoin.isForThisMember(token, file: file, directory: directory) {
             return logger.notice("ignoring the join token, because this member has already joined its cluster")
         }
         let problem = StartError.otherMember(name: file.name, path: options.dataDirectory, tokenName: token.serverName)
         if options.requiresOwnJoinToken, !RepeatedJoin.hasJoinedWithSharedToken(file, directory: directory) { throw problem }
-        let responders = await AddressProbe(loop: loop, timeout: Self.probeTimeout).responders(at: token.addresses)
-        guard !responders.contains(where: { $0.member?.memberID == file.memberID.description }) else { throw problem }
+        if await AddressProbe(loop: loop, timeout: Self.probeTimeout).finds(file.memberID, at: token.addresses) { throw problem }
         logger.warning("ignoring the join token: \(problem)")
     }
 

@@ -16,7 +16,7 @@ struct ReachabilityCheck {
     private static let probeTimeout: Duration = .seconds(1)
 
     static let warning: Logger.Message =
-        "the other members cannot reach this member at its advertised address; check --advertise and --listen, and open the port in the firewall"
+        "the other members cannot reach this member at its advertised address; open the port in the firewall, or correct the options advertise and listen in the configuration and restart the member"
 
     let identity: MemberIdentity
     /// The members in the join response.

@@ -31,7 +31,9 @@ enum RepeatedJoin {
     static func isForThisMember(_ token: JoinToken, file: MemberFile, directory: DataDirectory) -> Bool {
         guard hasOwnName(token, file: file) else { return false }
         guard let record = storedState(of: file, in: directory)?.members[file.memberID] else { return true }
-        return record.name != token.serverName || record.joinTokenID == JoinSecret.tokenID(of: token.secret)
+        let isForReplacement: Bool =
+            record.name == token.serverName && record.joinTokenID != JoinSecret.tokenID(of: token.secret)
+        return !isForReplacement
     }
 
     /// Returns false until the member has replicated its own join.

@@ -1,6 +1,7 @@
-import EventLoop
+package import EventLoop
 import Intake
 import JOSE
+import Raft
 
 /// What `member.json` says about a member that has created or joined a cluster. It is read without the directory's lock.
 package struct StoredMember: Sendable {
@@ -20,6 +21,11 @@ package struct StoredMember: Sendable {
 
     /// The cluster CA at the time of the bootstrap or the join, in DER.
     package var authority: [UInt8]? { file.caCertificate }
+
+    /// Whether this member is running at the address.
+    package func responds(at address: String, on loop: EventLoop) async -> Bool {
+        await AddressProbe(loop: loop, timeout: MemberStart.probeTimeout).finds(file.memberID, at: [address])
+    }
 
     /// Throws if the token is for a member with another name. The start reports a malformed token.
     package func checkName(inJoinToken text: String) throws(StartError) {

@@ -11,10 +11,18 @@ struct AuthorityOutput {
     let path: String
 
     /// Checks the place before anything is changed.
-    init(path: String) throws(CommandFailure) {
+    init(path: String, dataDirectory: String) throws(CommandFailure) {
         let directory: String = FilePaths.directory(of: FilePaths.absolute(path))
         guard !path.isEmpty, Terminal.isWritable(directory + "/") else {
             throw .usage("--save-ca: cannot write to \(directory)/; choose a file in a writable directory")
+        }
+        guard !PrivateFile.exists(path + "/.") else {
+            throw .usage("--save-ca: \(path) is a directory; pass a file name")
+        }
+        guard StoredMember(in: dataDirectory) == nil || PrivateFile.exists(path) else {
+            throw .refused(
+                "--save-ca needs a new member, but \(dataDirectory) has one already; omit it, and run `\(Self.alternative)`"
+            )
         }
         self.path = path
     }

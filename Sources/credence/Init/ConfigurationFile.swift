@@ -29,7 +29,9 @@ struct ConfigurationFile {
                 continue
             }
             guard Self.text(of: value) == option.value else {
-                throw .refused("\(path) already sets \(option.name) to a different value; edit the file, or pass a different --config")
+                throw .refused(
+                    "\(path) already sets \(option.name) to a different value (\(Table.printable(Self.text(of: value) ?? "none"))); "
+                        + "remove that line to use \(Table.printable(option.value)), or omit the option to keep it")
             }
         }
         guard !missing.isEmpty else { return text }

@@ -4,6 +4,7 @@ import Cluster
 import Commands
 import Crypto
 import EventLoop
+import Intake
 import JOSE
 import Logging
 import Notation
@@ -18,7 +19,7 @@ struct Init: Verb {
             options provide them. Without a terminal, options or a --preseed file must provide everything. If \
             the command fails, fix the cause and run it again.
 
-            An existing configuration file is obeyed, and missing options are added to it. With --join or \
+            The command uses an existing configuration file, and adds the missing options. With --join or \
             --start, the command also adds create-cluster: false.
 
             Examples:
@@ -41,7 +42,7 @@ struct Init: Verb {
     @Option(help: "Data directory of the member.", completion: .directory) var data: String?
     @Option(name: [.customLong("keystore-passphrase-file"), .long], help: "File with the keystore passphrase. The member reads it at every start.", completion: .file())
     var passphraseFile: String?
-    @Flag(help: "Encrypt the keystore with a random passphrase, and write it to the file passphrase beside the configuration. An existing file is used instead.")
+    @Flag(help: "Encrypt the keystore with a random passphrase, which is stored next to the configuration file (/etc/credence/passphrase for root). If that file exists, its passphrase is used.")
     var generatePassphrase: Bool = false
     @Option(help: "Whether to encrypt the keystore with a passphrase: true (default) or false. An unencrypted keystore is protected only by file permissions.")
     var encryptKeystore: String?
@@ -68,11 +69,15 @@ struct Init: Verb {
         if case .passphraseFile(let path) = answers.keystore, StreamArgument.isInherited(path) {
             throw .usage("--keystore-passphrase-file \(path) cannot be read again at the next start; pass a file or a named pipe")
         }
-        let authority = try saveCa.map { (path) throws(CommandFailure) in try AuthorityOutput(path: path) }
+        if start, answers.join == nil, Self.isInputJoinToken {
+            throw .usage("standard input has a join token, but without --join this command would create a new cluster; add --join -")
+        }
+        let authority: AuthorityOutput?
         let service = start ? MemberService(configPath: config.path, dataDirectory: answers.data) : nil
         let text: String
         do throws(CommandFailure) {
             try service?.check()
+            authority = try saveCa.map { (path) throws(CommandFailure) in try AuthorityOutput(path: path, dataDirectory: answers.data) }
             // What the file says otherwise is found before anything is made.
             let options = written(answers.options(passphraseFile: answers.passphraseFile(beside: config.path)), config.path)
             text = try config.adding(options.filter { !answers.configured.contains($0.name) })
@@ -87,6 +92,14 @@ struct Init: Verb {
         try authority?.write(from: answers.data, joinToken: answers.join, isNewMember: result != .unchanged)
         try await service?.start()
         sayNext(answers, config.path, result)
+        if result == .created { await service?.warnIfNotFound(at: answers.firstAddress) }
+    }
+
+    /// A script on standard input may mention a token, so the file must have nothing else.
+    private static var isInputJoinToken: Bool {
+        guard let bytes = Terminal.peekAtInputFile(bytesMax: JoinToken.textBytesMax) else { return false }
+        let text = PlainText.trimmed(PlainText.of(bytes))
+        return !text.contains(where: \.isWhitespace) && (try? JoinToken(text: text)) != nil
     }
 
     /// Creates the passphrase file, the member and the configuration.
@@ -106,7 +119,8 @@ struct Init: Verb {
         if case .generated = answers.keystore, let passphraseFile { Terminal.error("The keystore passphrase is in \(passphraseFile). Keep a copy elsewhere.") }
         // An interrupted run may have joined without writing the configuration.
         let isRepetition = result == .unchanged && config.contains(exactly: text)
-        guard start || (answers.join != nil && !isRepetition) else {
+        let isNewJoiner = answers.join != nil && !isRepetition
+        guard start || isNewJoiner else {
             try config.write(text)
             return result
         }
@@ -176,7 +190,7 @@ struct Init: Verb {
     private func sayNext(_ answers: InitAnswers, _ config: String, _ result: Serve.Initialization) {
         switch result {
         case .created: Terminal.error("Created a new cluster, with this machine as its only member.")
-        case .joined: Terminal.error("Joined the cluster.")
+        case .joined: Terminal.error("Joined the cluster with the token for \(Table.printable(StoredMember(in: answers.data)?.name ?? "a new member")).")
         case .unchanged: Terminal.error("\(answers.data) already contains a member, which was kept.")
         }
         if start {

@@ -235,13 +235,18 @@ struct InitAnswers {
         return derived
     }
 
+    /// The configuration may have a list of addresses.
+    var firstAddress: String {
+        let first = configured.contains("advertise") ? address?.split(separator: ",").first.map { PlainText.trimmed($0) } : address
+        let port = configured.contains("advertise") ? listen.flatMap { AddressText.parse(AddressText.listening($0))?.port } : nil
+        return AddressText.normalized(first ?? defaultAddress, defaultPort: port ?? AddressText.defaultPort)
+    }
+
     /// For `serve`, and for its configuration.
     func options(passphraseFile: String?) -> [(name: String, value: String)] {
-        let isList = configured.contains("advertise")
-        let first = isList ? address?.split(separator: ",").first.map { PlainText.trimmed($0) } : address
-        let address = AddressText.normalized(first ?? defaultAddress)
+        let address = firstAddress
         var options = [("data", data)]
-        if !isList { options.append(("advertise", address)) }
+        if !configured.contains("advertise") { options.append(("advertise", address)) }
         options.append(("listen", listen ?? Self.listening(for: address)))
         if !peers.isEmpty { options.append(("peer", peers.joined(separator: ","))) }
         if !serviceAddresses.isEmpty { options.append(("service-address", serviceAddresses.joined(separator: ","))) }

@@ -22,18 +22,21 @@ struct MemberService {
                 "--start needs a systemd service named credence that reads \(configPath); install the package and run this command as root, or omit --start"
             )
         }
-        let member: StoredMember? = StoredMember(in: dataDirectory)
-        if ShellCommand.run("systemctl is-active --quiet credence") == .succeeded {
-            let name: String = member.map { " as member \($0.name)" } ?? ""
-            throw .refused(
-                "the service credence is already running\(name), so nothing was changed; check it with `credence doctor`. To set up this machine again, stop the service and delete \(dataDirectory)"
-            )
+        let isRunning: Bool = ShellCommand.run("systemctl is-active --quiet credence") == .succeeded
+        guard let member = StoredMember(in: dataDirectory) else {
+            if isRunning {
+                throw .refused("the service credence is running with another data directory; stop it first")
+            }
+            return
         }
-        if let member, Terminal.owner(of: dataDirectory) != Terminal.userID {
-            throw .refused(
-                "\(dataDirectory) already contains the member \(member.name); start it with `systemctl start credence`. To set up this machine again, stop the service and delete that directory"
-            )
-        }
+        let wasStarted: Bool = isRunning || Terminal.owner(of: dataDirectory) != Terminal.userID
+        guard wasStarted else { return }
+        // The member may be one of two voters, or have the only copy of the keys.
+        throw .refused(
+            "this machine already has the member \(member.name), so nothing was changed. To correct its address or another option, "
+                + "edit \(configPath) and run `systemctl restart credence`. Only if \(member.name) has been removed with "
+                + "`credence cluster remove`, or has created a cluster by mistake, stop the service, delete \(dataDirectory), and run this command again"
+        )
     }
 
     /// A service that was started without a member keeps restarting, and owns the empty data directory.
@@ -56,6 +59,17 @@ struct MemberService {
             }
             try? await Task.sleep(for: Self.readinessInterval)
         }
+    }
+
+    /// No other member can check the address of a first member. The cluster's certificate and join tokens depend on it.
+    func warnIfNotFound(at address: String) async {
+        guard let member = StoredMember(in: dataDirectory), let loop = try? Remote.makeLoop() else { return }
+        defer { loop.shutdown() }
+        guard await !member.responds(at: address, on: loop) else { return }
+        Terminal.error(
+            "WARNING: this member cannot reach itself at its advertised address \(Table.printable(address)). Unless NAT is the cause, "
+                + "other members cannot join. If the address is wrong, stop the service, delete \(dataDirectory), remove the "
+                + "options advertise and listen from \(configPath), and run this command again")
     }
 
     private func reasonForNotReady() async -> String? {
