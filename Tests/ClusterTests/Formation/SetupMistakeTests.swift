@@ -156,7 +156,7 @@ extension ClusterTests {
                 try await cluster.kill(cluster[1])
                 try await cluster.launch(first, arguments: ["--advertise", "127.0.0.1:1"])
                 _ = try await eventually("it reports its new address") {
-                    try await first.operate("doctor", "--format", "csv").output.contains("new address,warning")
+                    try await first.operate("doctor", "--format", "csv").output.contains("has not stored")
                         ? true : nil
                 }
             }
