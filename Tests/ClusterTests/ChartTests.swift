@@ -109,8 +109,8 @@ extension ClusterTests {
         func scaling() async throws {
             let usual = try template(try await Chart.render())
             for (values, voters, creates) in [
-                ("replicas=2", "1", "true"), ("replicas=5,createCluster=false", "5", "false"),
-                ("replicas=16", "7", "true"), ("replicas=5,voters=3", "3", "true"),
+                ("replicas=2", "1", ""), ("replicas=5,createCluster=false", "5", "false"),
+                ("replicas=16", "7", ""), ("replicas=5,voters=3", "3", ""),
             ] {
                 let objects = try await Chart.render(["--set", values])
                 let environment = try Container.pods(in: objects)[0].environment

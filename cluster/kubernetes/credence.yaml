@@ -18,8 +18,8 @@ apiVersion: v1
 kind: ConfigMap
 metadata: { name: credence-settings, labels: { app: credence } }
 data:
-  # Set this to "false" once the cluster exists.
-  CREDENCE_CREATE_CLUSTER: "true"
+  # Set this to "false" once the cluster exists. "true" would allow a second cluster behind the Service.
+  CREDENCE_CREATE_CLUSTER: ""
   CREDENCE_VOTERS: "3"
 ---
 # Members find each other through this headless Service. It includes pods that are not ready, because readiness needs a quorum.
