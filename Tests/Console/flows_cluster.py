@@ -68,8 +68,8 @@ def cannot_store(desk, cluster):
     status = cluster.members[0].get("/1.0/cluster/status")
     page = desk.admin("settings")
 
-    def assess(quorum):
-        findings = [{"check": check, "outcome": outcome} for check, outcome in (("ready", "ok"), ("leader", "ok"), ("quorum", quorum))]
+    def assess(quorum, alarm="few-voters"):
+        findings = [{"check": check, "outcome": outcome, "alarm": alarm, "detail": "a detail", "advice": "some advice"} for check, outcome in (("ready", "ok"), ("leader", "ok"), ("quorum", quorum))]
         return page.run(f"""import(document.querySelector('script').src.replace('main.js', 'health.js'))
             .then(({{ assessHealth }}) => assessHealth({json.dumps(findings)}, {json.dumps(status)}, 0))""")
 
@@ -77,6 +77,8 @@ def cannot_store(desk, cluster):
     assert (health["level"], health["title"]) == ("outage", "Outage: the cluster cannot store changes"), health
     assert "m1 still verifies tokens, but nothing can be revoked" in health["summary"] and health["explains"] == ["quorum"], health
     assert assess("ok")["level"] != "outage"
+    health = assess("failure", alarm="members-do-not-reach-each-other")
+    assert (health["level"], health["summary"]) == ("warn", "A detail. Some advice."), health
 
 
 @flow("when the connected member stops responding, the console links to the healthy ones", long=True, may_fail=True)
