@@ -104,7 +104,7 @@ extension StartError: CustomStringConvertible {
             "\(address) rejected the join request: \(reason); if the token is wrong, used or expired, create a new one with `credence cluster add NAME`. "
                 + "If this member joined before and its data was wiped, run `credence cluster remove NAME` first"
         case .joinUnreachable(let attempts):
-            "cannot join through any member listed in the join token: \(attempts.joined(separator: "; "))"
+            "cannot join through any member listed in the join token: \(attempts.joined(separator: "; ")). If a member's address is wrong, correct it, and create a new token"
         case .addressInvalid(let address):
             "\"\(address)\" is not a valid address; use HOST:PORT, for example 10.0.0.1:8443 or [::1]:8443"
         case .addressesTooMany(let count): "\(count) addresses are advertised, but a member can have at most \(StateLimits.addressesMax); remove some --advertise options"

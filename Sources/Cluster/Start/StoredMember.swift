@@ -19,6 +19,9 @@ package struct StoredMember: Sendable {
 
     package var name: String { file.name }
 
+    /// False if it has created or restored its cluster.
+    package var hasJoined: Bool { !file.peers.isEmpty }
+
     /// The cluster CA at the time of the bootstrap or the join, in DER.
     package var authority: [UInt8]? { file.caCertificate }
 

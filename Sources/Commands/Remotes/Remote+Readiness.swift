@@ -11,7 +11,7 @@ extension Remote {
     }
 
     /// The reason that `/readyz` gives, or nil if the member is ready.
-    package func reasonForNotReady(timeout: Duration) async throws(CommandFailure) -> String? {
+    func reasonForNotReady(timeout: Duration) async throws(CommandFailure) -> String? {
         let request = ClientRequest(method: .get, target: "/readyz", fields: [.userAgent: "credence"], body: .none)
         let response: ClientResponse = try await send(request, timeout: timeout)
         guard response.status != .ok else { return nil }

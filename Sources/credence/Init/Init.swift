@@ -165,7 +165,7 @@ struct Init: Verb {
     }
 
     /// The options in the configuration that do not apply to this command. It was asked for a new cluster, so
-    /// `create-cluster: false` does not stop it. A new cluster has no earlier version to roll back to.
+    /// `create-cluster: false` does not stop it. `hold-feature-level` would keep a new cluster at level 1.
     private func ignoredOptions(_ answers: InitAnswers, _ config: ConfigurationFile) throws(CommandFailure) -> Set<String> {
         var ignored: Set<String> = ["log-format", "console", "hold-feature-level"]
         if try ClusterCreation(config.sources().value(ClusterCreation.option, nil)) == .never { ignored.insert(ClusterCreation.option) }

@@ -1,13 +1,13 @@
 import Cluster
 import Commands
 import EventLoop
+import JOSE
 import Notation
 
 /// The systemd service that `init --start` starts.
 struct MemberService {
     private static let readinessTimeout: Duration = .seconds(120)
     private static let readinessInterval: Duration = .milliseconds(200)
-    private static let requestTimeout: Duration = .seconds(5)
     /// At each start, systemd gives this directory and its contents to the service's user, unless that user owns it.
     private static let stateDirectory: String = "/var/lib/credence"
 
@@ -31,9 +31,10 @@ struct MemberService {
         }
         let wasStarted: Bool = isRunning || Terminal.owner(of: dataDirectory) != Terminal.userID
         guard wasStarted else { return }
+        let origin: String = member.hasJoined ? "has joined a cluster" : "has created a cluster of its own"
         // The member may be one of two voters, or have the only copy of the keys.
         throw .refused(
-            "this machine already has the member \(member.name), so nothing was changed. To correct its address or another option, "
+            "this machine already has the member \(member.name), which \(origin), so nothing was changed. To correct its address or another option, "
                 + "edit \(configPath) and run `systemctl restart credence`. Only if \(member.name) has been removed with "
                 + "`credence cluster remove`, or has created a cluster by mistake, stop the service, delete \(dataDirectory), and run this command again"
         )
@@ -69,15 +70,16 @@ struct MemberService {
         Terminal.error(
             "WARNING: this member cannot reach itself at its advertised address \(Table.printable(address)). Unless NAT is the cause, "
                 + "other members cannot join. If the address is wrong, stop the service, delete \(dataDirectory), remove the "
-                + "options advertise and listen from \(configPath), and run this command again")
+                + "options advertise and listen from \(configPath), and run `credence init` with the right address")
     }
 
+    /// Uses the doctor's check, because the member logs a warning for each failed request to `/readyz`.
     private func reasonForNotReady() async -> String? {
-        do throws(CommandFailure) {
-            return try await Remote.local(dataDirectory: dataDirectory).reasonForNotReady(timeout: Self.requestTimeout)
-        } catch {
+        let findings: JSON? = try? await Remote.local(dataDirectory: dataDirectory).get("/1.0/doctor")
+        guard let readiness: JSON = findings?.arrayValue?.first(where: { $0["check"] == "ready" }) else {
             return "it does not respond"
         }
+        return readiness["outcome"] == "ok" ? nil : Table.printable(readiness["detail"]?.stringValue ?? "")
     }
 
     private func run(_ command: String, otherwise advice: String) throws(CommandFailure) {
