@@ -19,7 +19,7 @@ package struct StoredMember: Sendable {
 
     package var name: String { file.name }
 
-    /// False if it has created or restored its cluster.
+    /// False if it has created, restored or recovered its cluster.
     package var hasJoined: Bool { !file.peers.isEmpty }
 
     /// The cluster CA at the time of the bootstrap or the join, in DER.

@@ -31,7 +31,8 @@ struct MemberService {
         }
         let wasStarted: Bool = isRunning || Terminal.owner(of: dataDirectory) != Terminal.userID
         guard wasStarted else { return }
-        let origin: String = member.hasJoined ? "has joined a cluster" : "has created a cluster of its own"
+        let origin: String =
+            member.hasJoined ? "has joined a cluster" : "has created, restored or recovered its own cluster"
         // The member may be one of two voters, or have the only copy of the keys.
         throw .refused(
             "this machine already has the member \(member.name), which \(origin), so nothing was changed. To correct its address or another option, "
