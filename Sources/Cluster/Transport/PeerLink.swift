@@ -43,7 +43,7 @@ final class PeerLink {
     private var silentChecks = 0
     /// The dials that a new member still gets while its own connection would be enough.
     private(set) var welcomeDials = 0
-    private var usesHintsFrom = PeerLink.immediately
+    private var guessesFrom = PeerLink.immediately
     /// The peer's last reason for closing the connection. The same reason is not reported twice in a row.
     private var lastDismissal: String?
 
@@ -65,11 +65,14 @@ final class PeerLink {
     }
 
     /// Call this for a member that has just joined. It takes a connection from this member as proof that its advertised
-    /// address works, so the link dials even if that is not needed, and does not use the seed addresses yet.
+    /// address works, so the link dials even if that is not needed, and does not guess other addresses yet.
     func welcome(now: MonotonicInstant) {
         welcomeDials = Self.welcomeDialsMax
-        usesHintsFrom = now + Self.welcomePeriod
+        guessesFrom = now + Self.welcomePeriod
     }
+
+    /// False while a new member is dialed only at its own addresses.
+    func mayGuess(now: MonotonicInstant) -> Bool { now >= guessesFrom }
 
     /// Call this after a dial that only the welcome required.
     func countWelcomeDial() { welcomeDials = max(0, welcomeDials - 1) }
@@ -118,7 +121,7 @@ final class PeerLink {
             return false
         }
         // All links share the seed addresses, so they take turns dialing them.
-        if addresses.isOnlyHint(address), now < usesHintsFrom || !seeds.take(address, now: now) {
+        if addresses.isOnlyHint(address), !mayGuess(now: now) || !seeds.take(address, now: now) {
             state = .waiting(until: now)
             return false
         }

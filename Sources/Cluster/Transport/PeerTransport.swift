@@ -61,7 +61,7 @@ final class PeerTransport {
     func add(_ addresses: [String], of peer: MemberID) { connections.links[peer]?.add(addresses) }
 
     func tryAddress(_ address: String, of peer: Peer) {
-        guard let link = connections.links[peer.id], link.add([address]) else { return }
+        guard let link = connections.links[peer.id], link.mayGuess(now: .now()), link.add([address]) else { return }
         shared.logger.info(
             "trying to reach a member at an address where its key was seen",
             metadata: ["member": "\(peer.name)", "address": "\(address)"])
