@@ -89,7 +89,8 @@ struct MemberStart {
         }
         let problem = StartError.otherMember(name: file.name, path: options.dataDirectory, tokenName: token.serverName)
         if options.requiresOwnJoinToken, !RepeatedJoin.hasJoinedWithSharedToken(file, directory: directory) { throw problem }
-        if await AddressProbe(loop: loop, timeout: Self.probeTimeout).finds(file.memberID, at: token.addresses) { throw problem }
+        let addresses = RepeatedJoin.addressesOfOriginal(token, file: file, directory: directory)
+        if await AddressProbe(loop: loop, timeout: Self.probeTimeout).finds(file.memberID, at: addresses) { throw problem }
         logger.warning("ignoring the join token: \(problem)")
     }
 

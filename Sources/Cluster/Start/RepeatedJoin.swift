@@ -42,6 +42,11 @@ enum RepeatedJoin {
         return name == Admission(replicas: 1).name(of: file.memberID, after: file.name)
     }
 
+    /// The addresses at which the original runs if this directory is a copy. A token lacks the members that joined later.
+    static func addressesOfOriginal(_ token: JoinToken, file: MemberFile, directory: DataDirectory) -> [String] {
+        token.addresses + (storedState(of: file, in: directory)?.members[file.memberID]?.addresses ?? [])
+    }
+
     private static func storedState(of file: MemberFile, in directory: DataDirectory) -> TrustState? {
         guard let clusterID = file.clusterID,
             let store = try? StateStore.open(path: directory.statePath, clusterID: clusterID)

@@ -127,6 +127,21 @@ extension ClusterTests {
             }
         }
 
+        @Test("a clone of a joiner does not start with a token that is older than that joiner")
+        func cloneOfJoiner() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let early = try await cluster.joinToken(for: "m3", madeOn: cluster[0])
+                let original = try await cluster.join("m2", with: cluster.joinToken(for: "m2", madeOn: cluster[0]))
+                let clone = try await spare("m3", in: cluster)
+                _ = try await cluster.end(original, by: .terminate)
+                _ = try await Command.run("cp", ["-a", original.data, clone.data])
+                try await cluster.start(original)
+                let options = ["--encrypt-keystore", "false", "--exit-after-init", "--join", early]
+                let failed = try await Command.run(Binary.path, clone.serveArguments(options))
+                #expect(failed.exitCode == 1 && failed.errorOutput.contains("the member m2"), "\(failed.transcript)")
+            }
+        }
+
         @Test("a running clone is reported by its doctor, and cluster wait does not pass there")
         func runningClone() async throws {
             try await withCluster(["m1"]) { cluster in
