@@ -202,6 +202,7 @@ package enum Terminal {
 
     /// All of standard input.
     package static func readInput(bytesMax: Int) throws(CommandFailure) -> [UInt8] {
+        try StandardInput.claimForData()
         var input: [UInt8] = []
         var chunk = [UInt8](repeating: 0, count: 1 << 16)
         while true {

@@ -49,19 +49,4 @@ struct APIInfoTests {
         #expect(found != nil, "\(text)")
         #expect(found.map { "\($0)".contains(Self.token) } != true && found.map { "\($0)".isEmpty } != true)
     }
-
-    @Test("a token in the variable goes to its own address and to no other")
-    func destination() throws {
-        let info = try APIInfo(parsing: "\(Self.token):/ip4/192.0.2.1/tcp/8443/https")
-        func destination(address: String? = nil, data: String? = nil, info: APIInfo?) -> Destination {
-            Destination(address: address, data: data, info: info) { "/data/\($0 ?? "standard")" }
-        }
-        let own = destination(info: info)
-        #expect(own.address == "192.0.2.1:8443" && own.token == Self.token)
-        let other = destination(address: "evil.example:1", info: info)
-        #expect(other.address == "evil.example:1" && other.token == nil)
-        let local = destination(data: "m1", info: info)
-        #expect(local.address == "unix:/data/m1" && local.token == nil)
-        #expect(destination(info: nil).address == "unix:/data/standard")
-    }
 }

@@ -3,7 +3,6 @@ import Intake
 /// `TOKEN:MULTIADDR` in one variable, as Forest and Lotus have it: a member and the token for it, which belong together.
 struct APIInfo: Equatable {
     static let variable = "CREDENCE_API_INFO"
-    static let forestVariable: String = "FULLNODE_API_INFO"
 
     /// Nil when there is only an address.
     let token: String?
@@ -48,39 +47,5 @@ struct APIInfo: Equatable {
         return list
     }
 
-    /// Empty if neither variable applies. Forest's variable often belongs to a node on the same machine, so it applies only if
-    /// nothing else selects a member.
-    static func fromEnvironment() throws(CommandFailure) -> [APIInfo] {
-        if let text = Terminal.environment(variable) { return try list(parsing: text) }
-        guard let text = Terminal.environment(forestVariable), Terminal.environment("CREDENCE_DATA") == nil,
-            !DataDirectory.holdsMember(DataDirectory.choose(nil))
-        else { return [] }
-        return try list(parsing: text, of: forestVariable)
-    }
-
     var text: String { (token ?? "") + ":" + address.description }
-}
-
-/// Which member a command talks to, in text, and the token that came with it, if one did.
-struct Destination: Equatable {
-    let address: String
-    let token: String?
-
-    /// - Parameters:
-    ///   - address: of the option, or of `CREDENCE_ADDRESS`.
-    ///   - info: counts when neither says where to, nor a data directory: its token is for its own address and for no other.
-    init(address: String?, data: String?, info: APIInfo?, socket: (String?) -> String) {
-        if let address {
-            self.init(address: address, token: nil)
-        } else if data == nil, let info {
-            self.init(address: info.address.authority, token: info.token)
-        } else {
-            self.init(address: "unix:" + socket(data), token: nil)
-        }
-    }
-
-    private init(address: String, token: String?) {
-        self.address = address
-        self.token = token
-    }
 }

@@ -31,6 +31,7 @@ package enum StreamArgument {
 
     /// Passes everything in the stream to `receive`, piece by piece. A named pipe waits for its writer.
     package static func read(_ path: String, receive: ([UInt8]) throws(CommandFailure) -> Void) throws(CommandFailure) {
+        if isStandardInput(path) { try StandardInput.claimForData() }
         let descriptor = isStandardInput(path) ? dup(STDIN_FILENO) : unsafe open(path, O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else { throw .usage("cannot read \(name(ofInput: path)): \(reason)") }
         let stream = FileDescriptor(owning: descriptor)

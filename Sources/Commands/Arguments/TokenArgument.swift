@@ -20,6 +20,7 @@ package enum TokenArgument {
     /// With whatever came along with it.
     static func readAsGiven(_ argument: String) throws(CommandFailure) -> String {
         guard argument == "-" else { return argument }
+        try StandardInput.claimForData()
         // A terminal or a mail program may have made several lines of it. Whoever writes them may keep the pipe open, so that its
         // end is not waited for once there is a token.
         var text = ""

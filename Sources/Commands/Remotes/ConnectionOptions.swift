@@ -9,10 +9,10 @@ import TLS
 package struct ConnectionOptions: ParsableArguments {
     @Option(
         help:
-            "Member to connect to: https://HOST:PORT, HOST:PORT or unix:PATH. Default: the Unix socket in --data, then $CREDENCE_ADDRESS, then the address in $CREDENCE_API_INFO, then a member in the default data directory, then $FULLNODE_API_INFO.")
+            "Member to connect to: https://HOST:PORT, HOST:PORT or unix:PATH. Without --address, --remote or --data, the first of these applies: $CREDENCE_ADDRESS, $CREDENCE_REMOTE, $CREDENCE_API_INFO, $CREDENCE_DATA, a member in the default data directory, $FULLNODE_API_INFO, the default remote.")
     package var address: String?
 
-    @Option(help: "Bearer token. Default: $CREDENCE_TOKEN, then the token in $CREDENCE_API_INFO or $FULLNODE_API_INFO if its address is used.")
+    @Option(help: "Bearer token, or - to read it from standard input. Default: the credential of a remote. Without a remote: $CREDENCE_TOKEN, then the token in $CREDENCE_API_INFO or $FULLNODE_API_INFO if its address is used.")
     package var token: String?
 
     @Option(help: "SHA-256 fingerprint of the cluster's server certificate, as shown by Credence, openssl or a browser. Default: $CREDENCE_FINGERPRINT.")
@@ -21,7 +21,7 @@ package struct ConnectionOptions: ParsableArguments {
     @Option(help: "File with one or more CA certificates for verifying the server certificate, instead of --fingerprint. `credence remote add` saves them for later commands. Default: the system's CAs, or the file in $SSL_CERT_FILE.", completion: .file())
     var ca: String?
 
-    @Option(name: .customLong("remote"), help: "Name of a saved cluster from `credence remote list`. Default: $CREDENCE_REMOTE.")
+    @Option(name: .customLong("remote"), help: "Name of a saved cluster from `credence remote list`. Default: $CREDENCE_REMOTE, then the remote from `credence remote switch`.")
     var remoteName: String?
 
     @Option(name: .customLong("cert"), help: "Client certificate file for mTLS. Also pass --key, unless the file contains the private key.", completion: .file())
@@ -40,77 +40,49 @@ package struct ConnectionOptions: ParsableArguments {
 }
 
 extension ConnectionOptions {
-    package func remote() throws(CommandFailure) -> Remote {
-        if let name = try chosenRemote() { return try remote(named: name) }
-        let destination = try destination()
-        let token = try Self.bearer(token ?? Terminal.environment("CREDENCE_TOKEN") ?? destination.token)
-        var remote = try remote(at: destination.address, token: token)
-        if address == nil, data == nil, Terminal.environment("CREDENCE_ADDRESS") == nil {
-            remote.fallbacks = try APIInfo.fromEnvironment().dropFirst().map { (info) throws(CommandFailure) in
-                let token = try Self.bearer(self.token ?? Terminal.environment("CREDENCE_TOKEN") ?? info.token)
-                return try self.remote(at: info.address.authority, token: token)
+    package func remote() throws(CommandFailure) -> Remote { try remote(provesCertificate: false) }
+
+    /// - Parameter provesCertificate: True if the request uses `--cert` even if it also has a token.
+    func remote(provesCertificate: Bool) throws(CommandFailure) -> Remote {
+        let choice = try choice(usesToken: true)
+        let credential = try CredentialChoice(for: choice, files)
+        Self.report(credential.ignored.filter { !provesCertificate || $0.setting != .certificateFlag }, of: choice)
+        let token = credential.source == .savedToken ? credential.token : try Self.bearer(credential.token)
+        var remote: Remote
+        if let entry = choice.destination.entry {
+            let identity = credential.source == .savedCertificate && clientKey == nil ? try RemoteStore().identity() : try identity()
+            remote = try Remote(entry, named: entry.name, as: identity, token: token)
+        } else {
+            remote = try self.remote(at: choice.destination.name, token: token)
+        }
+        if case .apiInfo(_, let others) = choice.destination {
+            let isSameForAll = credential.source == .tokenFlag || credential.source == .tokenVariable
+            remote.fallbacks = try others.map { (info) throws(CommandFailure) in
+                try self.remote(at: info.address.authority, token: isSameForAll ? token : try Self.bearer(info.token))
             }
         }
-        if token == nil, clientCertificate == nil { remote.login = try LoginStore().login(at: try place(of: destination.address)) }
+        remote.login = credential.signIn
+        remote.origin = Remote.Origin(entry: choice.destination.entry, destination: choice.source, credential: credential.source)
         return remote
     }
 
     /// For signing in and out: the member without any credential, and by what its cluster is recognised.
     func anonymous(presentingCertificate: Bool = false) throws(CommandFailure) -> (remote: Remote, place: ClusterPlace) {
-        if let name = try chosenRemote() {
-            let entry = try RemoteStore().entry(named: name)
-            return (try remote(entry, as: presentingCertificate ? identity() : nil, token: nil), entry.place)
+        let choice = try choice(usesToken: false)
+        var remote: Remote
+        if let entry = choice.destination.entry {
+            remote = try Remote(entry, named: entry.name, as: presentingCertificate ? identity() : nil, token: nil)
+        } else {
+            remote = try self.remote(at: choice.destination.name, token: nil)
         }
-        let address = try destination().address
-        return (try remote(at: address, token: nil), try place(of: address))
-    }
-
-    /// The address, and every certificate that would authenticate a server there.
-    private func place(of address: String) throws(CommandFailure) -> ClusterPlace {
-        if address.hasPrefix("unix:") || address.hasPrefix("/") { return ClusterPlace(addresses: ["unix:" + Self.socketPath(address)], fingerprints: []) }
-        let given = try ca.map { (path) throws(CommandFailure) in try FileArgument.trustedCertificates(path).map(\.fingerprint) }
-        let pinned = FingerprintText.whole(fingerprint ?? Terminal.environment("CREDENCE_FINGERPRINT") ?? "")
-        return ClusterPlace(addresses: [Self.hostPort(address).lowercased()], fingerprints: usesSystemAuthorities ? [ClusterPlace.systemAuthorities] : given.map(ClusterPlace.summary) ?? [pinned].compactMap(\.self))
+        remote.origin = Remote.Origin(entry: choice.destination.entry, destination: choice.source, credential: nil)
+        return (remote, try place(of: choice.destination))
     }
 
     /// As it goes behind `Bearer`, which may have come along with it.
     private static func bearer(_ text: String?) throws(CommandFailure) -> String? {
         guard let text else { return nil }
         do throws(PastedToken.Flaw) { return try PastedToken.jws(in: text) } catch { throw .usage("--token: \(error)") }
-    }
-
-    /// What the command line says beats what the environment says; of two that say different things on one of them, none.
-    private func chosenRemote() throws(CommandFailure) -> String? {
-        if let remoteName {
-            guard address == nil, data == nil, fingerprint == nil, ca == nil else {
-                throw .usage("--remote already sets the address and the expected certificate; omit --address, --data, --fingerprint and --ca")
-            }
-            return remoteName
-        }
-        guard address == nil, data == nil, Terminal.environment("CREDENCE_ADDRESS") == nil,
-            let name = Terminal.environment("CREDENCE_REMOTE") else { return nil }
-        guard fingerprint == nil, ca == nil else {
-            throw .usage("CREDENCE_REMOTE already sets the expected certificate; unset it, or omit --fingerprint and --ca")
-        }
-        return name
-    }
-
-    private func remote(named name: String) throws(CommandFailure) -> Remote {
-        let store = RemoteStore()
-        let entry = try store.entry(named: name)
-        let own = try identity()
-        let given = try Self.bearer(token)
-        // Whoever has signed in acts as himself, and not as what was kept for the remote before.
-        let login = own == nil && given == nil ? try LoginStore().login(at: entry.place) : nil
-        let token = given ?? (login == nil ? entry.token : nil)
-        let identity = own == nil && token == nil && login == nil ? try store.identity() : own
-        var remote = try remote(entry, as: identity, token: token)
-        remote.login = login
-        return remote
-    }
-
-    private func remote(_ entry: RemoteStore.Entry, as identity: TLSIdentity?, token: String?) throws(CommandFailure) -> Remote {
-        try Remote(entry, named: entry.name, as: identity, token: token)
     }
 
     private func identity() throws(CommandFailure) -> TLSIdentity? {
@@ -126,22 +98,8 @@ extension ConnectionOptions {
         do throws(CommandFailure) { return try read() } catch { throw .usage(error.message) }
     }
 
-    func destination() throws(CommandFailure) -> Destination {
-        if let address, let data, Self.socketPath(address) != MemberContact.socketPath(dataDirectory: data) {
-            throw .usage("--address and --data refer to different members; pass only one of them")
-        }
-        let address = address ?? (data == nil ? Terminal.environment("CREDENCE_ADDRESS") : nil)
-        let info = address == nil && data == nil ? try APIInfo.fromEnvironment().first : nil
-        return Destination(address: address, data: data, info: info) {
-            MemberContact.socketPath(dataDirectory: DataDirectory.choose($0))
-        }
-    }
-
-    private static func socketPath(_ address: String) -> String { address.hasPrefix("unix:") ? String(address.dropFirst(5)) : address }
-
     private func endpoint(_ text: String) throws(CommandFailure) -> HTTPEndpoint {
-        if text.hasPrefix("unix:") { return .unix(path: String(text.dropFirst(5))) }
-        if text.hasPrefix("/") { return .unix(path: text) }
+        if let path = Destination.socketPath(text) { return .unix(path: path) }
         return try RemoteEndpoint.of(text, try identity(), try pin(text))
     }
 
@@ -168,7 +126,7 @@ extension ConnectionOptions {
         return .custom { host.accepts($0, given: given) }
     }
 
-    private var usesSystemAuthorities: Bool {
+    var usesSystemAuthorities: Bool {
         ca == nil && fingerprint == nil && Terminal.environment("CREDENCE_FINGERPRINT") == nil
     }
 

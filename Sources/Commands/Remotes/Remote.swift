@@ -7,6 +7,14 @@ import TLS
 
 /// One member, as a command talks to it.
 package struct Remote {
+    /// The settings that chose the destination and the credential.
+    struct Origin {
+        /// Nil unless the destination is a saved remote.
+        let entry: RemoteStore.Entry?
+        let destination: ConnectionSetting
+        let credential: ConnectionSetting?
+    }
+
     /// For messages.
     package let name: String
     package let endpoint: HTTPEndpoint
@@ -21,6 +29,9 @@ package struct Remote {
     var serverCertificateEndpoints: [HTTPEndpoint] = []
     /// Neither a fingerprint nor a CA file was given.
     var usesSystemAuthorities = false
+
+    /// Nil if the command chose the member itself.
+    var origin: Origin?
 
     /// False for a command that reports the same in its own words.
     var printsNotices: Bool = true
@@ -159,7 +170,7 @@ package struct Remote {
     /// A user who has saved a remote may expect commands to use it instead of the local socket.
     private var savedRemotes: String {
         guard name.hasPrefix("unix:"), let entries = try? RemoteStore().entries(), !entries.isEmpty else { return "" }
-        return " (saved remotes: \(Table.printable(entries.map(\.name).joined(separator: ", "))); CREDENCE_REMOTE sets a default)"
+        return " (saved remotes: \(Table.printable(entries.map(\.name).joined(separator: ", "))); `credence remote switch NAME` sets a default)"
     }
 
     package func describe(_ error: HTTPClientError, _ timeout: Duration) -> String {

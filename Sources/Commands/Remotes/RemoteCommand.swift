@@ -11,7 +11,7 @@ import TLS
 struct RemoteCommand: Noun {
     static let configuration = CommandConfiguration(
         commandName: "remote", abstract: "Manage saved cluster connections for use with --remote NAME.",
-        subcommands: [Add.self, List.self, Remove.self])
+        subcommands: [Add.self, List.self, RemoteSwitchCommand.self, Remove.self])
 }
 
 extension RemoteCommand {
@@ -161,11 +161,13 @@ extension RemoteCommand {
 
         func perform() async throws(CommandFailure) {
             let logins = LoginStore()
+            let defaultName = try RemoteStore().defaultName()
             format.show(
-                .array(try RemoteStore().entries().map { (entry) throws(CommandFailure) in entry.shown(isSignedIn: try logins.login(at: entry.place) != nil) }),
+                .array(try RemoteStore().entries().map { (entry) throws(CommandFailure) in entry.shown(isSignedIn: try logins.login(at: entry.place) != nil, isDefault: entry.name == defaultName) }),
                 columns: [
                     .init("NAME", "name"), .init("ADDRESSES", "addresses"), .init("AUTHENTICATION", "authentication"),
                     .init("FINGERPRINT") { $0["fingerprint"]?.stringValue.map { .string(String($0.prefix(12))) } }.optional(),
+                    .init("DEFAULT", "default"),
                 ])
         }
     }

@@ -75,6 +75,7 @@ struct RemoteStore {
     }
 
     func remove(_ name: String) throws(CommandFailure) {
+        if (try? defaultName()) == name { try setDefault(nil) }
         try write(try entries().filter { $0.name != name })
     }
 
@@ -83,7 +84,7 @@ struct RemoteStore {
         try write(json.encoded(), to: path)
     }
 
-    private func write(_ bytes: [UInt8], to path: String) throws(CommandFailure) {
+    func write(_ bytes: [UInt8], to path: String) throws(CommandFailure) {
         do throws(FileError) {
             try PrivateFile.makeDirectory(directory)
             try PrivateFile.write(bytes, to: path)
@@ -149,10 +150,10 @@ extension RemoteStore.Entry {
     }
 
     /// Never the token: lists are copied into tickets.
-    func shown(isSignedIn: Bool) -> JSON {
+    func shown(isSignedIn: Bool, isDefault: Bool) -> JSON {
         .object([
             "name": .string(name), "addresses": .strings(addresses), "fingerprint": .string(fingerprint),
-            "authentication": isSignedIn ? "login" : token == nil ? "certificate" : "token",
+            "authentication": isSignedIn ? "login" : token == nil ? "certificate" : "token", "default": .bool(isDefault),
         ])
     }
 

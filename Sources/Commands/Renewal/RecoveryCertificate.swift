@@ -14,7 +14,7 @@ struct RecoveryCertificate {
         var options: ConnectionOptions = connection
         options.clientCertificate = path
         options.clientKey = keyPath
-        return try? options.remote()
+        return try? options.remote(provesCertificate: true)
     }
 
     /// The renewal has succeeded, so a failure is only a warning. Call it with the lock held.

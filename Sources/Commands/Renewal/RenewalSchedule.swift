@@ -28,7 +28,7 @@ struct RenewalSchedule {
         let localDueAt: Int64 = CertificateRenewalRules.dueAt(
             notBefore: certificate.notBeforeAt, notAfter: certificate.notAfterAt)
         self.certificate = certificate
-        remote = try connection.remote()
+        remote = try connection.remote(provesCertificate: true)
         dueAt = localDueAt
         isDue = localDueAt <= now
         if case .unix = remote.endpoint {

@@ -176,7 +176,7 @@ struct TokenRenewCommand: Verb {
         let form = try tokenRequestForm(of: client)
         let remote: Remote
         if client.secret == nil {
-            remote = try connection.remote()
+            remote = try connection.remote(provesCertificate: true)
         } else {
             remote = try connection.anonymous(presentingCertificate: certificateBound).remote
         }
