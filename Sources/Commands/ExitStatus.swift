@@ -1,4 +1,5 @@
 package import Bodies
+package import HTTP
 
 /// What a script sees of how a command ended (docs: "Command line").
 package enum ExitStatus: Int32 {
@@ -18,8 +19,11 @@ package struct CommandFailure: Error, Equatable {
     package let message: String
     /// The cause, if a member rejected the request.
     package var code: ErrorCode?
+    /// Why there is no response, if the connection failed.
+    package var connectionError: HTTPClientError?
+
     /// True if a server responded, but its certificate was not trusted.
-    var isServerUntrusted: Bool = false
+    var isServerUntrusted: Bool { connectionError?.isServerUntrusted ?? false }
 
     package init(status: ExitStatus, message: String, code: ErrorCode? = nil) {
         (self.status, self.message, self.code) = (status, message, code)

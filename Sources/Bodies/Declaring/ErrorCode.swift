@@ -11,6 +11,8 @@ package struct ErrorCode: RawRepresentable, Equatable, Sendable {
     /// The request exceeds the limits of the caller's role.
     package static let roleForbids = ErrorCode(rawValue: "role_forbids")
     package static let signingKeyExists = ErrorCode(rawValue: "signing_key_exists")
+    /// An earlier request with this `Idempotency-Key` has succeeded, and its secret cannot be returned again.
+    package static let requestReused = ErrorCode(rawValue: "request_reused")
 
     // The causes of a 503. Its message begins with the code.
     package static let busy = ErrorCode(rawValue: "busy")

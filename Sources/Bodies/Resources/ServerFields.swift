@@ -15,6 +15,24 @@ package struct ServerFields: Fields {
     package let authUserMethod = OptionalField("auth_user_method", .string)
     package let authSources = OptionalField("auth_sources", .object(CallerSourcesFields.self))
     package let environment = OptionalField("environment", .object(ServerEnvironmentFields.self))
+    package let authEntryName = OptionalField(
+        "auth_entry_name", .string, "The name of the caller's certificate or stored token, if it has one.")
+    package let cluster = OptionalField("cluster", .object(ClusterSummaryFields.self))
+
+    package init() {}
+}
+
+package struct ClusterSummaryFields: Fields {
+    package static let summary: String = "What a client needs to recognize the cluster and to reach its members."
+
+    package let name = Field("name", .string)
+    package let issuer = Field("issuer", .string, "The issuer URL, which is also the audience of the cluster's API.")
+    package let testCopy = Field("test_copy", .boolean)
+    package let featureLevel = Field("feature_level", .integer)
+    package let addresses = OptionalField(
+        "addresses", .strings,
+        "The addresses of the members, voters first. Present for a caller with the read scope, a role or a certificate."
+    )
 
     package init() {}
 }

@@ -8,7 +8,13 @@ import SignIn
 /// Requests to the cluster's OAuth endpoints.
 extension Remote {
     /// The same remote with a different token, or with none.
-    func speaking(as token: String?) -> Remote { Remote(name: name, endpoint: endpoint, others: others, token: token) }
+    func speaking(as token: String?) -> Remote {
+        var remote: Remote = self
+        remote.token = token
+        remote.login = nil
+        remote.fallbacks = []
+        return remote
+    }
 
     func post(_ target: String, form: [(name: String, value: String)]) async throws(CommandFailure)
         -> ClientResponse

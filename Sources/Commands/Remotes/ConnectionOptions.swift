@@ -51,7 +51,7 @@ extension ConnectionOptions {
         var remote: Remote
         if let entry = choice.destination.entry {
             let identity = credential.source == .savedCertificate && clientKey == nil ? try RemoteStore().identity() : try identity()
-            remote = try Remote(entry, named: entry.name, as: identity, token: token)
+            remote = try Remote(following: entry, as: identity, token: token)
         } else {
             remote = try self.remote(at: choice.destination.name, token: token)
         }
@@ -71,7 +71,7 @@ extension ConnectionOptions {
         let choice = try choice(usesToken: false)
         var remote: Remote
         if let entry = choice.destination.entry {
-            remote = try Remote(entry, named: entry.name, as: presentingCertificate ? identity() : nil, token: nil)
+            remote = try Remote(following: entry, as: presentingCertificate ? identity() : nil, token: nil)
         } else {
             remote = try self.remote(at: choice.destination.name, token: nil)
         }

@@ -1,51 +1,69 @@
+import Bodies
+import Crypto
 import EventLoop
-package import HTTP
+import HTTP
 import Intake
 import TLS
 
 extension Remote {
-    /// Connects to a saved remote.
-    ///
-    /// If its cluster CA is known, the client asks through ALPN for the member certificate, which that CA issued. The
-    /// server certificate, which an operator may replace, is then only the fallback.
+    /// A saved remote that chooses among its members by their health.
+    struct Cluster: Sendable {
+        let entry: RemoteStore.Entry
+        let known: KnownCluster?
+        /// The members that are not among the saved addresses.
+        let learned: [MemberEndpoint]
+        let hasCertificate: Bool
+        let session: MemberSession
+    }
+
+    /// Connects to the saved addresses of a remote, in their order.
     init(_ entry: RemoteStore.Entry, named name: String, as identity: TLSIdentity?, token: String?)
         throws(CommandFailure)
     {
-        func endpoints(offering protocols: [String]) throws(CommandFailure) -> [HTTPEndpoint] {
-            try entry.addresses.map { (address) throws(CommandFailure) in
-                try RemoteEndpoint.of(
-                    address, identity, entry.verification(of: address, at: WallClock.nowSeconds()), offering: protocols)
-            }
+        let members: [MemberEndpoint] = try entry.addresses.map { (address) throws(CommandFailure) in
+            try entry.member(at: address, as: identity)
         }
-        let plain = try endpoints(offering: ["http/1.1"])
-        var preferred = plain
-        if entry.authority != nil { preferred = try endpoints(offering: MemberContact.clusterCAProtocols) }
-        guard let first = preferred.first else {
+        guard let first: MemberEndpoint = members.first else {
             throw .refused("the remote \(entry.name) has no address; add it again with `credence remote add`")
         }
-        self.init(name: name, endpoint: first, others: Array(preferred.dropFirst()), token: token)
-        if entry.authority != nil { serverCertificateEndpoints = plain }
+        self.init(name: name, endpoint: first.preferred, token: token)
+        self.members = members
     }
 
-    /// Runs `request` at `endpoint`. If the member certificate is not trusted, as after a CA rotation, nothing was sent, and the
-    /// request is repeated with the server certificate.
-    package func reach(
-        _ endpoint: HTTPEndpoint, _ request: (HTTPEndpoint) async throws(HTTPClientError) -> ClientResponse
-    ) async throws(HTTPClientError) -> ClientResponse {
-        do throws(HTTPClientError) {
-            return try await request(endpoint)
-        } catch {
-            guard case .tls(.peerNotTrusted) = error else { throw error }
-            let target = Self.target(of: endpoint)
-            guard let fallback = serverCertificateEndpoints.first(where: { Self.target(of: $0) == target }) else {
-                throw error
-            }
-            return try await request(fallback)
-        }
+    /// Connects to whichever member of a remote is healthy.
+    init(following entry: RemoteStore.Entry, as identity: TLSIdentity?, token: String?) throws(CommandFailure) {
+        try self.init(entry, named: entry.name, as: identity, token: token)
+        let store = RemoteStore()
+        // The user has not vouched for a learned host name, so a certificate for that name is not enough.
+        var pinned: RemoteStore.Entry = entry
+        pinned.trustedCertificates = []
+        pinned.usesSystemAuthorities = false
+        let key: [String] = [store.directory, entry.name, entry.fingerprint, identity?.chain.first?.fingerprint ?? ""]
+        cluster = Cluster(
+            entry: entry, known: store.knownCluster(of: entry),
+            learned: store.learnedAddresses(of: entry).compactMap { try? pinned.member(at: $0, as: identity) },
+            hasCertificate: identity != nil, session: .shared(key.joined(separator: "\n")))
     }
 
-    private static func target(of endpoint: HTTPEndpoint) -> HostPort? {
-        guard case .tls(let host, let port, _, _) = endpoint else { return nil }
-        return HostPort(host: host, port: port)
+    /// For a command that concerns the member itself. It uses the first saved address that accepts a connection,
+    /// however unhealthy that member is.
+    package var withoutFailover: Remote {
+        var remote: Remote = self
+        remote.cluster = nil
+        return remote
+    }
+
+    /// The address that got the last request.
+    var address: String { cluster?.session.address ?? name }
+}
+
+extension RemoteStore.Entry {
+    fileprivate func member(at address: String, as identity: TLSIdentity?) throws(CommandFailure) -> MemberEndpoint {
+        let verification: PeerVerification = verification(of: address, at: WallClock.nowSeconds())
+        let plain: HTTPEndpoint = try RemoteEndpoint.of(address, identity, verification)
+        guard authority != nil else { return MemberEndpoint(address: address, preferred: plain) }
+        let preferred = try RemoteEndpoint.of(
+            address, identity, verification, offering: MemberContact.clusterCAProtocols)
+        return MemberEndpoint(address: address, preferred: preferred, withServerCertificate: plain)
     }
 }

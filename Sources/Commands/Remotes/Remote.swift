@@ -17,18 +17,17 @@ package struct Remote {
 
     /// For messages.
     package let name: String
-    package let endpoint: HTTPEndpoint
-    /// Tried in this order when the first cannot be reached.
-    package var others: [HTTPEndpoint] = []
-    package let token: String?
+    /// The given or saved addresses. There is at least one.
+    var members: [MemberEndpoint]
+    /// Nil if the members are tried in their order, and only until one accepts a connection.
+    var cluster: Cluster?
+    package var token: String?
     /// Who has signed in; nil when there is another credential.
     var login: SignedIn?
     /// Further entries of `CREDENCE_API_INFO`, each with its own token. They are tried when no endpoint is reachable.
     var fallbacks: [Remote] = []
-    /// The same addresses without a request for the member certificate. See `reach`.
-    var serverCertificateEndpoints: [HTTPEndpoint] = []
     /// Neither a fingerprint nor a CA file was given.
-    var usesSystemAuthorities = false
+    let usesSystemAuthorities: Bool
 
     /// Nil if the command chose the member itself.
     var origin: Origin?
@@ -37,6 +36,16 @@ package struct Remote {
     var printsNotices: Bool = true
 
     static let timeout: Duration = .seconds(30)
+
+    init(name: String, endpoint: HTTPEndpoint, token: String?, usesSystemAuthorities: Bool = false) {
+        self.name = name
+        members = [MemberEndpoint(address: name, preferred: endpoint)]
+        self.token = token
+        self.usesSystemAuthorities = usesSystemAuthorities
+    }
+
+    /// Of the first address.
+    package var endpoint: HTTPEndpoint { members[0].preferred }
 
     package func get(_ target: String) async throws(CommandFailure) -> JSON {
         try await call(.get, target, body: nil)
@@ -121,7 +130,7 @@ package struct Remote {
     }
 
     /// The request as whoever sends it.
-    package func authorized(_ request: ClientRequest) async throws(CommandFailure) -> ClientRequest {
+    func authorized(_ request: ClientRequest) async throws(CommandFailure) -> ClientRequest {
         var bearer = token
         if bearer == nil, let login { bearer = try await self.bearer(of: login) }
         guard let bearer else { return request }
@@ -134,39 +143,6 @@ package struct Remote {
         do throws(EventLoopError) { return try EventLoop(name: "client") } catch { throw .refused("cannot start an event loop: \(error)") }
     }
 
-    package func send(_ request: ClientRequest, timeout: Duration = Self.timeout) async throws(CommandFailure) -> ClientResponse {
-        let unauthorized = request
-        let request = try await authorized(request)
-        let loop = try Self.makeLoop()
-        defer { loop.shutdown() }
-        var failure = HTTPClientError.timedOut
-        for endpoint in [endpoint] + others {
-            let response: ClientResponse
-            do throws(HTTPClientError) {
-                response = try await reach(endpoint) { (endpoint) async throws(HTTPClientError) in
-                    try await HTTPClient(loop: loop).send(request, to: endpoint, timeout: timeout)
-                }
-            } catch {
-                failure = error
-                // Only where nothing was sent: another member might do the same a second time.
-                guard case .unreachable = error else { break }
-                continue
-            }
-            try await forgetLogin(request, refusedBy: response)
-            return response
-        }
-        if case .unreachable = failure, var next = fallbacks.first {
-            next.fallbacks = Array(fallbacks.dropFirst())
-            return try await next.send(unauthorized, timeout: timeout)
-        }
-        if case .tls(.peerNotTrusted) = failure {
-            var untrusted = CommandFailure(status: usesSystemAuthorities ? .usage : .unreachable, message: describe(failure, timeout))
-            untrusted.isServerUntrusted = true
-            throw untrusted
-        }
-        throw .unreachable(describe(failure, timeout))
-    }
-
     /// A user who has saved a remote may expect commands to use it instead of the local socket.
     private var savedRemotes: String {
         guard name.hasPrefix("unix:"), let entries = try? RemoteStore().entries(), !entries.isEmpty else { return "" }
@@ -174,7 +150,10 @@ package struct Remote {
     }
 
     package func describe(_ error: HTTPClientError, _ timeout: Duration) -> String {
-        switch error {
+        if error.isServerUntrusted, let entry = origin?.entry {
+            return "the server certificate of \(name) does not match the expected one, so no request was sent; if the cluster has a new CA or has moved, \(Self.adviceToAddAgain(entry))"
+        }
+        return switch error {
         case .unreachable(let reason):
             "cannot reach a member at \(name): \(reason); check that it is running, or select another member with --address, --data or --remote\(savedRemotes)"
         case .tls(.peerNotTrusted) where usesSystemAuthorities:
@@ -207,7 +186,7 @@ package struct Remote {
         throw CommandFailure(status: .refused, message: reason + advice(response), code: Self.code(of: response))
     }
 
-    private static func code(of response: ClientResponse) -> ErrorCode? {
+    static func code(of response: ClientResponse) -> ErrorCode? {
         if let code = HTTPField.Name(ErrorCode.headerName).flatMap({ response.fields[$0] }) { return ErrorCode(rawValue: code) }
         let message = (try? JSON(trusting: response.body))?["error"]?.stringValue ?? ""
         return ErrorCode(ofOlderMember: message, challenge: response.fields[.wwwAuthenticate] ?? "")

@@ -51,7 +51,7 @@ struct EventFollower {
         while true {
             let seenBefore = reader.seen
             do throws(CommandFailure) {
-                try await follow(reader, on: loop)
+                try await follow(reader)
             } catch {
                 if !reader.hasBegun || error.status == .refused { throw error }
                 Terminal.error("\(error.message); reconnecting")
@@ -62,33 +62,17 @@ struct EventFollower {
         }
     }
 
-    private func follow(_ reader: Reader, on loop: EventLoop) async throws(CommandFailure) {
+    private func follow(_ reader: Reader) async throws(CommandFailure) {
         reader.reconnected()
         var fields: HTTPFields = [.userAgent: "credence", .accept: "text/event-stream"]
         if let id = reader.lastEventID { fields[HTTPField.Name("Last-Event-ID")!] = id }
         let first = after.map { "&after=\($0)" } ?? ""
-        let request = try await remote.authorized(ClientRequest(method: .get, target: "/1.0/events?type=\(types)\(first)", fields: fields))
-        var failure = HTTPClientError.timedOut
-        for endpoint in [remote.endpoint] + remote.others {
-            let response: ClientResponse
-            do throws(HTTPClientError) {
-                response = try await remote.reach(endpoint) { (endpoint) async throws(HTTPClientError) in
-                    try await HTTPClient(loop: loop).download(request, from: endpoint, silenceMax: Self.silenceMax) { piece in
-                        reader.read(piece)
-                    }
-                }
-            } catch {
-                failure = error
-                guard case .unreachable = error else { break }
-                continue
-            }
-            guard response.status != .ok else { return }
-            let reason = (try? JSON(trusting: response.body))?["error"]?.stringValue ?? response.status.reasonPhrase
-            let message = Table.printable(reason) + remote.advice(response)
-            // What passes by itself is waited for, once it has worked.
-            throw response.status == .serviceUnavailable && reader.hasBegun ? .unreachable(message) : .refused(message)
-        }
-        throw .unreachable(remote.describe(failure, Self.silenceMax))
+        let request = ClientRequest(method: .get, target: "/1.0/events?type=\(types)\(first)", fields: fields)
+        let response = try await remote.stream(request, silenceMax: Self.silenceMax) { reader.read($0) }
+        guard response.status != .ok else { return }
+        let message = Remote.reason(in: response) + remote.advice(response)
+        // What passes by itself is waited for, once it has worked.
+        throw response.status == .serviceUnavailable && reader.hasBegun ? .unreachable(message) : .refused(message)
     }
 
     private static func wait(_ pause: Duration, on loop: EventLoop) async {

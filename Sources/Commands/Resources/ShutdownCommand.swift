@@ -14,9 +14,9 @@ struct ShutdownCommand: Verb {
     @OptionGroup var connection: ConnectionOptions
 
     func perform() async throws(CommandFailure) {
-        let remote: Remote = try connection.remote()
+        let remote: Remote = try connection.remote().withoutFailover
         // If the first member is already stopped, the command must not stop the next one.
-        guard remote.others.isEmpty, remote.fallbacks.isEmpty else {
+        guard remote.members.count == 1, remote.fallbacks.isEmpty else {
             throw .usage("this connection has several addresses; select the member to stop with --address")
         }
         try await remote.requireVersion(minor: 6, alternative: "stop the process with SIGTERM")

@@ -17,7 +17,7 @@ extension AuditCommand {
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
-            guard let file else { return show(try await Self.checkRemote(try connection.remote())) }
+            guard let file else { return show(try await Self.checkRemote(try connection.remote().withoutFailover)) }
             do throws(AuditFault) {
                 var check = AuditCheck()
                 try Self.check(file, into: &check)

@@ -117,7 +117,7 @@ extension FormationPlan {
 }
 
 extension SplitMix64 {
-    fileprivate mutating func pick<Element>(_ elements: [Element]) -> Element {
+    mutating func pick<Element>(_ elements: [Element]) -> Element {
         elements[Int.random(in: elements.indices, using: &self)]
     }
 }

@@ -58,9 +58,10 @@ struct MachineNetwork {
     }
 
     func start(
-        _ number: Int, _ arguments: [String], log: String, environment: [String: String?] = [:]
+        _ number: Int, program: String = Binary.path, _ arguments: [String], log: String,
+        environment: [String: String?] = [:]
     ) async throws -> Server {
-        try await Server.start(launcher(number) + arguments, log: log, binary: "ip", environment: environment)
+        try await Server.start(launcher(number, program) + arguments, log: log, binary: "ip", environment: environment)
     }
 
     /// Applies nftables rules to the packets that the machine receives from other machines.
@@ -68,6 +69,18 @@ struct MachineNetwork {
         let chain = ["type filter hook input priority 0", "iifname lo accept"] + rules
         let table = "table inet test { chain input { \(chain.joined(separator: "; ")); }; }"
         try await ip("netns", "exec", space(number), "nft", table)
+    }
+
+    /// Sends the connections from one machine to another port of this one.
+    func redirect(on number: Int, from source: Int, port: Int, to newPort: Int) async throws {
+        let rule = "ip saddr \(address(source)) tcp dport \(port) redirect to :\(newPort)"
+        let table = "table inet test { chain redirection { type nat hook prerouting priority -100; \(rule); }; }"
+        try await ip("netns", "exec", space(number), "nft", table)
+    }
+
+    /// Undoes `filterInput` and `redirect`.
+    func removeFilter(of number: Int) async throws {
+        try await ip("netns", "exec", space(number), "nft", "delete table inet test")
     }
 
     func remove() async {
@@ -82,10 +95,10 @@ struct MachineNetwork {
     private var hub: String { "\(prefix)h" }
     private func space(_ number: Int) -> String { "\(prefix)m\(number)" }
 
-    /// The arguments of `ip` that run the binary with the machine's network and host name, in the same process.
-    private func launcher(_ number: Int) -> [String] {
+    /// The arguments of `ip` that run the program with the machine's network and host name, in the same process.
+    private func launcher(_ number: Int, _ program: String = Binary.path) -> [String] {
         let setHostName = ["unshare", "--uts", "sh", "-c", #"hostname "$0" && exec "$@""#, Self.hostName(number)]
-        return ["netns", "exec", space(number)] + setHostName + [Binary.path]
+        return ["netns", "exec", space(number)] + setHostName + [program]
     }
 
     private func add(_ number: Int) async throws {

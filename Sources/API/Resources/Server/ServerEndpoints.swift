@@ -65,6 +65,8 @@ enum ServerEndpoints {
         server.authUserMethod = exchange.caller.authenticationMethod
         server.authSources = CallerSources.describe(exchange.caller, in: exchange.state)
         server.environment = environment(exchange, try await asked(exchange))
+        server.authEntryName = exchange.caller.entryName(in: exchange.state)
+        server.cluster = ClusterSummary.describe(to: exchange)
         return server
     }
 

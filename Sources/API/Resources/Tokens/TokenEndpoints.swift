@@ -153,7 +153,8 @@ private struct TokenIssuance {
         if request.name != nil, exchange.member.view.tokens.state.namedTokens[token.id] == nil {
             throw Problem.conflict(
                 "a token was already issued for this Idempotency-Key and cannot be shown again; find it at "
-                    + "/1.0/tokens, delete it, and retry with a new Idempotency-Key")
+                    + "/1.0/tokens, delete it, and retry with a new Idempotency-Key"
+            ).with(.requestReused)
         }
         var result = Body<IssuedTokenFields> { ($0.token, $0.id, $0.keyID, $0.expiresAt) = (token.token, token.id, token.keyID, token.expiresAt) }
         // A member needs no entry to accept a JWT, so there is no report unless the caller wants one.

@@ -1,0 +1,126 @@
+import Bodies
+import EventLoop
+package import HTTP
+import HTTPTypes
+import JOSE
+
+/// Brings a request to one of the members.
+extension Remote {
+    package func send(_ request: ClientRequest, timeout: Duration = Self.timeout) async throws(CommandFailure)
+        -> ClientResponse
+    {
+        try await deliver(request, timeout: timeout, isStream: false) {
+            (client, request, endpoint) async throws(HTTPClientError) in
+            try await client.send(request, to: endpoint, timeout: timeout)
+        }
+    }
+
+    /// Passes the content of a successful response to `receive` as it arrives, until that returns false.
+    package func stream(
+        _ request: ClientRequest, silenceMax: Duration, receive: @escaping @Sendable ([UInt8]) -> Bool
+    ) async throws(CommandFailure) -> ClientResponse {
+        try await deliver(request, timeout: silenceMax, isStream: true) {
+            (client, request, endpoint) async throws(HTTPClientError) in
+            try await client.download(request, from: endpoint, silenceMax: silenceMax, receive: receive)
+        }
+    }
+
+    private typealias Transfer =
+        @Sendable (HTTPClient, ClientRequest, HTTPEndpoint) async throws(HTTPClientError) -> ClientResponse
+
+    private func deliver(
+        _ unauthorized: ClientRequest, timeout: Duration, isStream: Bool, by transfer: @escaping Transfer
+    )
+        async throws(CommandFailure) -> ClientResponse
+    {
+        let request: ClientRequest = try await authorized(unauthorized)
+        let loop: EventLoop = try Self.makeLoop()
+        defer { loop.shutdown() }
+        let client = HTTPClient(loop: loop)
+        let exchange: Failover.Exchange = { request, member in
+            await member.reach { (endpoint) async throws(HTTPClientError) in
+                try await transfer(client, request, endpoint)
+            }
+        }
+        let result: MemberResult
+        if let cluster {
+            let bearer: String? = token != nil || login != nil ? request.fields[.authorization] : nil
+            var failover = Failover(
+                search: search(in: cluster, bearer: bearer, timeout: timeout, client), session: cluster.session,
+                isStream: isStream, willUse: { willUse($0, in: cluster) })
+            await failover.send(request, to: members + cluster.learned, by: exchange)
+            result = try self.result(of: failover, isChange: request.method != .get, in: cluster, timeout)
+        } else {
+            result = await firstReachable(request, by: exchange)
+        }
+        switch result {
+        case .success(let response):
+            try await forgetLogin(request, refusedBy: response)
+            return response
+        case .failure(let error):
+            guard case .unreachable = error, var next: Remote = fallbacks.first else { throw failure(error, timeout) }
+            next.fallbacks = Array(fallbacks.dropFirst())
+            return try await next.deliver(unauthorized, timeout: timeout, isStream: isStream, by: transfer)
+        }
+    }
+
+    private func firstReachable(_ request: ClientRequest, by exchange: Failover.Exchange) async -> MemberResult {
+        var result: MemberResult = .failure(.timedOut)
+        for member in members {
+            result = await exchange(request, member)
+            guard case .failure(.unreachable) = result else { break }
+        }
+        return result
+    }
+
+    private static let probeTimeoutMax: Duration = .seconds(10)
+
+    private func search(in cluster: Cluster, bearer: String?, timeout: Duration, _ client: HTTPClient) -> MemberSearch {
+        var fields: HTTPFields = [.userAgent: "credence-cli"]
+        fields[.authorization] = bearer
+        let request = ClientRequest(method: .get, target: "/1.0", fields: fields)
+        return MemberSearch(
+            probe: { member, timeout in
+                await member.reach { (endpoint) async throws(HTTPClientError) in
+                    try await client.send(request, to: endpoint, timeout: timeout)
+                }.map {
+                    MemberHealth(
+                        $0, hasCredential: bearer != nil || cluster.hasCertificate,
+                        expectsOriginal: cluster.known?.isTestCopy == false)
+                }
+            }, timeout: min(timeout, Self.probeTimeoutMax))
+    }
+
+    private func willUse(_ found: MemberSearch.Found, in cluster: Cluster) {
+        let address: String = found.member.address
+        // A member that lags may not know the newest members.
+        if found.health.standing == .healthy, let summary = found.health.cluster {
+            RemoteStore().learn(summary, about: cluster.entry)
+        }
+        guard address != cluster.session.address else { return }
+        if found.health.standing == .testCopy {
+            return Terminal.error(
+                "WARNING: no member of the remote \(name) responds, so this command uses the test copy at \(address)")
+        }
+        // A remote with a single address may have been meant for that member.
+        let saved: [String] = cluster.entry.addresses
+        guard saved.count == 1, address != saved[0], found.health.cluster?.addresses?.contains(saved[0]) == true
+        else { return }
+        Terminal.error(
+            "NOTE: the member at \(saved[0]) is slow or unavailable, so this command uses \(Table.printable(address))")
+    }
+
+    /// The result of the last attempt. Throws if there was none, or if that result would hide an uncertain change.
+    private func result(of failover: Failover, isChange: Bool, in cluster: Cluster, _ timeout: Duration)
+        throws(CommandFailure) -> MemberResult
+    {
+        guard let last: Failover.Attempt = failover.attempts.last else {
+            throw failure(ofAll: failover.failures, in: cluster, timeout)
+        }
+        let isSuccess: Bool = (try? last.result.get())?.status.kind == .successful
+        guard isChange, !isSuccess,
+            let uncertain = failover.attempts.dropLast().first(where: { RetryRule.isUncertain($0.result) })
+        else { return last.result }
+        throw failure(after: uncertain, repeatedWith: last, timeout)
+    }
+}

@@ -1,0 +1,33 @@
+import TestTraits
+import Testing
+
+extension ClusterTests {
+    @Suite("Using a remote while members fail")
+    struct FailoverTests {
+        /// Together, these seeds have every fault.
+        private static let seeds = SeedList(prefix: "CREDENCE_FAILOVER", ci: [1, 2, 3, 7], long: 1...200, width: 6)
+
+        @Test(
+            "every command succeeds, and no change is applied twice", .ci, .serialized,
+            .enabled("needs root, iproute2, nftables: see cluster/test") { await MachineNetwork.supportsFirewalls },
+            arguments: seeds.batches)
+        func failover(batch: [UInt64]) async throws {
+            try await Self.seeds.run(batch, Self.check)
+        }
+
+        private static func check(seed: UInt64) async {
+            let plan = FailoverPlan(seed: seed)
+            let title = "seed \(seed), \(plan)"
+            do {
+                let (violations, durations) = try await FailoverJudge.judge(plan)
+                guard violations.isEmpty else {
+                    Issue.record("\(([title] + violations).joined(separator: "\n"))")
+                    return
+                }
+                print("passed: \(title): \(durations.joined(separator: "; "))")
+            } catch {
+                Issue.record("\(title): the judge could not finish: \(error)")
+            }
+        }
+    }
+}
