@@ -40,7 +40,7 @@ enum TrustArgument {
         let name = Table.printable(try await entry(beginningWith: digits, remote).name)
         let notice = "no certificate is named \"\(digits)\", but the fingerprint of \"\(name)\" starts with it"
         if Terminal.isInteractive {
-            try Terminal.confirm("\(notice). Use that certificate?")
+            try await remote.ask("\(notice). Use that certificate?")
         } else {
             Terminal.error(notice)
         }

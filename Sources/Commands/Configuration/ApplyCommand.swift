@@ -54,7 +54,7 @@ struct ApplyCommand: Verb {
         for notice in plan.notices { Terminal.error("Warning: \(notice).") }
         for change in plan.changes { say(change.text) }
         // Prints how many credentials would stop working, and may prompt for confirmation.
-        try plan.loss?.confirm(yes: yes || dryRun)
+        try await plan.loss?.confirm(yes: yes || dryRun, at: remote)
         try await carryOut(plan, through: ChangeSender(remote: remote, now: now))
         if exitCode, !plan.changes.isEmpty {
             throw CommandFailure(status: .drift, message: "the cluster differs from \(path)")

@@ -39,7 +39,7 @@ struct AccessRemoval {
         let isID: Bool = FingerprintText.whole(holder) != nil || OAuthClientID.isValid(holder)
         if !isID { plan.kind = "owner" }
         let preview: LossPreview = await .atMost(plan, at: remote)
-        if preview.needsConfirmation { try preview.confirm(yes: false) }
+        if preview.needsConfirmation { try await preview.confirm(yes: false, at: remote) }
     }
 
     /// Repeats the request until the member reports that it is complete.

@@ -148,8 +148,8 @@ extension ClusterCommand {
             let remote = try connection.remote()
             let status = try await remote.status()
             guard let time = status.time.map(RFC3339.text) else { throw .refused("this member cannot determine the cluster time; correct its clock first (see `credence doctor`)") }
-            try await LossPreview.ofRevokingEverything(before: nil, at: remote).asPermanent.confirm(yes: true)
-            if !yes { try Terminal.confirm("Set the time to \(time) and invalidate all existing tokens and API keys?") }
+            try await LossPreview.ofRevokingEverything(before: nil, at: remote).asPermanent.confirm(yes: true, at: remote)
+            if !yes { try await remote.ask("Set the time to \(time) and invalidate all existing tokens and API keys?") }
             _ = try await remote.post("/1.0/cluster/time", [:])
             Terminal.error("the log's time has been reset; issue new tokens with `credence token create`")
         }
@@ -202,7 +202,7 @@ extension ClusterCommand {
             if member.role != "verifier", let warning = try await auditWarning(remote) {
                 Terminal.error("WARNING: \(Table.printable(warning))")
             }
-            if !yes { try Terminal.confirm("Remove \(name) from the cluster? Its data directory cannot be used afterwards.") }
+            if !yes { try await remote.ask("Remove \(name) from the cluster? Its data directory cannot be used afterwards.") }
             _ = try await remote.delete(ClusterCommand.path(name))
             guard member.role != "verifier" else { return Terminal.error("removed \(name). It was a verifier and held none of the cluster's keys") }
             Terminal.error("removed \(name). Its disk still contains the cluster's keys. If that machine may be compromised, first replace any cluster secret (--cluster-secret-file) on all members, because the machine can rejoin with it. Then run `credence cluster rotate-secrets`")
@@ -216,7 +216,7 @@ extension ClusterCommand {
 
         /// The member list lacks a verifier that has not followed a restore or a recovery.
         private func removePreviousVerifier(_ remote: Remote) async throws(CommandFailure) {
-            if !yes, Terminal.isInteractive { try Terminal.confirm("\(Table.printable(name)) is not a member. If it is a verifier from before a restore or a recovery, remove it?") }
+            if !yes, Terminal.isInteractive { try await remote.ask("\(Table.printable(name)) is not a member. If it is a verifier from before a restore or a recovery, remove it?") }
             do throws(CommandFailure) {
                 _ = try await remote.delete(ClusterCommand.path(name))
             } catch {

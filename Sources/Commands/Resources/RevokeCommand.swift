@@ -124,7 +124,7 @@ struct RevokeCommand: Noun {
             if keepsAPIKeys || dryRun { try await remote.requireVersion(minor: 5, alternative: "upgrade this one") }
             let preview = await LossPreview.ofRevokingEverything(
                 before: try await Moment.issuedUntil(before, at: options.connection), keepsAPIKeys: keepsAPIKeys, at: remote)
-            try preview.confirm(yes: confirmation.yes || dryRun)
+            try await preview.confirm(yes: confirmation.yes || dryRun, at: remote)
             if preview.text == nil, let permanence = preview.permanence { Terminal.error(permanence) }
             guard !dryRun else {
                 guard preview.isKnown else { throw .refused("the member cannot preview this revocation; it needs the admin scope, a quorum and a time in the past") }

@@ -38,7 +38,8 @@ extension RevokeCommand {
             var expiry: Int64?
             if let expiresAt { expiry = try Moment.end(of: expiresAt, option: "--expires-at", .future, now: now) }
             if confirmation.mayAsk, ids.count > LossPreview.unconfirmedKeysMax {
-                try Terminal.confirm("Revoke \(ids.count) tokens or API keys? This CANNOT be undone.")
+                try await options.connection.remote().ask(
+                    "Revoke \(ids.count) tokens or API keys? This CANNOT be undone.")
             }
             try await revoke(ids, expiringAt: expiry, at: try options.connection.remote())
         }

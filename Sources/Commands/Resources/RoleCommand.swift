@@ -169,10 +169,11 @@ extension RoleCommand {
                     "nothing to change; pass --allow, --subject, --scope, --audience, --project or --expires-in-max")
             }
             let change = ChangeRequest(method: .patch, path: RoleCommand.target(name), body: body.object)
-            try await LossPreview.of(change, at: connection.remote()).confirm(yes: yes || dryRun)
+            let remote: Remote = try connection.remote()
+            try await LossPreview.of(change, at: remote).confirm(yes: yes || dryRun, at: remote)
             if dryRun { return try await RoleCommand.preview(Body { $0.change = body }, of: name, connection) }
             try RoleCommand.report(
-                await connection.remote().confirm(.patch, RoleCommand.target(name), body.object), connection.format)
+                await remote.confirm(.patch, RoleCommand.target(name), body.object), connection.format)
         }
     }
 
@@ -188,9 +189,10 @@ extension RoleCommand {
 
         func perform() async throws(CommandFailure) {
             let change = ChangeRequest(method: .delete, path: RoleCommand.target(name))
-            try await LossPreview.of(change, at: connection.remote()).confirm(yes: yes || dryRun)
+            let remote: Remote = try connection.remote()
+            try await LossPreview.of(change, at: remote).confirm(yes: yes || dryRun, at: remote)
             if dryRun { return try await RoleCommand.preview(Body { $0.remove = true }, of: name, connection) }
-            let result: JSON = try await connection.remote().confirm(.delete, RoleCommand.target(name))
+            let result: JSON = try await remote.confirm(.delete, RoleCommand.target(name))
             if let text: String = connection.format.text(of: result) { return Terminal.out(text) }
             let removed: Body<RemovedRoleFields> = try result.decoded(as: RemovedRoleFields.self)
             if let text: String = RoleCommand.effectText(removed.effect, isDryRun: false) { Terminal.error(text) }

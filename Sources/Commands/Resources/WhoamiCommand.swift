@@ -5,8 +5,11 @@ import JOSE
 /// `credence whoami`.
 struct WhoamiCommand: Verb {
     static let configuration = CommandConfiguration(
-        commandName: "whoami", abstract: "Show the identity that the cluster sees for you.",
-        discussion: "`credence token verify` shows the scopes of a token.")
+        commandName: "whoami", abstract: "Show which cluster commands reach, and your identity there.",
+        discussion: """
+            The fields selected_by and credential name the option, variable or file behind each choice. \
+            `credence token verify` shows the scopes of a token.
+            """)
 
     @OptionGroup var connection: ConnectionOptions
 
@@ -14,13 +17,33 @@ struct WhoamiCommand: Verb {
         let remote: Remote = try connection.remote()
         let server: Body<ServerFields> = try await remote.server()
         guard server.auth == "trusted", let name: JSON = server[\.authUserName] else {
-            throw .refused(
-                "\(remote.name) received no credential that is valid for its API; pass --token or --cert, or run `credence login`"
-            )
+            throw try await rejection(by: remote)
         }
-        connection.format.show([
+        let added: [(name: String, value: String?)] = [
+            ("entry", server.authEntryName), ("credential", remote.origin?.credential?.rawValue),
+            ("cluster", server.cluster?.label), ("remote", remote.origin?.entry?.name), ("address", remote.address),
+            ("selected_by", remote.origin?.destination.rawValue),
+        ]
+        var result: JSONObject = [
             "name": name, "method": server[\.authUserMethod] ?? .null,
             "member": server.environment?[\.serverName] ?? .null,
-        ])
+        ]
+        for field in added { result[field.name] = field.value.map(JSON.string) ?? .null }
+        connection.format.show(.object(result))
+    }
+
+    /// `GET /1.0` does not say why a caller is not trusted, and a stale member trusts no one.
+    private func rejection(by remote: Remote) async throws(CommandFailure) -> CommandFailure {
+        let selection: String = remote.origin.map { " (selected by \($0.destination.rawValue))" } ?? ""
+        let opening: String = "\(remote.name)\(selection) received no credential that is valid for its API"
+        guard let credential: ConnectionSetting = remote.origin?.credential else {
+            return .refused("\(opening); pass --token or --cert, or run `credence login`")
+        }
+        do throws(CommandFailure) {
+            _ = try await remote.get("/1.0/keys")
+            return .refused("\(opening); it got \(credential.rawValue)")
+        } catch {
+            return .refused("\(opening); it got \(credential.rawValue), and responded: \(error.message)")
+        }
     }
 }

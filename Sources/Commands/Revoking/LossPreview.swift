@@ -58,11 +58,11 @@ package struct LossPreview {
     }
 
     /// Prints the preview. Without a terminal, it never stops the command.
-    func confirm(yes: Bool) throws(CommandFailure) {
+    func confirm(yes: Bool, at remote: Remote) async throws(CommandFailure) {
         if let text { Terminal.error(text) }
         guard !yes, Terminal.isInteractive, needsConfirmation else { return }
         if !isKnown { Terminal.error("The member did not count the credentials that stop working. There may be many.") }
-        try Terminal.confirm("Continue?")
+        try await remote.ask("Continue?")
     }
 
     // MARK: Asking a member

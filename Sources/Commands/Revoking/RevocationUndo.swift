@@ -17,7 +17,7 @@ struct RevocationUndo: ParsableArguments {
         guard !dryRun else { return try await rehearse(at: remote) }
         let gain: Body<CredentialGainFields>? = try await gainIfAvailable(at: remote)
         for line in gain.map(Self.lines) ?? [] { Terminal.error(line) }
-        try confirm(gain)
+        try await confirm(gain, at: remote)
 
         let result: Body<WithdrawalResultFields> = try await remote.call(
             .delete, Remote.waitingEverywhere("/1.0/revocations/\(PercentEncoding.encode(id))"), body: nil,
@@ -58,14 +58,14 @@ struct RevocationUndo: ParsableArguments {
         }
     }
 
-    private func confirm(_ gain: Body<CredentialGainFields>?) throws(CommandFailure) {
+    private func confirm(_ gain: Body<CredentialGainFields>?, at remote: Remote) async throws(CommandFailure) {
         guard confirmation.mayAsk else { return }
         if let gain {
             guard gain.administratorsCount > 0 || gain.apiKeys > LossPreview.unconfirmedKeysMax else { return }
         } else {
             Terminal.error("The member did not count the credentials that work again.")
         }
-        try Terminal.confirm("Undo the revocation?")
+        try await remote.ask("Undo the revocation?")
     }
 
     private static func lines(_ gain: Body<CredentialGainFields>) -> [String] {

@@ -137,7 +137,7 @@ struct RevokeCredentialCommand: Verb {
         } catch {
             let mayHaveRevocableSecrets: Bool = requests.isLeak && error.code == .roleForbids
             guard error.mayAffectOnlyPreview || mayHaveRevocableSecrets else { throw error }
-            try LossPreview.unknown.confirm(yes: false)
+            try await LossPreview.unknown.confirm(yes: false, at: remote)
             return false
         }
         let preview = LossPreview(plan.ends)
@@ -145,7 +145,7 @@ struct RevokeCredentialCommand: Verb {
         let isSmall: Bool = (plan.stopsCount ?? 0) <= LossPreview.unconfirmedKeysMax
         guard preview.needsConfirmation, !isSmall else { return false }
         showStops(of: plan)
-        try preview.confirm(yes: false)
+        try await preview.confirm(yes: false, at: remote)
         return true
     }
 

@@ -28,7 +28,7 @@ struct RotateSecretsCommand: Verb {
         // Without --since, the period starts at Unix time 0, so everything is listed for review.
         let start: Int64 = try await Moment.since(since, at: connection) ?? 0
         if !dryRun, !yes, Terminal.isInteractive {
-            try Terminal.confirm("Revoke all tokens and replace the cluster CA?")
+            try await remote.ask("Revoke all tokens and replace the cluster CA?")
         }
         let request = Body<SecretRotationRequestFields> {
             $0.since = start
