@@ -4,6 +4,8 @@ import Notation
 /// An add token as a client of Incus builds it from the operation: base64 of JSON. Only the secret decides; the rest tells
 /// the client where to go.
 package struct AddTokenText {
+    /// The name of the entry that the token creates.
+    package let name: String
     package let secret: String
     /// As it was made.
     package let text: String
@@ -47,6 +49,7 @@ package struct AddTokenText {
             let addresses = try? reader.strings("addresses"), !addresses.isEmpty,
             let secret = try? reader.string("secret", min: 1)
         else { return nil }
+        self.name = name
         self.secret = secret
         self.text = text
         self.fingerprint = FingerprintText.whole(fingerprint) ?? fingerprint

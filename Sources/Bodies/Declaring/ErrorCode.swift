@@ -11,6 +11,10 @@ package struct ErrorCode: RawRepresentable, Equatable, Sendable {
     /// The request exceeds the limits of the caller's role.
     package static let roleForbids = ErrorCode(rawValue: "role_forbids")
     package static let signingKeyExists = ErrorCode(rawValue: "signing_key_exists")
+    package static let certificateExists = ErrorCode(rawValue: "certificate_exists")
+    package static let certificateRevoked = ErrorCode(rawValue: "certificate_revoked")
+    package static let enrollmentTokenUnknown = ErrorCode(rawValue: "add_token_unknown")
+    package static let enrollmentTokenExpired = ErrorCode(rawValue: "add_token_expired")
     /// An earlier request with this `Idempotency-Key` has succeeded, and its secret cannot be returned again.
     package static let requestReused = ErrorCode(rawValue: "request_reused")
 
@@ -38,7 +42,7 @@ package struct ErrorCode: RawRepresentable, Equatable, Sendable {
 
     package init(rawValue: String) { self.rawValue = rawValue }
 
-    /// Recognizes the errors of members before 0.4.0, which send no code. Those messages are released and cannot change.
+    /// Recognizes the errors that older members send without a code. Those messages are released and cannot change.
     package init?(ofOlderMember message: String, challenge: String) {
         if message == "not found" {
             self = .unknownRoute
@@ -48,6 +52,8 @@ package struct ErrorCode: RawRepresentable, Equatable, Sendable {
             self = .roleForbids
         } else if message.contains("signing key with this kid") {
             self = .signingKeyExists
+        } else if message == "Client is already trusted" {
+            self = .certificateExists
         } else {
             return nil
         }

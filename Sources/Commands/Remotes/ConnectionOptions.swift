@@ -50,7 +50,7 @@ extension ConnectionOptions {
         let token = credential.source == .savedToken ? credential.token : try Self.bearer(credential.token)
         var remote: Remote
         if let entry = choice.destination.entry {
-            let identity = credential.source == .savedCertificate && clientKey == nil ? try RemoteStore().identity() : try identity()
+            let identity = credential.source == .savedCertificate && clientKey == nil ? try RemoteStore().identity(for: entry.name) : try identity()
             remote = try Remote(following: entry, as: identity, token: token)
         } else {
             remote = try self.remote(at: choice.destination.name, token: token)

@@ -20,7 +20,9 @@ extension Remote {
         try await list(target, id: Body.name(of: id)).decodedList(of: Item.self)
     }
 
-    func server() async throws(CommandFailure) -> Body<ServerFields> { try await get("/1.0", as: ServerFields.self) }
+    func server(linearizable: Bool = false) async throws(CommandFailure) -> Body<ServerFields> {
+        try await get(linearizable ? "/1.0?consistency=linearizable" : "/1.0", as: ServerFields.self)
+    }
 
     package func status() async throws(CommandFailure) -> Body<ClusterStatusFields> {
         try await get("/1.0/cluster/status", as: ClusterStatusFields.self)

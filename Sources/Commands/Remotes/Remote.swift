@@ -197,11 +197,17 @@ package struct Remote {
         guard response.status == .forbidden || response.status == .unauthorized else { return "" }
         let challenge = response.fields[.wwwAuthenticate] ?? ""
         if Self.code(of: response) == .roleForbids { return "" }
+        if [.enrollmentTokenUnknown, .enrollmentTokenExpired].contains(Self.code(of: response)) {
+            return "; an enrollment token works once and can expire, so get a new one with `credence trust add NAME` on a member"
+        }
         if challenge.contains("insufficient_scope") {
             return login.map { "; you are signed in as \(Table.printable($0.user)), and an administrator can grant you more scopes with `credence issuer rule add`" }
                 ?? "; use a token with the required scope"
         }
         if let login { return Self.afterRefusal(of: login, challenge) }
+        if origin?.credential == .savedCertificate, let entry = origin?.entry {
+            return "; the cluster does not accept your client certificate, which may have expired or been removed or revoked; \(Self.adviceToAddAgain(entry))"
+        }
         if token == nil {
             return "; pass --token, set CREDENCE_TOKEN, or run this command on a member's machine as root or as the user that runs the member"
         }

@@ -21,7 +21,8 @@ extension RemoteCommand {
             discussion: """
                 With an enrollment token from `credence trust add`, the command adds your client certificate to \
                 the cluster's trust store. It generates the certificate and its key if you have none. The token \
-                contains the cluster's addresses and certificate fingerprint.
+                contains the cluster's addresses and certificate fingerprint. A new token and --force repair a remote \
+                after a CA rotation, or if its certificate was revoked or has expired.
 
                 With an address, the server certificate is verified with --fingerprint, --ca or the system's CAs. \
                 Otherwise, you confirm its fingerprint at a prompt. Use --token to save a bearer token, or to \
@@ -52,38 +53,25 @@ extension RemoteCommand {
             let text = try TokenArgument.read(source)
             if let grant = AddTokenText(text) {
                 guard token == nil else { throw .usage("--token can be used only with an address, not with an enrollment token") }
-                return try await add(by: grant, at: grant.addresses, to: store)
+                return try await add(by: grant, at: grant.addresses, replacing: isTaken, to: store)
             }
             let address = ConnectionOptions.hostPort(text)
             let credential = try token.map { (text) throws(CommandFailure) in try TokenArgument.read(text) }
             if let grant = credential.flatMap({ AddTokenText($0) }) {
-                try await add(by: grant, at: [address], to: store)
+                try await add(by: grant, at: [address], replacing: isTaken, to: store)
             } else {
                 try await add(at: address, bearer: credential, to: store)
             }
         }
 
-        /// The first member that answers as the token says redeems it; the others would only say that it was used.
-        private func add(by grant: AddTokenText, at addresses: [String], to store: RemoteStore) async throws(CommandFailure) {
+        private func add(by grant: AddTokenText, at addresses: [String], replacing: Bool, to store: RemoteStore) async throws(CommandFailure) {
             if let fingerprint, FingerprintText.whole(fingerprint) != grant.fingerprint {
                 throw .refused("the enrollment token is for the server certificate \(Table.printable(grant.fingerprint)), which does not match --fingerprint")
             }
             let trusted = try trustedCertificates().map(\.pem)
-            let identity = try store.makeIdentity()
-            var last = CommandFailure.unreachable("the enrollment token contains no address; ask for a new token")
-            for address in addresses {
-                let entry = RemoteStore.Entry(name: name, addresses: [address], fingerprint: grant.fingerprint, authority: grant.authority, token: nil, trustedCertificates: trusted)
-                let remote = try Self.remote(entry, at: address, identity)
-                do throws(CommandFailure) {
-                    _ = try await remote.post("/1.0/certificates", Body<NewCertificateFields> { $0.trustToken = grant.text }.object)
-                } catch {
-                    guard error.status == .unreachable else { throw error }
-                    last = error
-                    continue
-                }
-                return try await finish(entry, addresses, remote, in: store)
-            }
-            throw last
+            let entry = RemoteStore.Entry(name: name, addresses: addresses, fingerprint: grant.fingerprint, authority: grant.authority, token: nil, trustedCertificates: trusted)
+            let remote = try await RemoteEnrollment(grant: grant, entry: entry, isReplacement: replacing, store: store).run()
+            try await finish(entry, remote, in: store)
         }
 
         private func trustedCertificates() throws(CommandFailure) -> [Certificate] {
@@ -112,30 +100,26 @@ extension RemoteCommand {
                 try Terminal.confirm("The server certificate of \(address) has the SHA-256 fingerprint\n\(shown)\nDoes this match the fingerprint that members log at startup?", unasked: "--fingerprint")
             }
             let entry = RemoteStore.Entry(name: name, addresses: [address], fingerprint: shown, authority: nil, token: bearer, trustedCertificates: trusted.map(\.pem), usesSystemAuthorities: usesSystem)
-            let identity = bearer == nil ? try store.makeIdentity() : nil
-            try await finish(entry, [address], try Self.remote(entry, at: address, identity), in: store)
+            let identity = bearer == nil ? try await store.makeIdentity(for: name) : nil
+            try await finish(entry, try Remote(entry, named: address, as: identity, token: bearer), in: store)
         }
 
         /// Kept only once the cluster answers as one that trusts this user, or told him that it does not.
         private func finish(
-            _ entry: RemoteStore.Entry, _ addresses: [String], _ remote: Remote, in store: RemoteStore
+            _ entry: RemoteStore.Entry, _ remote: Remote, in store: RemoteStore
         ) async throws(CommandFailure) {
             let server = try await remote.server()
             var entry = entry
-            entry.addresses = addresses
             if let pem = server.environment?.certificateAuthority, let authority = try? Certificate(pem: pem) {
                 entry.authority = authority.fingerprint
             }
-            try store.put(entry)
+            try await LoginStore().locked { [entry] () throws(CommandFailure) in try store.put(entry) }
+            if let cluster = server.cluster { store.learn(cluster, about: entry) }
             if server.auth == "trusted" {
                 Terminal.error("added the remote \(name); to test it, run: credence cluster status --remote \(ShellWord.quoted(name))")
             } else {
                 Terminal.error("added the remote \(name), but the cluster does not trust you yet. Sign in with `credence login --remote \(ShellWord.quoted(name))`. Alternatively, run `credence trust add NAME` on a member, then add the remote again with that token and --force")
             }
-        }
-
-        private static func remote(_ entry: RemoteStore.Entry, at address: String, _ identity: TLSIdentity?) throws(CommandFailure) -> Remote {
-            try Remote(entry, named: address, as: identity, token: entry.token)
         }
 
         /// Whatever certificate the server shows; nothing is sent to it.
@@ -161,9 +145,12 @@ extension RemoteCommand {
 
         func perform() async throws(CommandFailure) {
             let logins = LoginStore()
-            let defaultName = try RemoteStore().defaultName()
+            let store = RemoteStore()
+            let defaultName = try store.defaultName()
             format.show(
-                .array(try RemoteStore().entries().map { (entry) throws(CommandFailure) in entry.shown(isSignedIn: try logins.login(at: entry.place) != nil, isDefault: entry.name == defaultName) }),
+                .array(try store.entries().map { (entry) throws(CommandFailure) in
+                    entry.shown(isSignedIn: try logins.login(at: entry.place) != nil, isDefault: entry.name == defaultName, learned: store.learnedAddresses(of: entry))
+                }),
                 columns: [
                     .init("NAME", "name"), .init("ADDRESSES", "addresses"), .init("AUTHENTICATION", "authentication"),
                     .init("FINGERPRINT") { $0["fingerprint"]?.stringValue.map { .string(String($0.prefix(12))) } }.optional(),
@@ -181,7 +168,7 @@ extension RemoteCommand {
         func perform() async throws(CommandFailure) {
             let store = RemoteStore()
             _ = try store.entry(named: name)
-            try store.remove(name)
+            try await LoginStore().locked { () throws(CommandFailure) in try store.remove(name) }
             Terminal.error("removed the remote \(name)")
         }
     }

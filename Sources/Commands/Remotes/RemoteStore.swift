@@ -77,6 +77,7 @@ struct RemoteStore {
     func remove(_ name: String) throws(CommandFailure) {
         if (try? defaultName()) == name { try setDefault(nil) }
         try write(try entries().filter { $0.name != name })
+        for suffix in ["json", "pem"] { try discard(path(of: name, extension: suffix)) }
     }
 
     private func write(_ entries: [Entry]) throws(CommandFailure) {
@@ -95,11 +96,6 @@ struct RemoteStore {
 
     // MARK: - The user's own key
 
-    private static let years: Int64 = 10
-    /// 2025-01-01, before the first release: a clock that runs ahead here must not make a certificate that begins later than
-    /// today on the members.
-    private static let beginning: Int64 = 1_735_689_600
-
     /// Nil when none was ever made.
     func identity() throws(CommandFailure) -> TLSIdentity? {
         guard PrivateFile.exists(keyPath) else { return nil }
@@ -109,21 +105,9 @@ struct RemoteStore {
     /// Made when a remote first needs it. Key first: a certificate without its key would be of no use.
     func makeIdentity() throws(CommandFailure) -> TLSIdentity {
         if let identity = try identity() { return identity }
-        let identity: TLSIdentity
-        do throws(CryptoError) {
-            let key = try PrivateKey.generate(.p256)
-            let now = WallClock.nowSeconds()
-            let name = Terminal.environment("USER").map { "\($0)@\(Terminal.hostName)" } ?? Terminal.hostName
-            let template = CertificateTemplate(
-                commonName: String(name.prefix(64)), notBeforeAt: min(Self.beginning, now), notAfterAt: now + Self.years * 365 * 86_400,
-                usages: [.clientAuth])
-            identity = TLSIdentity(chain: [try Certificate.issue(template, publicKey: key.publicKey, issuer: nil, key: key)], key: key)
-        } catch {
-            throw .refused("cannot generate a client key: \(error)")
-        }
-        let key = identity.key.pkcs8().withSpan { bytes in PEM.encode(label: "PRIVATE KEY", bytes.indices.map { bytes[$0] }) }
-        try write(Array(identity.chain[0].pem.utf8), to: certificatePath)
-        try write(Array(key.utf8), to: keyPath)
+        let identity = try ClientIdentity.generate()
+        try write(Array(identity.certificatePEM.utf8), to: certificatePath)
+        try write(Array(identity.keyPEM.utf8), to: keyPath)
         return identity
     }
 }
@@ -150,10 +134,11 @@ extension RemoteStore.Entry {
     }
 
     /// Never the token: lists are copied into tickets.
-    func shown(isSignedIn: Bool, isDefault: Bool) -> JSON {
+    func shown(isSignedIn: Bool, isDefault: Bool, learned: [String]) -> JSON {
         .object([
             "name": .string(name), "addresses": .strings(addresses), "fingerprint": .string(fingerprint),
             "authentication": isSignedIn ? "login" : token == nil ? "certificate" : "token", "default": .bool(isDefault),
+            "learned_addresses": .strings(learned),
         ])
     }
 
@@ -175,6 +160,25 @@ extension RemoteStore.Entry {
 
 /// A client certificate and its key, in PEM files.
 enum ClientIdentity {
+    private static let years: Int64 = 10
+    /// 2025-01-01, before the first release: a clock that runs ahead here must not make a certificate that begins later than
+    /// today on the members.
+    private static let beginning: Int64 = 1_735_689_600
+
+    static func generate() throws(CommandFailure) -> TLSIdentity {
+        do throws(CryptoError) {
+            let key = try PrivateKey.generate(.p256)
+            let now = WallClock.nowSeconds()
+            let name = Terminal.environment("USER").map { "\($0)@\(Terminal.hostName)" } ?? Terminal.hostName
+            let template = CertificateTemplate(
+                commonName: String(name.prefix(64)), notBeforeAt: min(Self.beginning, now), notAfterAt: now + Self.years * 365 * 86_400,
+                usages: [.clientAuth])
+            return TLSIdentity(chain: [try Certificate.issue(template, publicKey: key.publicKey, issuer: nil, key: key)], key: key)
+        } catch {
+            throw .refused("cannot generate a client key: \(error)")
+        }
+    }
+
     /// - Parameter key: may be the file of the certificate.
     static func read(certificate: String, key: String) throws(CommandFailure) -> TLSIdentity {
         let (file, key) = try certificate == key
@@ -185,4 +189,10 @@ enum ClientIdentity {
             throw .usage("\(certificate): \(error)")
         }
     }
+}
+
+extension TLSIdentity {
+    var certificatePEM: String { chain[0].pem }
+
+    var keyPEM: String { key.pkcs8().withSpan { bytes in PEM.encode(label: "PRIVATE KEY", bytes.indices.map { bytes[$0] }) } }
 }

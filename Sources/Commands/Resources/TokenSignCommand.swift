@@ -79,7 +79,7 @@ struct TokenSignCommand: Verb {
             throw .usage("pass --cert and --key, or the name of a saved cluster in --remote")
         }
         let store = RemoteStore()
-        guard try store.entry(named: name).token == nil, let identity: TLSIdentity = try store.identity() else {
+        guard try store.entry(named: name).token == nil, let identity: TLSIdentity = try store.identity(for: name) else {
             throw .refused("the remote \(Table.printable(name)) has no client certificate; pass --cert and --key")
         }
         return identity

@@ -35,7 +35,7 @@ struct CertificateAddition {
                 throw .badRequest("No client certificate provided")
             }
             guard exchange.state.certificates[presented.fingerprint] == nil else {
-                throw .badRequest("Client is already trusted")
+                throw .badRequest("Client is already trusted").with(.certificateExists)
             }
             certificate = try CertificateFitness.checked(presented, at: now)
         }
@@ -106,7 +106,7 @@ struct CertificateAddition {
             try await exchange.member.redeemAddToken(
                 secret: token.secret, certificate: certificate, from: exchange.request.connection.peerText)
         } catch .refused(let refusal) where refusal.code == .certificateExists {
-            throw .badRequest("Client is already trusted")
+            throw .badRequest("Client is already trusted").with(.certificateExists)
         } catch {
             throw Problem(error)
         }

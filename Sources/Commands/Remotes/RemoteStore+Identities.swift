@@ -1,0 +1,22 @@
+import EventLoop
+import TLS
+
+/// All remotes share one client certificate. A remote has its own only if its cluster no longer accepts that one.
+extension RemoteStore {
+    func identity(for name: String) throws(CommandFailure) -> TLSIdentity? {
+        let own: String = path(of: name, extension: "pem")
+        return PrivateFile.exists(own) ? try ClientIdentity.read(certificate: own, key: own) : try identity()
+    }
+
+    func makeIdentity(for name: String) async throws(CommandFailure) -> TLSIdentity {
+        if let identity: TLSIdentity = try identity(for: name) { return identity }
+        return try await LoginStore().locked(makeIdentity)
+    }
+
+    /// - Returns: The path of the file, which has the certificate and its key.
+    func save(_ identity: TLSIdentity, for name: String) throws(CommandFailure) -> String {
+        let own: String = path(of: name, extension: "pem")
+        try write(Array((identity.certificatePEM + identity.keyPEM).utf8), to: own)
+        return own
+    }
+}
