@@ -13,6 +13,9 @@ struct TokenSignCommand: Verb {
             The command needs no member. Members accept the JWT if the certificate has its own entry in the trust \
             store. Only the token is printed to standard output.
 
+            With a remote, the default audience is the issuer URL of its cluster, so that other clusters reject \
+            the token. To issue a token for another subject, use `credence token create`.
+
             Example:
               credence token sign --cert laptop.crt --key laptop.key --audience api.example
             """)
@@ -22,7 +25,10 @@ struct TokenSignCommand: Verb {
     )
     var cert: String?
     @Option(help: "Private key file for --cert.", completion: .file()) var key: String?
-    @Option(help: "Use the certificate of this saved cluster instead of --cert. Default: $CREDENCE_REMOTE.")
+    @Option(
+        help:
+            "Use the certificate of this saved cluster instead of --cert. Default: $CREDENCE_REMOTE, then the default remote."
+    )
     var remote: String?
     @Option(
         help:
@@ -40,7 +46,7 @@ struct TokenSignCommand: Verb {
             throw .usage("--expires-in must be at least one second, and end before the year 10000")
         }
         guard !audience.contains("") else { throw .usage("--audience must not be empty") }
-        let identity: TLSIdentity = try identity()
+        let (identity, binding) = try signer()
         let certificate: Certificate = identity.chain[0]
         guard now <= certificate.notAfterAt else {
             throw .refused(
@@ -52,8 +58,16 @@ struct TokenSignCommand: Verb {
             // A token is revoked by the hash of its claims, so two tokens of the same second must differ.
             "jti": .string(Base64URL.encode(SecureRandom.bytes(Self.idBytesCount))),
         ]
-        if !audience.isEmpty { claims["aud"] = audience.count == 1 ? .string(audience[0]) : .strings(audience) }
-        Terminal.out(try Self.token(with: claims, signedBy: identity.key))
+        let audiences: [String] = binding?.audiences ?? audience
+        if !audiences.isEmpty { claims["aud"] = audiences.count == 1 ? .string(audiences[0]) : .strings(audiences) }
+        let token: String = try Self.token(with: claims, signedBy: identity.key)
+        if let warning: String = binding?.warning { Terminal.error(warning) }
+        if token.utf8.count > JWSCompact.bytesMax {
+            Terminal.error(
+                "WARNING: members reject this token, because it exceeds \(JWSCompact.bytesMax) bytes; pass fewer or shorter audiences"
+            )
+        }
+        Terminal.out(token)
     }
 
     private static func token(with claims: JSONObject, signedBy key: PrivateKey) throws(CommandFailure) -> String {
@@ -69,19 +83,41 @@ struct TokenSignCommand: Verb {
         }
     }
 
-    private func identity() throws(CommandFailure) -> TLSIdentity {
+    private func signer() throws(CommandFailure) -> (TLSIdentity, TokenBinding?) {
         if let cert {
             guard remote == nil else { throw .usage("pass either --cert or --remote") }
-            return try ClientIdentity.read(certificate: cert, key: key ?? cert)
+            return (try ClientIdentity.read(certificate: cert, key: key ?? cert), nil)
         }
         guard key == nil else { throw .usage("--key requires --cert") }
-        guard let name: String = remote ?? Terminal.environment("CREDENCE_REMOTE") else {
+        let entry: RemoteStore.Entry = try chosenRemote()
+        let store = RemoteStore()
+        guard entry.token == nil, let identity: TLSIdentity = try store.identity(for: entry.name) else {
+            throw .refused("the remote \(Table.printable(entry.name)) has no client certificate; pass --cert and --key")
+        }
+        let own = TokenBinding.Peer(name: entry.name, known: store.knownCluster(of: entry))
+        var others: [TokenBinding.Peer] = []
+        for other in try store.entries() where other.token == nil && other.name != entry.name {
+            let known: KnownCluster? = store.knownCluster(of: other)
+            let isCopyOfOwn: Bool = known != nil && own.known != nil && known?.isTestCopy != own.known?.isTestCopy
+            guard !other.isSameCluster(as: entry) || isCopyOfOwn,
+                (try? store.identity(for: other.name))?.chain == identity.chain
+            else { continue }
+            others.append(TokenBinding.Peer(name: other.name, known: known))
+        }
+        return (identity, TokenBinding(requested: audience, for: own, others: others))
+    }
+
+    /// The command contacts no member, so a named remote outranks the settings that select an address.
+    private func chosenRemote() throws(CommandFailure) -> RemoteStore.Entry {
+        var settings: [ConnectionSetting: String] = ConnectionChoice.variables
+        settings[.remoteFlag] = remote
+        let isNamed: Bool = settings[.remoteFlag] != nil || settings[.remoteVariable] != nil
+        if isNamed { settings = settings.filter { [.remoteFlag, .remoteVariable].contains($0.key) } }
+        let choice = try ConnectionChoice(settings, .ofUser)
+        ConnectionOptions.report(choice.ignored, of: choice)
+        guard let entry: RemoteStore.Entry = choice.destination.entry else {
             throw .usage("pass --cert and --key, or the name of a saved cluster in --remote")
         }
-        let store = RemoteStore()
-        guard try store.entry(named: name).token == nil, let identity: TLSIdentity = try store.identity(for: name) else {
-            throw .refused("the remote \(Table.printable(name)) has no client certificate; pass --cert and --key")
-        }
-        return identity
+        return entry
     }
 }
