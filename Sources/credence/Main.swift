@@ -40,8 +40,12 @@ enum Invocation {
                 Terminal.failure(Redaction.applied(to: mistyped.message))
                 return .usage
             }
+            if Credence.exitCode(for: error) != .success, let unknown = UnknownOption(IdentifierArgument.protected(arguments)) {
+                Terminal.failure(Redaction.applied(to: unknown.message))
+                return .usage
+            }
             let status = report(parsing: error)
-            if status == .usage, let advice = OptionGuess.advice(for: arguments) { Terminal.error(advice) }
+            if status == .usage, let advice = OptionGuess.adviceAboutRemote(in: arguments) { Terminal.error(Redaction.applied(to: advice)) }
             return status
         }
         if command is any Noun {

@@ -1,3 +1,4 @@
+import ArgumentParser
 import Testing
 
 @testable import Commands
@@ -18,6 +19,11 @@ struct GuessTests {
             ("role update", "role edit"), ("user disable", "subject suspend"), ("oidc", "issuer"),
             ("keys create", "token create --api-key"), ("tokens get", "token show"),
             ("client rotate-secret", "client rotate"), ("cluster rotate-ca", "cluster rotate-authority"),
+            ("get tokens", "token list"), ("get token ci", "token show"), ("describe node m1", "cluster show"),
+            ("delete token ci", "revoke NAME"), ("config use-context prod", "remote switch NAME"),
+            ("config current-context", "whoami"), ("operator raft list-peers", "cluster list"),
+            ("operator raft snapshot save", "snapshot save"), ("config trust list", "trust list"),
+            ("status", "cluster status"), ("remote set-url prod", "remote add NAME ADDRESS --force"),
         ])
     func command(guess: String, expected: String) async {
         let mistyped = MistypedCommand(Spelling.canonical(Self.words(guess)))
@@ -35,15 +41,47 @@ struct GuessTests {
     }
 
     @Test("advice is given only for an option that the command lacks")
-    func options() throws {
+    func options() {
         for guess in OptionGuess.all {
-            for line in guess.commands {
-                let command = try #require(CommandDescription.root.verbs.first { $0.line == "credence \(line)" })
-                #expect(!command.arguments.flatMap(\.names).contains(guess.option))
-                #expect(OptionGuess.advice(for: Self.words("\(line) \(guess.option)=x")) == guess.advice)
-                #expect(OptionGuess.advice(for: Self.words("\(line) -- \(guess.option)")) == nil)
+            for line in guess.commands.isEmpty ? ["token list"] : guess.commands {
+                for option in guess.options {
+                    let unknown = UnknownOption(Self.words("\(line) \(option)=secret"))
+                    #expect(unknown?.message == "Unknown option '\(option)'. \(guess.advice)", "\(line)")
+                    #expect(UnknownOption(Self.words("\(line) -- \(option)")) == nil)
+                }
             }
         }
-        #expect(OptionGuess.advice(for: ["audit", "list", "--limit"]) == nil)
+    }
+
+    @Test(
+        "an option is suggested only if it is close or a synonym",
+        arguments: [
+            ("key rotate --alg ES256", ["--algorithm"]), ("token list -format=json", ["--format"]),
+            ("token list --context prod", ["--remote"]), ("token sign --ttl 1h", ["--expires-in"]),
+            ("token create --subjcet a", ["--subject"]), ("token list --scopes a", ["--scope"]),
+            ("revoke alice -y", ["--yes"]), ("revoke subject alice --force", ["--yes"]),
+            ("whoami --ca-file x", ["--ca"]), ("trust list --all", []), ("cluster list --name m1", []),
+            ("whoami --tab", []), ("token create --subject -x --yes", []),
+        ])
+    func closeOptions(line: String, expected: [String]) throws {
+        #expect(try #require(UnknownOption(Self.words(line))).suggestions == expected)
+    }
+
+    @Test("every synonym stands for an option that exists")
+    func synonymsExist() {
+        let names = Set(CommandDescription.root.verbs.flatMap(\.arguments).map(\.name))
+        #expect(names.isSuperset(of: OptionGuess.synonyms.keys))
+    }
+
+    @Test(
+        "-o and --output select the format",
+        arguments: [
+            "whoami -o json", "whoami -o=json", "whoami -ojson", "whoami --output json", "-o json whoami",
+            "-ojson whoami", "--output=json whoami", "subject -o json suspend alice",
+        ])
+    func output(line: String) throws {
+        let arguments = Spelling.canonical(Self.words(line))
+        #expect((try Credence.parseAsRoot(arguments) as? any Verb)?.outputFormat == .json)
+        #expect(UnknownOption(arguments) == nil)
     }
 }

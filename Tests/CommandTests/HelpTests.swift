@@ -41,7 +41,9 @@ struct HelpTests {
             #expect(help.contains("credence help connection"), "\(help)")
         }
         let topic = try #require(HelpLayout.topic(["help", "connection"]))
-        for name in ArgumentDescription.connection { #expect(topic.contains("\n  --\(name) <")) }
+        for name in ArgumentDescription.connection {
+            #expect(topic.contains(name == "format" ? "\n  --format, -o, --output <" : "\n  --\(name) <"), "\(topic)")
+        }
     }
 
     @Test("every command of credence and credence cluster is in a group, and only `help all` describes the rare ones")

@@ -5,13 +5,21 @@ package enum EmptyResult {
     package static func show(after verb: any Verb) {
         // A stream of events has one document for each event, and none if there were no events.
         guard !Terminal.hasOutput, !(verb is EventsCommand) else { return }
-        // `Verb` does not expose the output format, so reflection finds the options that have it.
-        let connection = Mirror(reflecting: verb).children.lazy.compactMap { options(in: $0.value) }.first
-        if connection?.format == .json || connection?.format == .yaml { Terminal.out("{}") }
+        if verb.outputFormat == .json || verb.outputFormat == .yaml { Terminal.out("{}") }
+    }
+}
+
+extension Verb {
+    /// Nil for a command without connection options. `Verb` does not expose them, so reflection finds them.
+    var outputFormat: OutputFormat? {
+        Mirror(reflecting: self).children.lazy.compactMap { Self.options(in: $0.value) }.first?.format
     }
 
     private static func options(in property: Any) -> ConnectionOptions? {
         (property as? OptionGroup<ConnectionOptions>)?.wrappedValue
             ?? (property as? OptionGroup<RevocationOptions>)?.wrappedValue.connection
+            ?? (property as? OptionGroup<RevocationUndo>)?.wrappedValue.connection
+            ?? (property as? OptionGroup<TokenRevocation>)?.wrappedValue.options.connection
+            ?? (property as? OptionGroup<SubjectCommand.Request>)?.wrappedValue.connection
     }
 }

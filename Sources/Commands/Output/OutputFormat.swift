@@ -1,4 +1,4 @@
-import ArgumentParser
+package import ArgumentParser
 package import Bodies
 package import JOSE
 
@@ -7,6 +7,9 @@ package enum OutputFormat: String, ExpressibleByArgument, CaseIterable {
 }
 
 extension OutputFormat {
+    /// kubectl and the cloud providers' CLIs have the other two names.
+    package static var optionNames: NameSpecification { [.customLong("format"), .customShort("o", allowingJoined: true), .customLong("output")] }
+
     /// Scripts may parse any other output, so only this one can change between releases.
     package var isTableOnTerminal: Bool { self == .table && Terminal.isOutputTerminal }
 

@@ -33,7 +33,7 @@ package struct ConnectionOptions: ParsableArguments {
     @Option(help: "Connect through the Unix socket in this data directory. Default: $CREDENCE_DATA, then /var/lib/credence for root.")
     package var data: String?
 
-    @Option(help: "Output format: table, json, yaml or csv.")
+    @Option(name: OutputFormat.optionNames, help: "Output format: table, json, yaml or csv.")
     package var format: OutputFormat = .table
 
     package init() {}

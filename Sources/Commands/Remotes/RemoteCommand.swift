@@ -141,7 +141,7 @@ extension RemoteCommand {
 
     struct List: Verb {
         static let configuration = CommandConfiguration(abstract: "List saved remotes.")
-        @Option(help: "Output format: table, json, yaml or csv.") var format: OutputFormat = .table
+        @Option(name: OutputFormat.optionNames, help: "Output format: table, json, yaml or csv.") var format: OutputFormat = .table
 
         func perform() async throws(CommandFailure) {
             let logins = LoginStore()

@@ -104,7 +104,7 @@ extension SnapshotCommand {
         @Option(name: [.customLong("snapshot-passphrase-file"), .long], help: "Also check that the passphrase in this file decrypts the backup.", completion: .file()) var passphraseFile: String?
         @Option(help: "With a directory that has several histories, the last file of the one to check.", completion: .file()) var replay: [String] = []
         @Flag(help: "With a directory, succeed although damaged or missing files lose later changes.") var acceptLoss = false
-        @Option(help: "Output format: table, json, yaml or csv.") var format: OutputFormat = .table
+        @Option(name: OutputFormat.optionNames, help: "Output format: table, json, yaml or csv.") var format: OutputFormat = .table
 
         func perform() async throws(CommandFailure) {
             try Passphrase.checkOneReadsStandardInput(file, passphraseFile)

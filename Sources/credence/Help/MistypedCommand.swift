@@ -27,7 +27,7 @@ struct MistypedCommand: Equatable {
             self.word = word
             self.parent = parent.line
             let isNounOrVerb = parent.path.count <= 2
-            let guessed = isNounOrVerb ? CommandGuess.commands(noun: arguments[0], verb: arguments.dropFirst().first, root: root) : []
+            let guessed = isNounOrVerb ? CommandGuess.commands(for: Array(arguments.prefix { !$0.hasPrefix("-") }), root: root) : []
             candidates = !guessed.isEmpty ? guessed : Self.candidates(for: word, followedBy: rest.first { !$0.hasPrefix("-") }, below: parent, root: root)
             return
         }

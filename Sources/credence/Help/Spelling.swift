@@ -23,10 +23,7 @@ enum Spelling {
         var options: [String] = []
         while !command.subcommands.isEmpty, let word: String = rest.first {
             if word.hasPrefix("-") {
-                let name = String(word.dropFirst(2).prefix { $0 != "=" })
-                guard word.hasPrefix("--"), ArgumentDescription.connection.contains(name) else { break }
-                // The value is either part of this argument or the next one.
-                let count: Int = word.contains("=") ? 1 : 2
+                guard let count: Int = length(ofConnectionOption: word) else { break }
                 options += rest.prefix(count)
                 rest = rest.dropFirst(count)
                 continue
@@ -42,6 +39,16 @@ enum Spelling {
             command = next.configuration
         }
         return words + options + rest
+    }
+
+    /// The number of arguments that the option and its value take. Nil for any other option.
+    private static func length(ofConnectionOption word: String) -> Int? {
+        let name = String(word.prefix { $0 != "=" })
+        let isJoinedFormat: Bool = name.hasPrefix("-o") && OutputFormat(rawValue: String(name.dropFirst(2))) != nil
+        if isJoinedFormat { return 1 }
+        let isLong: Bool = name.hasPrefix("--") && ArgumentDescription.connection.contains(String(name.dropFirst(2)))
+        guard isLong || name == "-o" || name == "--output" else { return nil }
+        return word.contains("=") ? 1 : 2
     }
 
     private static func subcommand(_ word: String, of command: CommandConfiguration) -> (any ParsableCommand.Type)? {

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Commands
 import JOSE
 
 /// A command as its own help describes it, with those below it: what manual pages, the reference and the search for what
@@ -10,8 +11,12 @@ struct CommandDescription {
     let discussion: String
     let arguments: [ArgumentDescription]
     let subcommands: [CommandDescription]
-    let hasDefaultSubcommand: Bool
+    let defaultSubcommand: String?
+    /// What the command accepts, but its help does not show.
+    private let hiddenArguments: [ArgumentDescription]
+    private let hiddenSubcommands: [CommandDescription]
 
+    var hasDefaultSubcommand: Bool { defaultSubcommand != nil }
     var name: String { path.last ?? "" }
     var line: String { path.joined(separator: " ") }
 
@@ -29,7 +34,9 @@ struct CommandDescription {
     private init(_ json: JSON, below parents: [String]) {
         let path = parents + [json["commandName"]?.stringValue ?? ""]
         self.path = path
-        hasDefaultSubcommand = json["defaultSubcommand"]?.stringValue != nil
+        defaultSubcommand = json["defaultSubcommand"]?.stringValue
+        hiddenArguments = (json["arguments"]?.arrayValue ?? []).filter { !Self.isShown($0) }.map(ArgumentDescription.init)
+        hiddenSubcommands = (json["subcommands"]?.arrayValue ?? []).filter { !Self.isShown($0) }.map { CommandDescription($0, below: path) }
         abstract = json["abstract"]?.stringValue ?? ""
         discussion = json["discussion"]?.stringValue ?? ""
         let shown = (json["arguments"]?.arrayValue ?? []).filter(Self.isShown).map(ArgumentDescription.init)
@@ -40,6 +47,14 @@ struct CommandDescription {
     }
 
     private static func isShown(_ json: JSON) -> Bool { json["shouldDisplay"]?.boolValue != false }
+
+    func subcommand(named name: String) -> CommandDescription? { (subcommands + hiddenSubcommands).first { $0.name == name } }
+
+    /// Finds an option by any of its names, with hyphens. `-o` may be joined with its value.
+    func argument(spelled word: String) -> ArgumentDescription? {
+        let isJoinedFormat = word.hasPrefix("-o") && OutputFormat(rawValue: String(word.dropFirst(2))) != nil
+        return (arguments + hiddenArguments).first { $0.names.contains(isJoinedFormat ? "-o" : word) }
+    }
 
     /// Those that do something, in the order of the help.
     var verbs: [CommandDescription] { subcommands.isEmpty ? [self] : subcommands.flatMap(\.verbs) }

@@ -25,7 +25,7 @@ struct Serve: Verb {
 
     @Flag(help: "Run a temporary cluster for development or tests, and print its credentials. It listens on loopback unless you pass --listen. With --listen 127.0.0.1:0, it picks free ports.")
     var dev: Bool = false
-    @Option(help: "With --dev, print the addresses and credentials in this format.") var format: OutputFormat?
+    @Option(name: OutputFormat.optionNames, help: "With --dev, print the addresses and credentials in this format.") var format: OutputFormat?
     @Option(help: "Data directory. Default: /var/lib/credence for root, otherwise $XDG_STATE_HOME/credence.", completion: .directory)
     var data: String?
     @Option(help: "Name of the member, unless it joins with a join token. Default: the host name.") var name: String?
