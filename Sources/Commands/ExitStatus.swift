@@ -19,6 +19,8 @@ package struct CommandFailure: Error, Equatable {
     package let message: String
     /// The cause, if a member rejected the request.
     package var code: ErrorCode?
+    /// The status of the member's response, or the one that it would have had.
+    var httpStatus: Int?
     /// Why there is no response, if the connection failed.
     package var connectionError: HTTPClientError?
 
@@ -30,6 +32,11 @@ package struct CommandFailure: Error, Equatable {
     }
 
     package static func refused(_ message: String) -> CommandFailure { CommandFailure(status: .refused, message: message) }
+    static func notFound(_ message: String) -> CommandFailure {
+        var failure = refused(message)
+        failure.httpStatus = 404
+        return failure
+    }
     package static func usage(_ message: String) -> CommandFailure { CommandFailure(status: .usage, message: message) }
     package static func unreachable(_ message: String) -> CommandFailure { CommandFailure(status: .unreachable, message: message) }
     static func tokenInvalid(_ message: String) -> CommandFailure { CommandFailure(status: .tokenInvalid, message: message) }

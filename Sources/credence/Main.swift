@@ -59,6 +59,7 @@ enum Invocation {
             return Terminal.statusOfOutput
         } catch {
             Terminal.failure(Redaction.applied(to: error.message))
+            FailureReport.show(error, after: verb)
             return error.status
         }
     }

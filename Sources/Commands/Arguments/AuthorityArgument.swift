@@ -42,7 +42,7 @@ enum AuthorityArgument {
             throw .refused("this matches \(matching.count) trusted CAs; pass a longer fingerprint prefix: \(prefixes)")
         }
         if let authority = matching.first { return authority.fingerprint }
-        throw .refused(
+        throw .notFound(
             FingerprintText.hint(for: text)
                 ?? "no trusted CA matches \"\(Table.printable(text))\"; see `credence authority list`")
     }

@@ -17,7 +17,7 @@ enum ClientArgument {
         // Members before 0.3.0 ignore the parameter.
         let ids: [String] = listed.filter { $0.name == text }.map(\.clientID)
         guard let id: String = ids.first else {
-            throw .refused("there is no client with this name or ID; see `credence client list`")
+            throw .notFound("there is no client with this name or ID; see `credence client list`")
         }
         guard ids.count == 1 else {
             throw .refused(

@@ -14,7 +14,7 @@ enum StoredTokenArgument {
 
     static func require(_ argument: String, _ remote: Remote) async throws(CommandFailure) -> Body<TokenFields> {
         guard let token: Body<TokenFields> = try await find(try TokenArgument.read(argument), remote) else {
-            throw .refused("no stored token has this name or ID; see `credence token list`")
+            throw .notFound("no stored token has this name or ID; see `credence token list`")
         }
         return token
     }

@@ -21,7 +21,7 @@ enum TrustArgument {
             return fingerprint
         }
         guard let digits = beginning(text) else {
-            throw .refused(
+            throw .notFound(
                 FingerprintText.hint(for: text)
                     ?? "no trusted certificate is named \"\(Table.printable(text))\"; see `credence trust list`"
             )

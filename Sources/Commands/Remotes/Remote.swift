@@ -183,7 +183,9 @@ package struct Remote {
             return envelope["metadata"] ?? .null
         }
         let reason = Table.printable(envelope["error"]?.stringValue ?? response.status.reasonPhrase)
-        throw CommandFailure(status: .refused, message: reason + advice(response), code: Self.code(of: response))
+        var failure = CommandFailure(status: .refused, message: reason + advice(response), code: Self.code(of: response))
+        failure.httpStatus = response.status.code
+        throw failure
     }
 
     static func code(of response: ClientResponse) -> ErrorCode? {

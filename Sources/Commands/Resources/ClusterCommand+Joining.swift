@@ -146,7 +146,7 @@ extension ClusterCommand {
 
         private func showToken(for name: String, among operations: [Body<OperationFields>]) throws(CommandFailure) {
             guard let operation = operations.first(where: { $0.metadata.serverName == name }) else {
-                throw .refused("there is no join token for \(name); see `credence cluster list-tokens`")
+                throw .notFound("there is no join token for \(name); see `credence cluster list-tokens`")
             }
             guard operation.metadata.ephemeral != true else {
                 throw .refused("a token for ephemeral verifiers is shown only once; create one with another name")
@@ -172,7 +172,7 @@ extension ClusterCommand {
             let remote = try connection.remote()
             let operations = try await remote.operations()
             guard let id = operations.first(where: { $0.metadata.serverName == name })?.id
-            else { throw .refused("there is no join token for \(name); see `credence cluster list-tokens`") }
+            else { throw .notFound("there is no join token for \(name); see `credence cluster list-tokens`") }
             _ = try await remote.delete("/1.0/operations/\(PercentEncoding.encode(id))")
             Terminal.error("revoked the join token for \(name)")
         }

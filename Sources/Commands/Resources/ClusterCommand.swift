@@ -221,7 +221,7 @@ extension ClusterCommand {
                 _ = try await remote.delete(ClusterCommand.path(name))
             } catch {
                 guard error.message.hasPrefix("Cluster member not found") else { throw error }
-                throw .refused("Cluster member not found; see `credence cluster list`")
+                throw .notFound("Cluster member not found; see `credence cluster list`")
             }
             Terminal.error("removed \(name). It was a verifier from before a restore or a recovery, and cannot join again automatically")
         }

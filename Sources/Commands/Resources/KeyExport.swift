@@ -37,7 +37,7 @@ extension KeyCommand {
             if let id { return id }
             let keys = try await remote.getAll("/1.0/keys", of: KeyFields.self)
             guard let id = keys.last(where: { $0.algorithm == algorithm && $0.state == "active" })?.id else {
-                throw .refused("there is no active signing key for \(algorithm); see `credence key list`")
+                throw .notFound("there is no active signing key for \(algorithm); see `credence key list`")
             }
             return id
         }

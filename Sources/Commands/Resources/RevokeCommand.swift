@@ -167,7 +167,7 @@ struct TokenRevocation: ParsableArguments {
     private func revoke(_ text: String, stored: (id: String, details: JSON)?) async throws(CommandFailure) {
         if let stored { return try await options.revoke(Body { $0.tokenID = stored.id }, of: stored.details) }
         guard unseen else {
-            throw .refused("no stored token has this name or ID, so nothing was revoked. To revoke an unnamed token, pass the token itself, or its ID with --unseen")
+            throw .notFound("no stored token has this name or ID, so nothing was revoked. To revoke an unnamed token, pass the token itself, or its ID with --unseen")
         }
         let id = try TokenIDList.id(in: text, anyFormat: anyFormat)
         try await options.revoke(Body { $0.tokenID = id })

@@ -89,7 +89,7 @@ extension TrustCommand {
                 guard
                     let metadata = tokens.last(where: { $0.metadata.request?.name == name })?.metadata
                 else {
-                    throw .refused("there is no enrollment token named \"\(name)\"; see `credence trust list-tokens`")
+                    throw .notFound("there is no enrollment token named \"\(name)\"; see `credence trust list-tokens`")
                 }
                 guard !metadata.secret.isEmpty else { throw .tokenSecretUnavailable }
                 let text = EnrollmentTokens.text(of: metadata, for: name)
@@ -119,7 +119,7 @@ extension TrustCommand {
                 $0.id == name || $0.metadata.request?.name == name
             }
             guard let id = found.first?.id else {
-                throw .refused("there is no enrollment token named \"\(name)\"; see `credence trust list-tokens`")
+                throw .notFound("there is no enrollment token named \"\(name)\"; see `credence trust list-tokens`")
             }
             guard found.count == 1 else {
                 throw .refused(

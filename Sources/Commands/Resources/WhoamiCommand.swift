@@ -17,7 +17,7 @@ struct WhoamiCommand: Verb {
         let remote: Remote = try connection.remote()
         let server: Body<ServerFields> = try await remote.server()
         guard server.auth == "trusted", let name: JSON = server[\.authUserName] else {
-            throw try await rejection(by: remote)
+            throw await rejection(by: remote)
         }
         let added: [(name: String, value: String?)] = [
             ("entry", server.authEntryName), ("credential", remote.origin?.credential?.rawValue),
@@ -33,17 +33,22 @@ struct WhoamiCommand: Verb {
     }
 
     /// `GET /1.0` does not say why a caller is not trusted, and a stale member trusts no one.
-    private func rejection(by remote: Remote) async throws(CommandFailure) -> CommandFailure {
+    private func rejection(by remote: Remote) async -> CommandFailure {
         let selection: String = remote.origin.map { " (selected by \($0.destination.rawValue))" } ?? ""
-        let opening: String = "\(remote.name)\(selection) received no credential that is valid for its API"
-        guard let credential: ConnectionSetting = remote.origin?.credential else {
-            return .refused("\(opening); pass --token or --cert, or run `credence login`")
+        var detail: String = "pass --token or --cert, or run `credence login`"
+        var status: Int? = 403
+        if let credential: ConnectionSetting = remote.origin?.credential {
+            detail = "it got \(credential.rawValue)"
+            do throws(CommandFailure) {
+                _ = try await remote.get("/1.0/keys")
+            } catch {
+                detail += ", and responded: \(error.message)"
+                status = error.httpStatus
+            }
         }
-        do throws(CommandFailure) {
-            _ = try await remote.get("/1.0/keys")
-            return .refused("\(opening); it got \(credential.rawValue)")
-        } catch {
-            return .refused("\(opening); it got \(credential.rawValue), and responded: \(error.message)")
-        }
+        var failure: CommandFailure = .refused(
+            "\(remote.name)\(selection) received no credential that is valid for its API; \(detail)")
+        failure.httpStatus = status
+        return failure
     }
 }

@@ -225,9 +225,10 @@ struct RevokeCredentialCommand: Verb {
             var options: Request = request
             options.dryRun = dryRun
             let advice: String = RevocationInput(remote: remote, base: options).advice(forFile: text)
-            throw .refused("No credential has this name, so nothing was revoked. " + advice)
+            throw .notFound("No credential has this name, so nothing was revoked. " + advice)
         }
-        throw .refused(Table.cell(plan[\.message]))
+        let message: String = Table.cell(plan[\.message])
+        throw plan.outcome == .noMatch ? .notFound(message) : .refused(message)
     }
 
     private func showChoices(in plan: Plan) {
