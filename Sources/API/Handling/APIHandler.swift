@@ -101,7 +101,7 @@ final class Call: Sendable {
 }
 
 extension APIHandler {
-    private func parse(_ request: IncomingRequest, _ label: RequestLabel) throws(Problem) -> Call {
+    func parse(_ request: IncomingRequest, _ label: RequestLabel) throws(Problem) -> Call {
         let head = request.head
         let route = try table.route(head.method, path: try segments(head), inClear: request.connection.isClear && !member.isVerifier)
         if member.isVerifier, !route.endpoint.document.availability.includesVerifier(inPlaintext: request.connection.isClear) { throw .onlyVerifies }
@@ -240,12 +240,7 @@ extension APIHandler {
 
     /// Judged anew, by what this member knows now.
     private func refusal(of call: Call, needing scope: StandardScope) -> Problem? {
-        do throws(Problem) {
-            try caller(of: call, member.view, isCounted: false).require(scope)
-            return nil
-        } catch {
-            return error
-        }
+        caller(of: call, member.view, isCounted: false).rejection(needing: scope)
     }
 
     private func eventAccess(of call: Call) -> EventAccess {

@@ -18,9 +18,12 @@ package protocol RequestHandler: Sendable {
     func bodyBytesMax(of head: HTTPHead, from connection: ConnectionInfo) -> Int?
     /// The answer to bytes that are no acceptable request. The status should be `error.status`; the connection closes after it.
     func refusal(_ error: HTTPParseError) -> OutgoingResponse
+    /// The response to a request whose body exceeds `bytesMax`. The request has only its head.
+    func refusal(ofBodyOf request: IncomingRequest, bytesMax: Int) -> OutgoingResponse
 }
 
 extension RequestHandler {
     package func readsBody(of head: HTTPHead) -> Bool { true }
     package func bodyBytesMax(of head: HTTPHead, from connection: ConnectionInfo) -> Int? { nil }
+    package func refusal(ofBodyOf request: IncomingRequest, bytesMax: Int) -> OutgoingResponse { refusal(.bodyTooLarge) }
 }

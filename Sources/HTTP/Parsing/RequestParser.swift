@@ -30,7 +30,7 @@ package struct RequestParser: Sendable {
     private let readsBody: @Sendable (HTTPHead) -> Bool
     private let bodyBytesMax: @Sendable (HTTPHead) -> Int?
     /// Those of the request in hand.
-    private var bodyLimits: HTTPLimits
+    private(set) var bodyLimits: HTTPLimits
     private var phase = Phase.head
     private var hasRequestLine = false
 

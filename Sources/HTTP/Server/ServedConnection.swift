@@ -169,6 +169,10 @@ final class ServedConnection {
             return true
         case .handle:
             return handle(at: now)
+        case .refuse(.bodyTooLarge):
+            let (head, bytesMax) = machine.oversizedRequest
+            let request = IncomingRequest(head: head, body: [], connection: info, requestStart: now)
+            return answer(handler.refusal(ofBodyOf: request, bytesMax: bytesMax), at: now)
         case .refuse(let error):
             return answer(handler.refusal(error), at: now)
         case .close:

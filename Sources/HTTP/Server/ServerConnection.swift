@@ -87,6 +87,9 @@ package struct ServerConnection: Sendable {
         }
     }
 
+    /// After `.refuse(.bodyTooLarge)`, the head of that request and the limit that applied to it.
+    var oversizedRequest: (head: HTTPHead, bodyBytesMax: Int) { (parser.head, parser.bodyLimits.bodyBytesMax) }
+
     /// The request that `.handle` announced, once. Bring it back by `reuse` before `answer`, and its storage serves the next one.
     package mutating func takeRequest() -> (head: HTTPHead, body: [UInt8]) { parser.takeRequest() }
 
