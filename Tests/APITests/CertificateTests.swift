@@ -161,7 +161,6 @@ struct CertificateTests {
                 (["type": "client", "token": true, "name": "x", "certificate": pem(client)], 400, "Can't use certificate if token is requested"),
                 (["type": "metrics", "token": true, "name": "x"], 400, "Tokens can only be issued for client certificates"),
                 (["type": "server", "certificate": pem(client)], 400, "Invalid certificate type"),
-                (["certificate": pem(client)], 400, "Invalid certificate type"),
                 (["type": "client", "certificate": "AAAA"], 400, "Invalid certificate material: "),
                 (["type": "client", "certificate": .string(client.certificate.pem + early.certificate.pem)], 400, "Invalid certificate material: "),
                 (["type": "client", "certificate": pem(early)], 400, "The provided certificate isn't valid yet"),

@@ -67,7 +67,8 @@ package struct PreviousCertificateFields: Fields {
 package struct CertificateEntryFields: Fields {
     package let name = OptionalField("name", .string, "Display name. Default: the certificate's common name.")
     package let type = OptionalField(
-        "type", .string, "client, or metrics for a certificate that may only read metrics. Cannot be changed later.")
+        "type", .string,
+        "client (the default), or metrics for a certificate that may only read metrics. Cannot be changed later.")
     package let restricted = OptionalField(
         "restricted", .boolean, "If true, the certificate has no administrative access.")
     package let projects = OptionalField("projects", .projects, "Projects that a restricted certificate may use.")

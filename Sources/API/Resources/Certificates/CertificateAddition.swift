@@ -24,8 +24,8 @@ struct CertificateAddition {
             )
         }
         let now = exchange.member.time.roughSeconds
-        guard let type = body.type.flatMap(TrustedCertificateType.init) else {
-            throw .badRequest("Invalid certificate type")
+        guard let type: TrustedCertificateType = body.typeOfNewEntry else {
+            throw .badRequest("Invalid certificate type; use client or metrics")
         }
         let certificate: Certificate
         if let sent = try body.parsedCertificate(at: now) {
@@ -67,12 +67,12 @@ struct CertificateAddition {
             (role, _) throws(CommandRefusal) in
             try role.checkCertificate(
                 name: body.name ?? "", isRestricted: body.isRestricted ?? false, projects: body.projects ?? [])
-            guard body.type == TrustedCertificateType.client.rawValue else {
+            guard body.typeOfNewEntry == .client else {
                 throw role.refusal("the certificate must be of type client")
             }
         }
         guard body.certificate == nil else { throw Problem.badRequest("Can't use certificate if token is requested") }
-        guard body.type == TrustedCertificateType.client.rawValue else {
+        guard body.typeOfNewEntry == .client else {
             throw Problem.badRequest("Tokens can only be issued for client certificates")
         }
         guard let name = body.name else {

@@ -19,6 +19,9 @@ struct CertificateBody {
         (isRestricted, projects, summary) = (entry.restricted, entry.projects, entry.description)
     }
 
+    /// Nil for an unknown type.
+    var typeOfNewEntry: TrustedCertificateType? { type.map(TrustedCertificateType.init) ?? .client }
+
     /// The certificate in the body, if there is one, fit to be trusted.
     func parsedCertificate(at now: Int64) throws(Problem) -> Certificate? {
         guard let certificate else { return nil }
