@@ -28,6 +28,9 @@ package struct RevocationFields: Fields {
     package let index = Field("index", .integer)
     package let label = Included<TokenLabelFields>()
     package let canBeUndone = OptionalField("can_be_undone", .boolean, "Omitted if the revocation is permanent.")
+    package let certificateName = OptionalField(
+        "certificate_name", .string,
+        "The name of the trusted certificate or CA in certificate or subject, if there is one.")
 
     package init() {}
 }

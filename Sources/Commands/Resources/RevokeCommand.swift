@@ -250,6 +250,10 @@ struct RevocationCommand: Noun {
             if namesToken, let id = revocation.tokenID, let name = revocation.label.tokenName, let subject = revocation.label.tokenSubject {
                 return "\(id) (\(name) of \(subject))"
             }
+            if namesToken, let fingerprint = revocation.certificate ?? revocation.subject, let name = revocation.certificateName {
+                return "\(TrustArgument.abbreviated([fingerprint])) (\(name))"
+            }
+            if namesToken, let fingerprint = revocation.certificate { return TrustArgument.abbreviated([fingerprint]) }
             return [revocation.tokenID, revocation.subject, revocation.certificate, revocation.keyID, revocation.session, revocation.issuer].compactMap(\.self).first
         }
 
@@ -261,7 +265,7 @@ struct RevocationCommand: Noun {
                     .init("ID", \.id), .init("KIND", \.kind),
                     .init("WHAT") { Self.target(of: $0, namesToken: namesTokens).map(JSON.string) }.preferring(width: 24),
                     .init("ISSUED UP TO") { Terminal.isOutputTerminal ? $0.before.map { .string(RFC3339.text($0)) } : $0[\.before] }.optional(), .init("REVOKED", \.createdAt).shortened(to: .date).optional(priority: 2),
-                    .init("BY", \.createdBy).optional(), .init("REASON", \.reason).optional(priority: 1),
+                    .init("BY") { .string(namesTokens && FingerprintText.whole($0.createdBy) != nil ? TrustArgument.abbreviated([$0.createdBy]) : $0.createdBy) }.optional(), .init("REASON", \.reason).optional(priority: 1),
                 ])
         }
     }

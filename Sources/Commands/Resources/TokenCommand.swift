@@ -8,7 +8,8 @@ import TrustStore
 
 struct TokenCommand: Noun {
     static let configuration = CommandConfiguration(
-        commandName: "token", abstract: "Create, verify and revoke tokens and API keys.",
+        commandName: "token", abstract: "Create, verify and list tokens and API keys.",
+        discussion: "To revoke one, run `credence revoke` with the token, or with its name or ID.",
         subcommands: [Create.self, TokenSignCommand.self, Verify.self, Explain.self, List.self, Show.self, Revoke.self, Edit.self, Rotate.self, APIKeyImportCommand.self, APIKeyExportCommand.self, TokenRenewCommand.self])
 
     private static var projectHelp: ArgumentHelp { "Project that the token must have, unless it comes from an unrestricted certificate." }
@@ -200,6 +201,8 @@ extension TokenCommand {
                     .init("STATUS") { token in token.status.map { .string(StatusText.cell($0, blockedBy: token.blockedBy, in: format)) } ?? token[\.status] },
                 ])
             list.rows = try await filter.list("/1.0/tokens", by: \.id, at: connection, keeping: list.row)
+            // A row begins with the name. Other output keeps the order of the IDs, on which scripts may rely.
+            if format.isTableOnTerminal { list.rows.sort() }
             list.show()
         }
     }

@@ -51,7 +51,7 @@ extension TrustCommand {
                     .init("FINGERPRINT") { .string(String($0.fingerprint.prefix(12))) },
                     .init("TYPE", \.type).optional(priority: 1), .init("NAME", \.name),
                     .init("RESTRICTED", \.restricted),
-                    .init("PROJECTS", \.projects).optional(priority: 1),
+                    .init("PROJECTS", \.projects).optional(priority: 2),
                     .init("DESCRIPTION", \.description).optional(), .init("REVOKED", \.revoked).optional(),
                     .lastUse().optional(priority: 2),
                     .init("EXPIRES", Self.expiry).shortened(to: .date), .init("STATUS", \.status),

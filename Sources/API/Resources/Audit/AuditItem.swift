@@ -60,7 +60,7 @@ struct AuditItem {
 
     private func targetName(_ state: TrustState) -> String? {
         guard let fingerprint: String = command?.change.certificateMention?.fingerprints.last else { return nil }
-        return state.authorities[fingerprint]?.name ?? state.certificateEntry(everNamed: fingerprint)?.name
+        return state.name(ofCertificate: fingerprint)
     }
 
     func subjects(_ state: TrustState) -> [String] { command?.change.subjects(in: state) ?? [] }

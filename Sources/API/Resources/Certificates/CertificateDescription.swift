@@ -148,3 +148,10 @@ struct CertificateLookup {
         return first
     }
 }
+
+extension TrustState {
+    /// The name of the trusted CA or of the trust store entry with this fingerprint.
+    func name(ofCertificate fingerprint: String) -> String? {
+        authorities[fingerprint]?.name ?? certificateEntry(everNamed: fingerprint)?.name
+    }
+}

@@ -111,6 +111,7 @@ enum RevocationDescription: Sendable {
         }
         body.index = Int64(clamping: place.index.rawValue)
         body.label = Body(ofToken: body.tokenID, in: state)
+        body.certificateName = (body.certificate ?? body.subject).flatMap(state.name(ofCertificate:))
         if canBeUndone { body.canBeUndone = true }
         return body
     }
