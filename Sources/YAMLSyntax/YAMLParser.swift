@@ -46,12 +46,22 @@ import CYAML
         }
     }
 
+    private func isIndentedWithTab(line: Int) -> Bool {
+        let lines: [ArraySlice<UInt8>] = unsafe Array(input.dropLast()).split(
+            separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+        guard lines.indices.contains(line - 1) else { return false }
+        return lines[line - 1].first { $0 != UInt8(ascii: " ") } == UInt8(ascii: "\t")
+    }
+
     /// The error that the parser has stopped at.
     private var mistake: YAML.Mistake {
         let problem =
             unsafe parser.pointee.problem.map { unsafe String(cString: $0) } ?? "out of memory while parsing"
         guard unsafe parser.pointee.error == YAML_READER_ERROR else {
-            return YAML.Mistake(place: YAML.Place(unsafe parser.pointee.problem_mark), problem: problem)
+            let place = YAML.Place(unsafe parser.pointee.problem_mark)
+            let isAtTab: Bool = isIndentedWithTab(line: place.line)
+            return YAML.Mistake(
+                place: place, problem: isAtTab ? "the line is indented with a tab; use spaces" : problem)
         }
         // For a character that YAML does not allow, libyaml reports only the byte offset.
         let before = unsafe Array(input.dropLast().prefix(parser.pointee.problem_offset))

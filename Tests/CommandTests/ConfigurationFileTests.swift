@@ -98,6 +98,7 @@ struct ConfigurationFileTests {
         for blank in ["", "~", "null", "''"] {
             let found: [ConfigurationProblem] = Self.problems(template.replacing("VALUE", with: blank))
             #expect(found.contains { $0.message.contains("has no value") }, "\(blank): \(found)")
+            #expect(!found.contains { $0.message.hasSuffix("remove the line") }, "\(blank): \(found)")
         }
     }
 

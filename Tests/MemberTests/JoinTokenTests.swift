@@ -23,6 +23,17 @@ struct JoinTokenTests {
         guard case .joinTokenMalformed = error else { Issue.record("unexpected \(String(describing: error))"); return }
     }
 
+    @Test("a bearer token and an enrollment token are named as such")
+    func otherKinds() {
+        let parts = [Array(#"{"alg":"ES256"}"#.utf8), Array(#"{"sub":"admin"}"#.utf8), [UInt8](repeating: 7, count: 64)]
+        let enrollment = AddTokenText.text(
+            name: "laptop", fingerprint: token.fingerprint, authority: nil, addresses: token.addresses, secret: token.secret, expiresAt: nil)
+        for (text, kind) in [(parts.map { Base64URL.encode($0) }.joined(separator: "."), "bearer"), (enrollment, "enrollment")] {
+            let error = #expect(throws: StartError.self) { try JoinToken(text: text) }
+            #expect(error?.description.contains("\(kind) token") == true)
+        }
+    }
+
     @Test("a token cut anywhere is refused")
     func truncated() {
         let text = token.text

@@ -41,6 +41,7 @@ struct APIKeyFileTests {
         #"{"sha256":"\#(hex)","subject":"Zoë","scopes":"[\"a\",\"b\"]","expires_at":1893456000,"metadata":"{\"p\":1}"}"#,
         // PostgreSQL's COPY in text format.
         #"sha256\#tsubject\#tscopes\#texpires_at\#tmetadata\#n\\x\#(hex)\#tZoë\#t{a,b}\#t2030-01-01 00:00:00+00\#t{"p": 1}\#n"#,
+        #"SHA256,Subject,Scopes,Expires At,Metadata\#n\#(hex),Zoë,a b,2030-01-01,"{""p"":1}""#,
         // Excel in a German locale.
         #"\#u{FEFF}SHA256;Subject;Name;Scopes;Expires_At;Metadata;\#r\#n;;;;;;\#r\#n\#(hex.uppercased());Zoë ;;a,b;2030-01-01;"{""p"":1}";\#r\#n"#,
         #"sha256\#tsubject\#tname\#tscopes\#texpires_at\#tmetadata\#r\#(Base64URL.encode(digest))\#tZoë\#t\N\#ta b\#t1893456000\#t{"p":1}"#,
@@ -72,7 +73,8 @@ struct APIKeyFileTests {
             ("sha256|subject\n\(hex)|a\n(1 row)", 3, "psql --csv"),
             ("sha256,subject\n\(hex + hex),a", 2, "sha512"),
             ("sha256,subject\n$2b$12$abc,a", 2, "salted"),
-            ("sha256,subject,revoked\n\(hex),a,t", 1, "column 3"),
+            ("sha256,subject,revoked\n\(hex),a,t", 1, "column 3 has an unknown name (\"revoked\")"),
+            ("\(key),name\n", 1, "column 1"),
             ("sha256,subject\n\(hex),a\n\(hex),b", 3, "line 2"),
             ("sha256,subject\n\(hex),a,b", 2, "3 values"),
             ("sha256,subject\n\(hex),\(key)", 2, "the key itself"),

@@ -19,6 +19,11 @@ struct YAMLTests {
         #expect(found.map(\.place.description) == ["line 1, column 4", "line 2, column 6", "line 3, column 4"])
     }
 
+    @Test("a tab in the indentation is named", arguments: ["a:\n\tb: 1", "a:\n  - b: 1\n  \tc: 2", "a: b\n\tc: d"])
+    func tabs(text: String) throws {
+        #expect(try mistake(in: text).problem == "the line is indented with a tab; use spaces")
+    }
+
     @Test("an alias refers to the latest anchor with its name, and cannot be recursive")
     func aliases() throws {
         #expect(try values("a: &x 1\nb: *x\nc: &x 2\nd: *x").map(\.text) == ["1", "1", "2", "2"])

@@ -92,9 +92,20 @@ struct EndpointTable: Sendable {
         if inClear { matches.removeAll { !$0.endpoint.document.availability.contains(.inPlaintext) } }
         let wanted = method == .head ? .get : method
         if let route = matches.first(where: { $0.endpoint.method == wanted }) { return route }
-        if matches.isEmpty { throw .unknownRoute }
+        if matches.isEmpty { throw unknownRoute(parts, inClear: inClear) }
         var allow = matches.map(\.endpoint.method.rawValue)
         if allow.contains("GET") { allow.append("HEAD") }
         throw .methodNotAllowed(allow.sorted())
+    }
+
+    /// Under `/1.0`, older clients recognize an unknown route by its message, so only other paths get a hint.
+    private func unknownRoute(_ parts: [String], inClear: Bool) -> Problem {
+        var problem: Problem = .unknownRoute
+        guard !inClear, let first: String = parts.first, first != "1.0" else { return problem }
+        let isGuess: Bool =
+            ["api", "v1", "v1.0", "v2", "1"].contains(first)
+            || literal[["1.0", first].map(PathPattern.Segment.literal)] != nil
+        if isGuess { problem.message += "; the API is under /1.0, as in /1.0/tokens, and /openapi.json describes it" }
+        return problem
     }
 }

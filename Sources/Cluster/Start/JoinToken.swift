@@ -9,7 +9,11 @@ extension JoinToken {
         let found: (text: String, object: JSON)?
         do throws(PastedToken.Flaw) { found = try PastedToken.object(in: text) } catch { throw .joinTokenMalformed(reason: "\(error)") }
         guard let found, found.text.utf8.count <= Self.textBytesMax else {
+            if PastedToken.isWhole(in: text), found == nil { throw .joinTokenMalformed(reason: "it is a bearer token, such as an admin token") }
             throw .joinTokenMalformed(reason: text.contains("eyJ") ? "it is truncated" : "the text does not contain a join token")
+        }
+        guard AddTokenText(found.text) == nil else {
+            throw .joinTokenMalformed(reason: "it is an enrollment token, which is for `credence remote add`")
         }
         do throws(JSONFieldError) {
             var reader = try JSONObjectReader(found.object)

@@ -117,7 +117,9 @@ struct ConfigurationReader {
             let child = pair.value
             guard let field = fields.first(where: { $0.name == name }) else { continue }
             if child.isBlank, field.defaultGrantsMore {
-                report(child, "\(name) has no value, and its default can grant more access; set it, or remove the line")
+                report(
+                    child,
+                    "\(name) has no value, and its default can grant more access; give it the value that you mean")
                 continue
             }
             guard !child.isNull else { continue }

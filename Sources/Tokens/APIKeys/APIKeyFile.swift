@@ -11,6 +11,8 @@ package struct APIKeyFile: Sendable {
 
     /// The format is chosen once this much has been read.
     private static let startBytes: Int = 1_024
+    /// A longer heading is not shown, because it could be a key.
+    private static let headingLengthMax: Int = 24
     /// The first byte of U+FFFD in UTF-8. Searching for it is much cheaper than searching for the character.
     private static let replacementLeadByte: UInt8 = 0xEF
     private static let escapingAdvice: String =
@@ -191,17 +193,36 @@ package struct APIKeyFile: Sendable {
 
     /// An unknown column is an error, because it could say that a key is revoked or disabled.
     private func columns(in header: [String]) throws(Flaw) -> [String] {
-        var names: [String] = header.map { PlainText.trimmed(PlainText.visible($0)).lowercased() }
+        var names: [String] = header.map(Self.fieldName)
         while names.last == "" { names.removeLast() }
         for (offset, name) in names.enumerated() {
             guard APIKeyEntry.fieldNames.contains(name) else {
-                throw flaw(
-                    "column \(offset + 1) has an unknown name; the first row must name columns from this list: "
-                        + APIKeyEntry.fieldNames.joined(separator: ", "))
+                throw unknownColumn(at: offset, in: header)
             }
             guard !names.prefix(offset).contains(name) else { throw flaw("the column \(name) appears twice") }
         }
         guard !names.isEmpty else { throw flaw("the first row must name the columns") }
         return names
+    }
+
+    /// Spreadsheets have headings such as `Expires At`.
+    private static func fieldName(_ heading: String) -> String {
+        String(PlainText.trimmed(PlainText.visible(heading)).lowercased().map { $0 == " " || $0 == "-" ? "_" : $0 })
+    }
+
+    /// Without a header, the first row has a key. A cell is therefore shown only if the row is clearly a header.
+    private func unknownColumn(at offset: Int, in header: [String]) -> Flaw {
+        let known: String = APIKeyEntry.fieldNames.joined(separator: ", ")
+        let isHeader: Bool = header.map(Self.fieldName).contains(where: APIKeyEntry.fieldNames.contains)
+        let heading: String = PlainText.trimmed(PlainText.visible(header[offset]))
+        let isWord: Bool =
+            heading.count <= Self.headingLengthMax && heading.allSatisfy { $0.isLetter || " _-".contains($0) }
+        guard isHeader else {
+            return flaw(
+                "column \(offset + 1) has an unknown name; the first row must name columns from this list: \(known)")
+        }
+        return flaw(
+            "column \(offset + 1) has an unknown name\(isWord ? " (\"\(heading)\")" : ""); rename it to one of \(known), "
+                + "or leave it out of the query or delete it from the file")
     }
 }
