@@ -76,9 +76,7 @@ extension Remote {
     private static let probeTimeoutMax: Duration = .seconds(10)
 
     private func search(in cluster: Cluster, bearer: String?, timeout: Duration, _ client: HTTPClient) -> MemberSearch {
-        var fields: HTTPFields = [.userAgent: "credence-cli"]
-        fields[.authorization] = bearer
-        let request = ClientRequest(method: .get, target: "/1.0", fields: fields)
+        let request = MemberHealth.probe(authorization: bearer, hasChoice: members.count + cluster.learned.count > 1)
         return MemberSearch(
             probe: { member, timeout in
                 await member.reach { (endpoint) async throws(HTTPClientError) in
@@ -93,8 +91,7 @@ extension Remote {
 
     private func willUse(_ found: MemberSearch.Found, in cluster: Cluster) {
         let address: String = found.member.address
-        // A member that lags may not know the newest members.
-        if found.health.standing == .healthy, let summary = found.health.cluster {
+        if found.health.standing != .testCopy, let summary = found.health.cluster {
             RemoteStore().learn(summary, about: cluster.entry)
         }
         guard address != cluster.session.address else { return }

@@ -154,7 +154,7 @@ extension RemoteCommand {
                 columns: [
                     .init("NAME", "name"), .init("ADDRESSES", "addresses"), .init("AUTHENTICATION", "authentication"),
                     .init("FINGERPRINT") { $0["fingerprint"]?.stringValue.map { .string(String($0.prefix(12))) } }.optional(),
-                    .init("DEFAULT", "default"),
+                    .init("DEFAULT", "default"), .init("LEARNED ADDRESSES", "learned_addresses").optional(),
                 ])
         }
     }

@@ -1,4 +1,4 @@
-/// A TCP relay that passes every request to a member, and loses the response to each request with a body.
+/// A TCP relay that passes every request to a member, and loses the response to each request that is longer than a probe.
 ///
 /// It cannot read TLS records, but can count them. A client sends its handshake and then its request in one write each,
 /// so the last record of the client is its request.
@@ -10,7 +10,7 @@ enum LossyRelay {
         APPLICATION_DATA = 23
         # Certificate, CertificateVerify and Finished come before the request.
         REQUEST_RECORD = 4
-        BODYLESS_BYTES_MAX = 140
+        PROBE_BYTES_MAX = 170
 
         async def serve(reader, writer):
             far_reader, far_writer = await asyncio.open_connection(host, back)
@@ -23,7 +23,7 @@ enum LossyRelay {
                     head = await reader.readexactly(5)
                     record = await reader.readexactly(int.from_bytes(head[3:], "big"))
                     count += head[0] == APPLICATION_DATA
-                    is_lossy |= count == REQUEST_RECORD and len(record) > BODYLESS_BYTES_MAX
+                    is_lossy |= count == REQUEST_RECORD and len(record) > PROBE_BYTES_MAX
                     far_writer.write(head + record)
 
             async def responses():

@@ -30,8 +30,7 @@ struct Failover {
         var remaining: [MemberEndpoint] = session.ordered(members)
         var step: RetryRule.Step = .tryAnyMember
         var needsKey: Bool = false
-        while let found: MemberSearch.Found = await next(among: remaining) {
-            guard step == .tryAnyMember || found.health.standing == .healthy else { return }
+        while let found: MemberSearch.Found = await next(among: remaining, for: step) {
             // The original may have applied the request, so a copy must not report a result for it.
             guard attempts.isEmpty || found.health.standing != .testCopy else { return }
             remaining.removeAll { $0.address == found.member.address }
@@ -51,7 +50,8 @@ struct Failover {
         }
     }
 
-    private mutating func next(among members: [MemberEndpoint]) async -> MemberSearch.Found? {
+    private mutating func next(among members: [MemberEndpoint], for step: RetryRule.Step) async -> MemberSearch.Found? {
+        if step == .tryHealthyMember { return await search.healthy(among: members) }
         if let recent: MemberSearch.Found = session.recent(among: members) { return recent }
         return await search.best(among: members, failures: &failures)
     }

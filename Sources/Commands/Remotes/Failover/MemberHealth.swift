@@ -4,20 +4,22 @@ import HTTPTypes
 import JOSE
 
 /// What a member's response to `GET /1.0` says about its use for a command.
+///
+/// The probe is a linearizable read, so it succeeds only if the member can reach a leader right now.
 struct MemberHealth: Sendable {
     /// A smaller value is better.
     enum Standing: Comparable {
         case healthy
         /// The member is up to date and rejects the credential. So does a server that only shares the cluster's CA.
         case rejecting
-        /// The member has not recently confirmed its state, as in a partition or an election.
+        /// The member has reached no leader, as in a partition. The age is that of its state.
         case lagging(ageMilliseconds: Int)
         /// A test copy has the cluster's CA and credentials, but its changes do not reach the cluster.
         case testCopy
     }
 
-    /// Ten heartbeats. A member accepts tokens for longer, but its changes would wait for a leader.
-    static let ageMillisecondsMax: Int = 1_000
+    /// Long enough for an election.
+    private static let leaderWait: String = "2s"
     /// From this level, every change honors `Idempotency-Key`.
     private static let retryFeatureLevel: Int64 = 7
 
@@ -27,20 +29,25 @@ struct MemberHealth: Sendable {
 
     var honorsIdempotencyKey: Bool { cluster.map { $0.featureLevel >= Self.retryFeatureLevel } ?? false }
 
+    /// - Parameter hasChoice: False for a remote with one member, which must not wait for a leader to be chosen.
+    static func probe(authorization: String?, hasChoice: Bool) -> ClientRequest {
+        var fields: HTTPFields = [.userAgent: "credence-cli"]
+        fields[.authorization] = authorization
+        if let name = HTTPField.Name("Credence-Timeout") { fields[name] = leaderWait }
+        return ClientRequest(method: .get, target: hasChoice ? "/1.0?consistency=linearizable" : "/1.0", fields: fields)
+    }
+
     /// - Parameter expectsOriginal: True if the remote is known not to be a test copy.
     init(_ response: ClientResponse, hasCredential: Bool, expectsOriginal: Bool) {
         let metadata: JSON? = (try? JSON(response: response.body))?["metadata"]
         let server: Body<ServerFields>? = metadata.flatMap { try? Body(response: $0) }
-        let isTrusted: Bool = server?.auth == "trusted"
-        // A proxy may remove the header. A member that has never confirmed its state omits it, and trusts no caller.
-        let age: Int = response.number(in: "Credence-Age") ?? (isTrusted ? 0 : .max)
         cluster = server?.cluster
-        if expectsOriginal, cluster?.testCopy == true {
+        if response.status != .ok || server == nil {
+            standing = .lagging(ageMilliseconds: response.number(in: "Credence-Age") ?? .max)
+        } else if expectsOriginal, cluster?.testCopy == true {
             standing = .testCopy
-        } else if server == nil || age > Self.ageMillisecondsMax {
-            standing = .lagging(ageMilliseconds: server == nil ? .max : age)
         } else {
-            standing = isTrusted || !hasCredential ? .healthy : .rejecting
+            standing = server?.auth == "trusted" || !hasCredential ? .healthy : .rejecting
         }
     }
 }

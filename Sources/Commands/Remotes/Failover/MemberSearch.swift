@@ -12,9 +12,10 @@ struct MemberSearch: Sendable {
     private static let headStart: Duration = .milliseconds(500)
     /// How long the others may take once a member has responded that is not healthy.
     private static let grace: Duration = .seconds(1)
-    private static let watchInterval: Duration = .seconds(2)
+    private static let healthyWaitMax: Duration = .seconds(3)
+    private static let watchInterval: Duration = .seconds(1)
     /// A member that is only busy still responds to a probe within this time.
-    private static let silenceMax: Duration = .seconds(3)
+    private static let silenceMax: Duration = .seconds(4)
 
     /// Sends `GET /1.0` to one member.
     let probe: @Sendable (MemberEndpoint, _ timeout: Duration) async -> Result<MemberHealth, HTTPClientError>
@@ -63,6 +64,14 @@ struct MemberSearch: Sendable {
         }
     }
 
+    /// For a request that another member has failed to serve. It does not wait long for members that are silent.
+    func healthy(among members: [MemberEndpoint]) async -> Found? {
+        var failures: [String: HTTPClientError] = [:]
+        let brief = MemberSearch(probe: probe, timeout: min(timeout, Self.healthyWaitMax))
+        let found: Found? = await brief.best(among: members, failures: &failures)
+        return found?.health.standing == .healthy ? found : nil
+    }
+
     /// Returns true when `member` has stopped responding while one of `others` is healthy, and false if cancelled.
     ///
     /// A request may take minutes, so its own timeout cannot tell a frozen member from a busy one.
@@ -70,8 +79,7 @@ struct MemberSearch: Sendable {
         while (try? await Task.sleep(for: Self.watchInterval)) != nil {
             switch await probe(member, Self.silenceMax) {
             case .failure(.timedOut), .failure(.unreachable(.connectTimedOut)):
-                var failures: [String: HTTPClientError] = [:]
-                if await best(among: others, failures: &failures)?.health.standing == .healthy { return true }
+                if await healthy(among: others) != nil { return true }
             default: continue
             }
         }
