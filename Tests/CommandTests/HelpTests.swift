@@ -42,7 +42,7 @@ struct HelpTests {
         }
         let topic = try #require(HelpLayout.topic(["help", "connection"]))
         for name in ArgumentDescription.connection {
-            #expect(topic.contains(name == "format" ? "\n  --format, -o, --output <" : "\n  --\(name) <"), "\(topic)")
+            #expect(topic.contains(name == "format" ? "\n  -o, --format, --output <" : "\n  --\(name) <"), "\(topic)")
         }
     }
 
