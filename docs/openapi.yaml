@@ -6786,7 +6786,7 @@ paths:
                   type:
                     - string
                     - "null"
-                  description: "client, or metrics for a certificate that may only read metrics. Cannot be changed later."
+                  description: "client (the default), or metrics for a certificate that may only read metrics. Cannot be changed later."
                 restricted:
                   type:
                     - boolean
@@ -7010,7 +7010,7 @@ paths:
                   type:
                     - string
                     - "null"
-                  description: "client, or metrics for a certificate that may only read metrics. Cannot be changed later."
+                  description: "client (the default), or metrics for a certificate that may only read metrics. Cannot be changed later."
                 restricted:
                   type:
                     - boolean
@@ -7157,7 +7157,7 @@ paths:
                   type:
                     - string
                     - "null"
-                  description: "client, or metrics for a certificate that may only read metrics. Cannot be changed later."
+                  description: "client (the default), or metrics for a certificate that may only read metrics. Cannot be changed later."
                 restricted:
                   type:
                     - boolean
@@ -16864,6 +16864,30 @@ components:
         metadata:
           "$ref": "#/components/schemas/ClusterStatus"
       description: "An envelope whose metadata field holds the result."
+    ClusterSummary:
+      type: object
+      required:
+        - name
+        - issuer
+        - test_copy
+        - feature_level
+      properties:
+        name:
+          type: string
+        issuer:
+          type: string
+          description: "The issuer URL, which is also the audience of the cluster's API."
+        test_copy:
+          type: boolean
+        feature_level:
+          type: integer
+          format: int64
+        addresses:
+          type: array
+          items:
+            type: string
+          description: "The addresses of the members, voters first. Present for a caller with the read scope, a role or a certificate."
+      description: "What a client needs to recognize the cluster and to reach its members."
     ClusterTime:
       type: object
       required:
@@ -20168,6 +20192,9 @@ components:
         can_be_undone:
           type: boolean
           description: "Omitted if the revocation is permanent."
+        certificate_name:
+          type: string
+          description: "The name of the trusted certificate or CA in certificate or subject, if there is one."
       description: "A revocation. Its kind determines which optional fields are present."
     RevocationListResponse:
       type: object
@@ -20352,6 +20379,9 @@ components:
         can_be_undone:
           type: boolean
           description: "Omitted if the revocation is permanent."
+        certificate_name:
+          type: string
+          description: "The name of the trusted certificate or CA in certificate or subject, if there is one."
         effective_everywhere:
           type: boolean
         members:
@@ -20810,6 +20840,11 @@ components:
           "$ref": "#/components/schemas/CallerSources"
         environment:
           "$ref": "#/components/schemas/ServerEnvironment"
+        auth_entry_name:
+          type: string
+          description: "The name of the caller's certificate or stored token, if it has one."
+        cluster:
+          "$ref": "#/components/schemas/ClusterSummary"
       description: "Server information. The optional fields are present only for an authenticated caller."
     ServerEnvironment:
       type: object

@@ -75,7 +75,7 @@ struct ManualPage {
 enum Surroundings {
     static let variables: [(String, String)] = [
         ("CREDENCE_ADDRESS", "Address of the member to connect to, like --address."),
-        ("CREDENCE_TOKEN", "Bearer token, like --token."),
+        ("CREDENCE_TOKEN", "Bearer token, like --token. A remote ignores it."),
         ("CREDENCE_FINGERPRINT", "SHA-256 fingerprint of the cluster's server certificate, like --fingerprint."),
         ("CREDENCE_API_INFO", "Token and member address as TOKEN:MULTIADDR, as printed by `credence auth api-info`, or as TOKEN:URL. The connection always uses TLS."),
         ("FULLNODE_API_INFO", "Like CREDENCE_API_INFO. It is read only if no option, no other variable and no member in the default data directory selects a member."),
