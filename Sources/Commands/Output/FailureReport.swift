@@ -4,7 +4,8 @@ import JOSE
 /// Tells a script that asked for JSON why a command failed, because several causes share an exit code.
 package enum FailureReport {
     package static func show(_ failure: CommandFailure, after verb: any Verb) {
-        guard verb.outputFormat == .json, !Terminal.isErrorTerminal else { return }
+        // A command that has printed its result says the cause there.
+        guard verb.outputFormat == .json, !Terminal.isErrorTerminal, !Terminal.hasOutput else { return }
         Terminal.error(json(failure).encodedString)
     }
 
