@@ -174,6 +174,20 @@ struct ConnectionChoiceTests {
                 == ["WARNING: the token in CREDENCE_API_INFO is ignored, because CREDENCE_TOKEN takes precedence"])
     }
 
+    @Test("a suggested command needs an option only if it would reach another cluster without one")
+    func reminders() throws {
+        func option(_ settings: [ConnectionSetting: String], _ facts: Set<Fact> = []) throws -> String? {
+            try ConnectionChoice(settings, Self.files(facts)).reminder(Self.files(facts))?.option
+        }
+        #expect(try option([.remoteFlag: "ci"]) == nil)
+        #expect(try option([:], [.defaultIsProd]) == nil)
+        #expect(try option([.remoteFlag: "prod"], [.defaultIsProd]) == nil)
+        #expect(try option([.remoteFlag: "ci"], [.defaultIsProd]) == "--remote ci")
+        #expect(try option([.remoteVariable: "ci"], [.defaultIsProd]) == "--remote ci")
+        #expect(try option([.remoteFlag: "ci"], [.localSocket]) == "--remote ci")
+        #expect(try option([.dataFlag: "/my data", .remoteVariable: "prod"]) == "--data '/my data'")
+    }
+
     private static func files(_ facts: Set<Fact>) -> ConnectionFiles {
         let provider = SignInProvider(name: "corp", issuer: "https://corp", clientID: "c", scopes: [], authorities: nil)
         let login = SignedIn(

@@ -17,8 +17,14 @@ extension ConnectionOptions {
         settings[.fingerprintFlag] = fingerprint
         settings[.caFlag] = ca
         settings[.certificateFlag] = clientCertificate
-        settings[.tokenFlag] = token == "-" && usesToken ? try StandardInput.token() : token
-        let choice = try ConnectionChoice(settings, files)
+        settings[.tokenFlag] = token
+        var choice = try ConnectionChoice(settings, files)
+        let isAdministrator: Bool = choice.destination.socketPath.map(files.isAdministrator) ?? false
+        if token == "-", usesToken, !isAdministrator {
+            settings[.tokenFlag] = try StandardInput.token()
+            choice = try ConnectionChoice(settings, files)
+        }
+        SuggestedCommands.use(choice.reminder(files))
         Self.report(choice.ignored, of: choice)
         return choice
     }
@@ -47,7 +53,7 @@ extension ConnectionOptions {
             return ClusterPlace(addresses: addresses, fingerprints: [ClusterPlace.systemAuthorities])
         }
         if let ca {
-            let given: [String] = try FileArgument.trustedCertificates(ca).map(\.fingerprint)
+            let given: [String] = try certificates(inAuthorityFile: ca).map(\.fingerprint)
             return ClusterPlace(addresses: addresses, fingerprints: ClusterPlace.summary(given))
         }
         let pinned: String? = FingerprintText.whole(fingerprint ?? Terminal.environment("CREDENCE_FINGERPRINT") ?? "")

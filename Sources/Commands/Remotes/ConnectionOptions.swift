@@ -120,8 +120,12 @@ extension ConnectionOptions {
         return .leafFingerprint(pinned)
     }
 
+    func certificates(inAuthorityFile path: String) throws(CommandFailure) -> [Certificate] {
+        try asUsage { () throws(CommandFailure) in try FileArgument.trustedCertificates(path) }
+    }
+
     private func authority(_ path: String, _ address: String) throws(CommandFailure) -> PeerVerification {
-        let given = try asUsage { () throws(CommandFailure) in try FileArgument.trustedCertificates(path) }
+        let given = try certificates(inAuthorityFile: path)
         let host = HostVerification(address: address, at: WallClock.nowSeconds())
         return .custom { host.accepts($0, given: given) }
     }

@@ -136,6 +136,7 @@ struct RevocationInput {
 
     private static func readInput() throws(CommandFailure) -> [UInt8] {
         if Terminal.isInputTerminal { Terminal.error("Paste the text, and press Enter and Ctrl-D.") }
+        try StandardInput.claimForData()
         do throws(CommandFailure) {
             return try Terminal.readInput(bytesMax: LeakedText.bytesMax)
         } catch {

@@ -26,10 +26,12 @@ struct UndoCommands {
         guard !ids.isEmpty else { return [] }
         let words: [String] = ids.reversed().map(Table.printable)
         guard ids.count <= commandsMax else {
-            return ["\(label): for id in \(words.joined(separator: " ")); do credence revoke undo $id; done"]
+            return ["\(label): for id in \(words.joined(separator: " ")); do \(command("$id")); done"]
         }
-        return ["\(label): " + words.map { "credence revoke undo \($0)" }.joined(separator: " && ")]
+        return ["\(label): " + words.map(command).joined(separator: " && ")]
     }
+
+    private static func command(_ id: String) -> String { SuggestedCommands.completed("credence revoke undo \(id)") }
 }
 
 extension [String]? {

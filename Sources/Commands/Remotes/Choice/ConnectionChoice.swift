@@ -1,4 +1,5 @@
 import Intake
+import Notation
 
 /// The one rule that chooses the cluster of a command. It reads no variable and no file itself.
 ///
@@ -115,9 +116,28 @@ struct ConnectionChoice {
         settings[setting].flatMap(FingerprintText.whole)
     }
 
+    /// An option that keeps the user's next command from reaching another cluster than this one did.
+    struct Reminder: Equatable {
+        let option: String
+        /// Where a command goes without the option.
+        let other: Destination
+    }
+
+    /// Nil if a command without options reaches the same destination, or none. `CREDENCE_REMOTE` counts as an option,
+    /// because it is often set for one command.
+    func reminder(_ files: ConnectionFiles) -> Reminder? {
+        guard source.isFlag || source == .remoteVariable, let value: String = settings[source] else { return nil }
+        let remaining: [ConnectionSetting: String] = settings.filter { !$0.key.isFlag && $0.key != source }
+        guard let (_, other) = try? Self.select(remaining, files), other != destination else { return nil }
+        if let path: String = other.socketPath, !files.exists(path) { return nil }
+        let flag: ConnectionSetting = source.isFlag ? source : .remoteFlag
+        return Reminder(option: "\(flag.rawValue) \(ShellWord.quoted(value))", other: other)
+    }
+
     /// The line for standard error. It has no value of a setting that can hold a token.
     func notice(about ignored: IgnoredSetting) -> String {
-        let level: String = ignored.winner.isFlag ? "NOTE" : "WARNING"
+        let isOrdinary: Bool = ignored.winner.isFlag || ignored == .defaultRemoteForVariable
+        let level: String = isOrdinary ? "NOTE" : "WARNING"
         let effect: String = ignored.winner == source ? "selects \(destination.description)" : "takes precedence"
         // The address in CREDENCE_API_INFO can be used without its token.
         let subject: String = (ignored.setting == source ? "the token in " : "") + ignored.setting.rawValue

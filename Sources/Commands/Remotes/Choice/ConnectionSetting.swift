@@ -33,6 +33,9 @@ enum ConnectionSetting: String, CaseIterable {
 
 /// A setting that has no effect on a command, because another one takes precedence.
 struct IgnoredSetting: Hashable {
+    static let defaultRemoteForVariable: IgnoredSetting = IgnoredSetting(
+        setting: .defaultRemote, winner: .remoteVariable)
+
     let setting: ConnectionSetting
     let winner: ConnectionSetting
 }
