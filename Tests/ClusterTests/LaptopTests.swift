@@ -74,6 +74,9 @@ extension ClusterTests {
                     let both = try await laptop.attempt("credence \(command) --remote prod --token - <<< 'version: 1'")
                     #expect(both.exitCode == 2 && both.errorOutput.contains("both"), "\(both.transcript)")
                 }
+                try await laptop.run("on prod token verify - --token - < ann.token")
+                let rejected = try await laptop.attempt("credence token verify x --remote prod -o json")
+                #expect(rejected.exitCode == 4 && !rejected.errorOutput.contains("{"))
                 let reasons = [
                     "role show x": "not_found", "token show x": "not_found", "key rotate": "not_authorized",
                 ]
@@ -151,22 +154,55 @@ extension ClusterTests {
             }
         }
 
-        @Test("a remote for one address uses another member, unless the command or the remote means that one")
+        @Test("a remote for one address uses no other member, until its user follows the advice")
         func singleAddress() async throws {
             try await withLaptop(["m1", "m2", "m3"]) { laptop in
-                let members = await laptop.cluster.members
-                func add(_ name: String, _ member: Member) async throws {
-                    try await laptop.run("credence remote add \(name) \(member.address) --ca ca.crt")
-                }
-                try await add("third", members[2])
-                try await laptop.cluster.kill(members[2])
-                let moved = try await laptop.run("credence role list --remote third")
-                #expect(moved.errorOutput.contains("\(members[2].address) is slow or unavailable"))
+                let third = await laptop.cluster[2]
+                try await laptop.run("credence remote add third \(third.address) --ca ca.crt")
+                try await laptop.run("credence remote add any \(third.address) --ca ca.crt --failover")
+                try await laptop.cluster.kill(third)
+                #expect(try await laptop.run("credence role list --remote any").errorOutput.isEmpty)
                 for command in ["member ready", "member heal", "shutdown", "audit verify"] {
-                    #expect(try await laptop.attempt("credence \(command) --remote third").exitCode == 3, "\(command)")
+                    #expect(try await laptop.attempt("credence \(command) --remote any").exitCode == 3, "\(command)")
                 }
-                try await add("second", members[1])
-                #expect(try await laptop.attempt("credence role list --remote third").exitCode == 3)
+                let failed = try await laptop.attempt("credence role list --remote third")
+                #expect(failed.exitCode == 3)
+                let advice = try #require(failed.errorOutput.firstMatch(of: /`(credence remote add .*--failover.*)`/))
+                try await laptop.run("\(advice.1); credence role list --remote third")
+            }
+        }
+
+        @Test("a suggested command stays in its cluster, and a change on a terminal names the default remote")
+        func suggestions() async throws {
+            try await withLaptop { laptop in
+                try await laptop.run("credence remote switch prod; on staging token create --subject ann --name ann")
+                let revoked = try await laptop.run("credence revoke ann --kind owner --remote staging")
+                let undo = try #require(revoked.errorOutput.firstMatch(of: /credence revoke undo .*/)).0
+                #expect(undo.hasSuffix(" --remote staging"))
+                try await laptop.run(String(undo))
+
+                func onTerminal(_ command: String) async throws -> String {
+                    try await laptop.attempt("script -qec 'credence \(command)' /dev/null").output
+                }
+                #expect(try await onTerminal("revoke nobody --remote staging").contains("needs --remote staging"))
+                #expect(try await !onTerminal("revoke nobody --remote prod").contains("needs --remote"))
+                #expect(try await onTerminal("role create r --allow audit").contains("(remote prod)"))
+                #expect(try await !onTerminal("role list").contains("Cluster:"))
+            }
+        }
+
+        @Test("--force neither hides a token's other access nor silently changes the cluster")
+        func replacement() async throws {
+            try await withLaptop { laptop in
+                for name in ["laptop", "reader"] {
+                    let narrower = try await laptop.attempt(
+                        #"credence remote add prod "$(on prod trust add \#(name) --restricted)" --force"#)
+                    #expect(narrower.exitCode == 1 && narrower.errorOutput.contains("the token was not used"))
+                    #expect(try await laptop.run("on prod trust list-tokens").output.contains(name))
+                }
+                let other = try await laptop.run(#"credence remote add prod "$(on staging trust add new)" --force"#)
+                #expect(other.errorOutput.contains("now leads to the cluster"), "\(other.transcript)")
+                try await laptop.run(#"CREDENCE_CONFIG_DIR=$prod credence remote add own "$(on prod trust add own)""#)
             }
         }
 

@@ -143,6 +143,7 @@ struct MemberChoiceTests {
     @Test("a remote keeps a limited number of addresses, and keeps them if the caller may not see any")
     func learning() {
         var cluster = Body<ClusterSummaryFields> {
+            $0.name = "c"
             $0.issuer = "https://c"
             $0.testCopy = false
         }

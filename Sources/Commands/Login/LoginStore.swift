@@ -9,7 +9,7 @@ struct LoginStore {
     private static let lockTimeout: Duration = .seconds(30)
     private static let lockPause: Duration = .milliseconds(20)
 
-    let directory = RemoteStore().directory
+    var directory = RemoteStore().directory
 
     private var path: String { directory + "/logins.json" }
 

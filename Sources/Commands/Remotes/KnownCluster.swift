@@ -7,16 +7,21 @@ import JOSE
 struct KnownCluster: Equatable {
     static let addressesMax: Int = 16
 
-    var issuer: String
-    var isTestCopy: Bool
+    /// These three are nil until a member that runs 0.8.0 or later has accepted the user's credential.
+    var name: String?
+    var issuer: String?
+    var isTestCopy: Bool?
     /// The addresses of the current members, voters first.
-    var addresses: [String]
+    var addresses: [String] = []
+    /// Whether the remote was added for the whole cluster. Otherwise, it may mean one member or a load balancer.
+    var allowsFailover: Bool = false
 
     /// Keeps the previous addresses if the caller may not see the current ones.
     static func updating(_ previous: KnownCluster?, with cluster: Body<ClusterSummaryFields>) -> KnownCluster {
         let addresses: [String] = cluster.addresses ?? previous?.addresses ?? []
         return KnownCluster(
-            issuer: cluster.issuer, isTestCopy: cluster.testCopy, addresses: Array(addresses.prefix(addressesMax)))
+            name: cluster.name, issuer: cluster.issuer, isTestCopy: cluster.testCopy,
+            addresses: Array(addresses.prefix(addressesMax)), allowsFailover: previous?.allowsFailover ?? false)
     }
 }
 
@@ -37,8 +42,10 @@ extension RemoteStore {
                 try reader.strings("saved_addresses") == entry.addresses
             else { return nil }
             return KnownCluster(
-                issuer: try reader.string("issuer"), isTestCopy: try reader.optionalBool("test_copy") ?? false,
-                addresses: Array(try reader.strings("addresses").prefix(KnownCluster.addressesMax)))
+                name: try reader.optionalString("name"), issuer: try reader.optionalString("issuer"),
+                isTestCopy: try reader.optionalBool("test_copy"),
+                addresses: Array(try reader.strings("addresses").prefix(KnownCluster.addressesMax)),
+                allowsFailover: try reader.bool("failover"))
         } catch {
             return nil
         }
@@ -47,25 +54,26 @@ extension RemoteStore {
     func learn(_ cluster: Body<ClusterSummaryFields>, about entry: Entry) {
         let previous: KnownCluster? = knownCluster(of: entry)
         let known: KnownCluster = .updating(previous, with: cluster)
-        guard known != previous else { return }
-        let json: JSON = [
-            "fingerprint": .string(entry.fingerprint), "saved_addresses": .strings(entry.addresses),
-            "issuer": .string(known.issuer), "test_copy": .bool(known.isTestCopy),
-            "addresses": .strings(known.addresses),
-        ]
-        try? write(json.encoded(), to: path(of: entry.name, extension: "json"))
+        if known != previous { save(known, about: entry) }
     }
 
-    /// The addresses that a remote tries after its saved ones.
-    ///
-    /// A user who has saved several single addresses of one cluster means one member with each.
+    func save(_ known: KnownCluster, about entry: Entry) {
+        var object: JSONObject = [
+            "fingerprint": .string(entry.fingerprint), "saved_addresses": .strings(entry.addresses),
+            "addresses": .strings(known.addresses), "failover": .bool(known.allowsFailover),
+        ]
+        object["name"] = known.name.map(JSON.string)
+        object["issuer"] = known.issuer.map(JSON.string)
+        object["test_copy"] = known.isTestCopy.map(JSON.bool)
+        try? write(JSON.object(object).encoded(), to: path(of: entry.name, extension: "json"))
+    }
+
+    /// The addresses that a remote tries after its saved ones. Only an enrollment token gives a remote several saved
+    /// addresses, so such a remote means the whole cluster even if an earlier version added it.
     func learnedAddresses(of entry: Entry) -> [String] {
-        let siblings: [Entry] = ((try? entries()) ?? []).filter { $0.isSameCluster(as: entry) }
-        let meansOneMember: Bool =
-            entry.addresses.count == 1
-            && siblings.contains { $0.addresses.count == 1 && $0.addresses != entry.addresses }
-        guard !meansOneMember else { return [] }
-        return (knownCluster(of: entry)?.addresses ?? []).filter { !entry.addresses.contains($0) }
+        guard let known: KnownCluster = knownCluster(of: entry), known.allowsFailover || entry.addresses.count > 1
+        else { return [] }
+        return known.addresses.filter { !entry.addresses.contains($0) }
     }
 }
 

@@ -24,9 +24,22 @@ extension Remote {
         let reasons: [String] = (members + cluster.learned).compactMap { member in
             errors[member.address].map { Self.brief($0, at: member.address) }
         }
+        let advice: String =
+            Self.adviceToFailOver(cluster)
+            ?? "Check that the cluster is running. If all its members have moved, \(Self.adviceToAddAgain(cluster.entry))"
         return .unreachable(
-            "cannot reach a member at \(name): \(Table.printable(reasons.joined(separator: "; "))); check that the cluster "
-                + "is running. If all its members have moved, \(Self.adviceToAddAgain(cluster.entry))")
+            Table.printable("cannot reach a member at \(name): \(reasons.joined(separator: "; ")). \(advice)"))
+    }
+
+    /// Nil unless the remote knows a member that it may not use.
+    private static func adviceToFailOver(_ cluster: Cluster) -> String? {
+        let entry: RemoteStore.Entry = cluster.entry
+        let others: [String] = cluster.known?.addresses.filter { !entry.addresses.contains($0) } ?? []
+        guard cluster.learned.isEmpty, let other: String = others.first else { return nil }
+        var words: [String] = [entry.name, other, "--fingerprint", entry.fingerprint, "--failover", "--force"]
+        if entry.token != nil { words += ["--token", "-"] }
+        return "This remote uses only that address. To use every member, run "
+            + "`credence remote add \(words.map(ShellWord.quoted).joined(separator: " "))`"
     }
 
     /// For a change whose first attempt may have taken effect, and whose repetition has failed. The failure may be a
@@ -61,7 +74,9 @@ extension Remote {
 
     private static func brief(_ error: HTTPClientError, at address: String) -> String {
         switch error {
-        case .unreachable(let reason): "\(reason)".contains(address) ? "\(reason)" : "\(address): \(reason)"
+        case .unreachable(.connectionRefused): "\(address) refused the connection"
+        case .unreachable(.connectTimedOut): "\(address) did not respond"
+        case .unreachable(let reason): "\(address): \(reason)"
         case .tls(.peerNotTrusted): "\(address) has another server certificate"
         case .tls(let reason): "the TLS connection to \(address) failed: \(reason)"
         case .connectionLost: "\(address) closed the connection"

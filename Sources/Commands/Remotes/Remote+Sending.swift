@@ -47,7 +47,7 @@ extension Remote {
             let bearer: String? = token != nil || login != nil ? request.fields[.authorization] : nil
             var failover = Failover(
                 search: search(in: cluster, bearer: bearer, timeout: timeout, client), session: cluster.session,
-                isStream: isStream, willUse: { willUse($0, in: cluster) })
+                isStream: isStream, willUse: { willUse($0, in: cluster, isChange: request.method != .get) })
             await failover.send(request, to: members + cluster.learned, by: exchange)
             result = try self.result(of: failover, isChange: request.method != .get, in: cluster, timeout)
         } else {
@@ -89,22 +89,15 @@ extension Remote {
             }, timeout: min(timeout, Self.probeTimeoutMax))
     }
 
-    private func willUse(_ found: MemberSearch.Found, in cluster: Cluster) {
+    private func willUse(_ found: MemberSearch.Found, in cluster: Cluster, isChange: Bool) {
         let address: String = found.member.address
-        if found.health.standing != .testCopy, let summary = found.health.cluster {
-            RemoteStore().learn(summary, about: cluster.entry)
-        }
-        guard address != cluster.session.address else { return }
-        if found.health.standing == .testCopy {
-            return Terminal.error(
+        let isTestCopy: Bool = found.health.standing == .testCopy
+        if !isTestCopy, let summary = found.health.cluster { RemoteStore().learn(summary, about: cluster.entry) }
+        if isTestCopy, address != cluster.session.address {
+            Terminal.error(
                 "WARNING: no member of the remote \(name) responds, so this command uses the test copy at \(address)")
         }
-        // A remote with a single address may have been meant for that member.
-        let saved: [String] = cluster.entry.addresses
-        guard saved.count == 1, address != saved[0], found.health.cluster?.addresses?.contains(saved[0]) == true
-        else { return }
-        Terminal.error(
-            "NOTE: the member at \(saved[0]) is slow or unavailable, so this command uses \(Table.printable(address))")
+        if isChange { announceChange(to: found.health.cluster, at: address) }
     }
 
     /// The result of the last attempt. Throws if there was none, or if that result would hide an uncertain change.

@@ -36,6 +36,7 @@ extension RemoteCommand {
         @Option(help: "Expected SHA-256 fingerprint of the server certificate. Skips the confirmation prompt.") var fingerprint: String?
         @Option(help: "File with the CA certificates that verify this remote, instead of the system's CAs.", completion: .file()) var ca: String?
         @Option(help: "Bearer token to save for this remote, an enrollment token to redeem, or - to read it from standard input.") var token: String?
+        @Flag(help: "Use the cluster's other members if this address fails. An enrollment token without an address implies this.") var failover = false
         @Flag(help: "Replace an existing remote with the same name.") var force = false
         @OptionGroup var existing: IfNotExists
 
@@ -50,28 +51,31 @@ extension RemoteCommand {
             guard force || !isTaken else {
                 throw .refused("the remote \(name) already exists; pass --force to replace it")
             }
+            // An enrollment token works only once, so a directory that is read-only must fail before it is used.
+            try await store.locked {}
             let text = try TokenArgument.read(source)
             if let grant = AddTokenText(text) {
                 guard token == nil else { throw .usage("--token can be used only with an address, not with an enrollment token") }
-                return try await add(by: grant, at: grant.addresses, replacing: isTaken, to: store)
+                return try await add(by: grant, at: nil, replacing: isTaken, to: store)
             }
             let address = ConnectionOptions.hostPort(text)
             let credential = try token.map { (text) throws(CommandFailure) in try TokenArgument.read(text) }
             if let grant = credential.flatMap({ AddTokenText($0) }) {
-                try await add(by: grant, at: [address], replacing: isTaken, to: store)
+                try await add(by: grant, at: address, replacing: isTaken, to: store)
             } else {
                 try await add(at: address, bearer: credential, to: store)
             }
         }
 
-        private func add(by grant: AddTokenText, at addresses: [String], replacing: Bool, to store: RemoteStore) async throws(CommandFailure) {
+        /// - Parameter address: Nil for the addresses in the token.
+        private func add(by grant: AddTokenText, at address: String?, replacing: Bool, to store: RemoteStore) async throws(CommandFailure) {
             if let fingerprint, FingerprintText.whole(fingerprint) != grant.fingerprint {
                 throw .refused("the enrollment token is for the server certificate \(Table.printable(grant.fingerprint)), which does not match --fingerprint")
             }
             let trusted = try trustedCertificates().map(\.pem)
-            let entry = RemoteStore.Entry(name: name, addresses: addresses, fingerprint: grant.fingerprint, authority: grant.authority, token: nil, trustedCertificates: trusted)
+            let entry = RemoteStore.Entry(name: name, addresses: address.map { [$0] } ?? grant.addresses, fingerprint: grant.fingerprint, authority: grant.authority, token: nil, trustedCertificates: trusted)
             let remote = try await RemoteEnrollment(grant: grant, entry: entry, isReplacement: replacing, store: store).run()
-            try await finish(entry, remote, in: store)
+            try await finish(entry, remote, allowsFailover: failover || address == nil, in: store)
         }
 
         private func trustedCertificates() throws(CommandFailure) -> [Certificate] {
@@ -101,20 +105,27 @@ extension RemoteCommand {
             }
             let entry = RemoteStore.Entry(name: name, addresses: [address], fingerprint: shown, authority: nil, token: bearer, trustedCertificates: trusted.map(\.pem), usesSystemAuthorities: usesSystem)
             let identity = bearer == nil ? try await store.makeIdentity(for: name) : nil
-            try await finish(entry, try Remote(entry, named: address, as: identity, token: bearer), in: store)
+            try await finish(entry, try Remote(entry, named: address, as: identity, token: bearer), allowsFailover: failover, in: store)
         }
 
         /// Kept only once the cluster answers as one that trusts this user, or told him that it does not.
         private func finish(
-            _ entry: RemoteStore.Entry, _ remote: Remote, in store: RemoteStore
+            _ entry: RemoteStore.Entry, _ remote: Remote, allowsFailover: Bool, in store: RemoteStore
         ) async throws(CommandFailure) {
             let server = try await remote.server()
             var entry = entry
             if let pem = server.environment?.certificateAuthority, let authority = try? Certificate(pem: pem) {
                 entry.authority = authority.fingerprint
             }
-            try await LoginStore().locked { [entry] () throws(CommandFailure) in try store.put(entry) }
-            if let cluster = server.cluster { store.learn(cluster, about: entry) }
+            let previous = (try? store.entry(named: name)).flatMap(store.knownCluster)
+            try await store.locked { [entry] () throws(CommandFailure) in try store.put(entry) }
+            // A member tells a caller that has yet to sign in nothing about its cluster.
+            var known = server.cluster.map { KnownCluster.updating(nil, with: $0) } ?? KnownCluster()
+            known.allowsFailover = allowsFailover
+            store.save(known, about: entry)
+            if let old = previous?.name, let new = known.name, old != new {
+                Terminal.error(Table.printable("WARNING: the remote \(name) now leads to the cluster \(new), and no longer to \(old)"))
+            }
             if server.auth == "trusted" {
                 Terminal.error("added the remote \(name); to test it, run: credence cluster status --remote \(ShellWord.quoted(name))")
             } else {
@@ -168,8 +179,12 @@ extension RemoteCommand {
         func perform() async throws(CommandFailure) {
             let store = RemoteStore()
             _ = try store.entry(named: name)
-            try await LoginStore().locked { () throws(CommandFailure) in try store.remove(name) }
-            Terminal.error("removed the remote \(name)")
+            let wasDefault = (try? store.defaultName()) == name
+            let own = store.ownIdentityPath(of: name).flatMap { try? ClientIdentity.read(certificate: $0, key: $0) }
+            try await store.locked { () throws(CommandFailure) in try store.remove(name) }
+            Terminal.error("removed the remote \(name)" + (wasDefault ? "; there is no default remote now" : ""))
+            guard let fingerprint = own?.chain.first?.fingerprint else { return }
+            Terminal.error("NOTE: its own client key was deleted. To remove its certificate from the cluster, run `credence trust remove \(fingerprint.prefix(12))` there.")
         }
     }
 }

@@ -87,25 +87,34 @@ struct RemoteEnrollment {
     /// The entry keeps its name and its access. That is right only if the token was meant to repair a remote.
     private func keepEntry(of identity: TLSIdentity, at remote: Remote) async throws(CommandFailure) {
         let target: String = "/1.0/certificates/\(identity.chain[0].fingerprint)"
-        let name: String = try await remote.get(target, as: CertificateFields.self).name
-        let fact: String = "the cluster already trusts your client certificate as \"\(Table.printable(name))\""
-        guard isReplacement || name == grant.name else {
+        let existing: Body<CertificateFields> = try await remote.get(target, as: CertificateFields.self)
+        // Only an administrator can see what the token grants.
+        let token: Body<OperationFields>? = try? await remote.operations().first { $0.metadata.secret == grant.secret }
+        let hasSameAccess: Bool? = token?.metadata.request.map(existing.hasAccess)
+        let isRepair: Bool =
+            existing.name == grant.name ? hasSameAccess != false : isReplacement && hasSameAccess == true
+
+        let fact: String =
+            "the cluster already trusts your client certificate as \"\(Table.printable(existing.name))\""
+        guard isRepair else {
+            var words: [String] = [entry.name, remote.name, "--fingerprint", entry.fingerprint, "--failover"]
+            if isReplacement { words.append("--force") }
             throw .refused(
-                "\(fact), so the token was not used; to save the remote with that access, run `credence remote add "
-                    + "\(ShellWord.quoted(entry.name)) \(ShellWord.quoted(remote.name)) --fingerprint \(ShellWord.quoted(entry.fingerprint))`. "
+                "\(fact), so the token was not used; to save the remote with the access of that entry, run "
+                    + "`credence remote add \(words.map(ShellWord.quoted).joined(separator: " "))`. "
                     + "For a second identity, set CREDENCE_CONFIG_DIR to another directory")
         }
-        Terminal.error("\(fact); you keep the access of that entry, and do not get that of the token")
-        guard await !revokeToken(at: remote) else { return }
+        Terminal.error("\(fact); you keep the access of that entry")
+        // Anyone who finds an unused token could enroll with it.
+        if let token, (try? await remote.delete("/1.0/operations/\(token.id)")) != nil { return }
         let command: String = "credence trust revoke-token \(ShellWord.quoted(grant.name))"
         Terminal.error("WARNING: the token is still valid; ask an administrator to run `\(Table.printable(command))`")
     }
+}
 
-    /// Anyone who finds an unused token could enroll with it.
-    private func revokeToken(at remote: Remote) async -> Bool {
-        guard let token = try? await remote.operations().first(where: { $0.metadata.secret == grant.secret }) else {
-            return false
-        }
-        return (try? await remote.delete("/1.0/operations/\(token.id)")) != nil
+extension Body<CertificateFields> {
+    fileprivate func hasAccess(of request: Body<EnrollmentRequestFields>) -> Bool {
+        self.type == request.type && self.restricted == request.restricted
+            && Set(self.projects) == Set(request.projects)
     }
 }

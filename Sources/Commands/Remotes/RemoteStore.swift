@@ -67,6 +67,12 @@ struct RemoteStore {
         return entry
     }
 
+    /// The lock has a directory of its own, because a member whose data directory is this one holds the lock here.
+    func locked<Value>(_ body: () async throws(CommandFailure) -> Value) async throws(CommandFailure) -> Value {
+        do throws(FileError) { try PrivateFile.makeDirectory(directory) } catch { throw .refused("\(error)") }
+        return try await LoginStore(directory: directory + "/remotes.lock").locked(body)
+    }
+
     /// In the place of one with the same name.
     func put(_ entry: Entry) throws(CommandFailure) {
         let others = try entries().filter { $0.name != entry.name }

@@ -17,7 +17,9 @@ struct ShutdownCommand: Verb {
         let remote: Remote = try connection.remote().withoutFailover
         // If the first member is already stopped, the command must not stop the next one.
         guard remote.members.count == 1, remote.fallbacks.isEmpty else {
-            throw .usage("this connection has several addresses; select the member to stop with --address")
+            throw .usage(
+                "this connection has several addresses; select the member to stop with --address, or with a remote for its address alone"
+            )
         }
         try await remote.requireVersion(minor: 6, alternative: "stop the process with SIGTERM")
         let name: String = try await remote.server().environment?.serverName ?? remote.name
