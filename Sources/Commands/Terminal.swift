@@ -30,7 +30,6 @@ package enum Terminal {
 
     private static func isPutOut(_ text: String) -> Bool {
         noteOutput()
-        if isOutputTerminal { SuggestedCommands.note(printed: text) }
         guard let code = write(text + "\n", to: STDOUT_FILENO) else { return true }
         if code != EPIPE, !hasLostOutput.exchange(true, ordering: .relaxed) {
             error("Error: cannot write to standard output (\(unsafe String(cString: strerror(code)))); the command took effect, but its output was lost")
@@ -62,7 +61,6 @@ package enum Terminal {
     }
 
     private static func errorLine(_ text: String) {
-        SuggestedCommands.note(printed: text)
         if !errorRoute.withLock({ $0.queue })(text) { writeError(text + "\n") }
     }
 

@@ -53,7 +53,6 @@ enum Invocation {
             return .usage
         }
         guard let verb = command as? any Verb else { return runBuiltIn(command) }
-        defer { SuggestedCommands.remind() }
         do throws(CommandFailure) {
             try await verb.perform()
             EmptyResult.show(after: verb)

@@ -175,15 +175,16 @@ struct ConnectionChoiceTests {
     }
 
     @Test("a suggested command needs an option only if it would reach another cluster without one")
-    func reminders() throws {
+    func optionToRepeat() throws {
         func option(_ settings: [ConnectionSetting: String], _ facts: Set<Fact> = []) throws -> String? {
-            try ConnectionChoice(settings, Self.files(facts)).reminder(Self.files(facts))?.option
+            try ConnectionChoice(settings, Self.files(facts)).optionToRepeat(Self.files(facts))
         }
         #expect(try option([.remoteFlag: "ci"]) == nil)
         #expect(try option([:], [.defaultIsProd]) == nil)
         #expect(try option([.remoteFlag: "prod"], [.defaultIsProd]) == nil)
         #expect(try option([.remoteFlag: "ci"], [.defaultIsProd]) == "--remote ci")
         #expect(try option([.remoteVariable: "ci"], [.defaultIsProd]) == "--remote ci")
+        #expect(try option([.dataVariable: "/m1"], [.defaultIsProd]) == "--data /m1")
         #expect(try option([.remoteFlag: "ci"], [.localSocket]) == "--remote ci")
         #expect(try option([.dataFlag: "/my data", .remoteVariable: "prod"]) == "--data '/my data'")
     }

@@ -24,7 +24,7 @@ extension ConnectionOptions {
             settings[.tokenFlag] = try StandardInput.token()
             choice = try ConnectionChoice(settings, files)
         }
-        SuggestedCommands.use(choice.reminder(files))
+        SuggestedCommands.use(option: choice.optionToRepeat(files))
         Self.report(choice.ignored, of: choice)
         return choice
     }

@@ -57,7 +57,7 @@ enum PlanText {
         var lines: [String] = [title]
         for entry in entries {
             lines.append("  " + Table.printable(entry.summary))
-            if let command = entry.command { lines.append("      " + Table.printable(command)) }
+            if let command = entry.command { lines.append("      " + SuggestedCommands.printable(command)) }
         }
         let more: Int64 = (count ?? 0) - Int64(entries.count)
         return more > 0 ? lines + ["  and \(more) more"] : lines

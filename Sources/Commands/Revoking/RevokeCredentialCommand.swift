@@ -243,7 +243,7 @@ struct RevokeCredentialCommand: Verb {
             let choice: Remedy = .revoke(
                 match.id, kind: Match.Kind(rawValue: match.kind),
                 options: options + (match.matchedBy == "format" ? ["--unseen"] : []))
-            Terminal.error("\(PlanText.description(of: match))\n    \(Table.printable(choice.command))")
+            Terminal.error("\(PlanText.description(of: match))\n    \(SuggestedCommands.printable(choice.command))")
         }
         for name in plan.nearMatches ?? [] { Terminal.error("Did you mean \(Table.printable(name))?") }
     }

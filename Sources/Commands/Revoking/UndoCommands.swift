@@ -31,7 +31,7 @@ struct UndoCommands {
         return ["\(label): " + words.map(command).joined(separator: " && ")]
     }
 
-    private static func command(_ id: String) -> String { SuggestedCommands.completed("credence revoke undo \(id)") }
+    private static func command(_ id: String) -> String { SuggestedCommands.printable("credence revoke undo \(id)") }
 }
 
 extension [String]? {

@@ -116,22 +116,16 @@ struct ConnectionChoice {
         settings[setting].flatMap(FingerprintText.whole)
     }
 
-    /// An option that keeps the user's next command from reaching another cluster than this one did.
-    struct Reminder: Equatable {
-        let option: String
-        /// Where a command goes without the option.
-        let other: Destination
-    }
-
-    /// Nil if a command without options reaches the same destination, or none. `CREDENCE_REMOTE` counts as an option,
-    /// because it is often set for one command.
-    func reminder(_ files: ConnectionFiles) -> Reminder? {
-        guard source.isFlag || source == .remoteVariable, let value: String = settings[source] else { return nil }
+    /// The option that keeps the user's next command from reaching another cluster than this one did. Nil if it would
+    /// reach the same one, or none. The variable that selects the destination may have been set for one command.
+    func optionToRepeat(_ files: ConnectionFiles) -> String? {
+        guard let flag: ConnectionSetting = source.destinationFlag, let value: String = settings[source] else {
+            return nil
+        }
         let remaining: [ConnectionSetting: String] = settings.filter { !$0.key.isFlag && $0.key != source }
         guard let (_, other) = try? Self.select(remaining, files), other != destination else { return nil }
         if let path: String = other.socketPath, !files.exists(path) { return nil }
-        let flag: ConnectionSetting = source.isFlag ? source : .remoteFlag
-        return Reminder(option: "\(flag.rawValue) \(ShellWord.quoted(value))", other: other)
+        return "\(flag.rawValue) \(ShellWord.quoted(value))"
     }
 
     /// The line for standard error. It has no value of a setting that can hold a token.

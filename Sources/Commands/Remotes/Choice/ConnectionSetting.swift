@@ -29,6 +29,16 @@ enum ConnectionSetting: String, CaseIterable {
     ]
 
     var isFlag: Bool { rawValue.hasPrefix("--") }
+
+    /// The flag that selects the same destination when it gets this setting's value.
+    var destinationFlag: ConnectionSetting? {
+        switch self {
+        case .remoteFlag, .remoteVariable: .remoteFlag
+        case .addressFlag, .addressVariable: .addressFlag
+        case .dataFlag, .dataVariable: .dataFlag
+        default: nil
+        }
+    }
 }
 
 /// A setting that has no effect on a command, because another one takes precedence.
