@@ -158,7 +158,11 @@ extension ClusterTests {
         func singleAddress() async throws {
             try await withLaptop(["m1", "m2", "m3"]) { laptop in
                 let third = await laptop.cluster[2]
-                try await laptop.run("credence remote add third \(third.address) --ca ca.crt")
+                try await laptop.run(
+                    """
+                    pin=$(credence remote list -o json | jq -r '.[0].fingerprint')
+                    credence remote add third \(third.address) --fingerprint $pin
+                    """)
                 try await laptop.run("credence remote add any \(third.address) --ca ca.crt --failover")
                 try await laptop.cluster.kill(third)
                 #expect(try await laptop.run("credence role list --remote any").errorOutput.isEmpty)
@@ -177,15 +181,16 @@ extension ClusterTests {
             try await withLaptop { laptop in
                 try await laptop.run("credence remote switch prod; on staging token create --subject ann --name ann")
                 let revoked = try await laptop.run("credence revoke ann --kind owner --remote staging")
-                let undo = try #require(revoked.errorOutput.firstMatch(of: /credence revoke undo .*/)).0
-                #expect(undo.hasSuffix(" --remote staging"))
+                let undo = try #require(revoked.errorOutput.firstMatch(of: /credence .*revoke undo .*/)).0
+                #expect(undo.hasPrefix("credence --remote staging revoke undo"))
                 try await laptop.run(String(undo))
+                try await laptop.run("on staging token create --subject other --name ann")
+                let ambiguous = try await laptop.attempt("credence revoke ann --remote staging")
+                #expect(ambiguous.errorOutput.contains("credence --remote staging revoke --kind owner ann"))
 
                 func onTerminal(_ command: String) async throws -> String {
                     try await laptop.attempt("script -qec 'credence \(command)' /dev/null").output
                 }
-                #expect(try await onTerminal("revoke nobody --remote staging").contains("needs --remote staging"))
-                #expect(try await !onTerminal("revoke nobody --remote prod").contains("needs --remote"))
                 #expect(try await onTerminal("role create r --allow audit").contains("(remote prod)"))
                 #expect(try await !onTerminal("role list").contains("Cluster:"))
             }
@@ -202,6 +207,18 @@ extension ClusterTests {
                 }
                 let other = try await laptop.run(#"credence remote add prod "$(on staging trust add new)" --force"#)
                 #expect(other.errorOutput.contains("now leads to the cluster"), "\(other.transcript)")
+                let single = try await laptop.run(
+                    "rm config/remote-prod.json; credence remote add prod \(laptop.cluster[0].address) --ca ca.crt --force"
+                )
+                #expect(single.errorOutput.contains("now leads to another cluster"), "\(single.transcript)")
+
+                let promotion = try await laptop.attempt(
+                    """
+                    export CREDENCE_CONFIG_DIR=restricted
+                    credence remote add prod "$(on prod trust add bob --restricted)"
+                    credence remote add prod "$(on prod trust add bob)" --force
+                    """)
+                #expect(promotion.exitCode == 1 && promotion.errorOutput.contains("the token was not used"))
                 try await laptop.run(#"CREDENCE_CONFIG_DIR=$prod credence remote add own "$(on prod trust add own)""#)
             }
         }

@@ -67,14 +67,6 @@ extension RemoteStore {
         object["test_copy"] = known.isTestCopy.map(JSON.bool)
         try? write(JSON.object(object).encoded(), to: path(of: entry.name, extension: "json"))
     }
-
-    /// The addresses that a remote tries after its saved ones. Only an enrollment token gives a remote several saved
-    /// addresses, so such a remote means the whole cluster even if an earlier version added it.
-    func learnedAddresses(of entry: Entry) -> [String] {
-        guard let known: KnownCluster = knownCluster(of: entry), known.allowsFailover || entry.addresses.count > 1
-        else { return [] }
-        return known.addresses.filter { !entry.addresses.contains($0) }
-    }
 }
 
 extension RemoteStore.Entry {

@@ -36,10 +36,16 @@ extension Remote {
         let entry: RemoteStore.Entry = cluster.entry
         let others: [String] = cluster.known?.addresses.filter { !entry.addresses.contains($0) } ?? []
         guard cluster.learned.isEmpty, let other: String = others.first else { return nil }
-        var words: [String] = [entry.name, other, "--fingerprint", entry.fingerprint, "--failover", "--force"]
+        var words: [String] = [entry.name, other, "--failover", "--force"]
+        if !entry.trustedCertificates.isEmpty {
+            words += ["--ca", "FILE"]
+        } else if !entry.usesSystemAuthorities {
+            words += ["--fingerprint", entry.fingerprint]
+        }
         if entry.token != nil { words += ["--token", "-"] }
-        return "This remote uses only that address. To use every member, run "
-            + "`credence remote add \(words.map(ShellWord.quoted).joined(separator: " "))`"
+        return
+            "This remote does not use the members at \(others.joined(separator: ", ")). To change that, add it again "
+            + "with one that is running: `credence remote add \(words.map(ShellWord.quoted).joined(separator: " "))`"
     }
 
     /// For a change whose first attempt may have taken effect, and whose repetition has failed. The failure may be a

@@ -34,14 +34,15 @@ extension Remote {
     init(following entry: RemoteStore.Entry, as identity: TLSIdentity?, token: String?) throws(CommandFailure) {
         try self.init(entry, named: entry.name, as: identity, token: token)
         let store = RemoteStore()
+        let saved = SavedRemote(entry, in: store)
         // The user has not vouched for a learned host name, so a certificate for that name is not enough.
         var pinned: RemoteStore.Entry = entry
         pinned.trustedCertificates = []
         pinned.usesSystemAuthorities = false
         let key: [String] = [store.directory, entry.name, entry.fingerprint, identity?.chain.first?.fingerprint ?? ""]
         cluster = Cluster(
-            entry: entry, known: store.knownCluster(of: entry),
-            learned: store.learnedAddresses(of: entry).compactMap { try? pinned.member(at: $0, as: identity) },
+            entry: entry, known: saved.known,
+            learned: saved.learnedAddresses.compactMap { try? pinned.member(at: $0, as: identity) },
             hasCertificate: identity != nil, session: .shared(key.joined(separator: "\n")))
     }
 

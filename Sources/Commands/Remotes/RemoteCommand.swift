@@ -56,25 +56,25 @@ extension RemoteCommand {
             let text = try TokenArgument.read(source)
             if let grant = AddTokenText(text) {
                 guard token == nil else { throw .usage("--token can be used only with an address, not with an enrollment token") }
-                return try await add(by: grant, at: nil, replacing: isTaken, to: store)
+                return try await add(by: grant, at: nil, to: store)
             }
             let address = ConnectionOptions.hostPort(text)
             let credential = try token.map { (text) throws(CommandFailure) in try TokenArgument.read(text) }
             if let grant = credential.flatMap({ AddTokenText($0) }) {
-                try await add(by: grant, at: address, replacing: isTaken, to: store)
+                try await add(by: grant, at: address, to: store)
             } else {
                 try await add(at: address, bearer: credential, to: store)
             }
         }
 
         /// - Parameter address: Nil for the addresses in the token.
-        private func add(by grant: AddTokenText, at address: String?, replacing: Bool, to store: RemoteStore) async throws(CommandFailure) {
+        private func add(by grant: AddTokenText, at address: String?, to store: RemoteStore) async throws(CommandFailure) {
             if let fingerprint, FingerprintText.whole(fingerprint) != grant.fingerprint {
                 throw .refused("the enrollment token is for the server certificate \(Table.printable(grant.fingerprint)), which does not match --fingerprint")
             }
             let trusted = try trustedCertificates().map(\.pem)
             let entry = RemoteStore.Entry(name: name, addresses: address.map { [$0] } ?? grant.addresses, fingerprint: grant.fingerprint, authority: grant.authority, token: nil, trustedCertificates: trusted)
-            let remote = try await RemoteEnrollment(grant: grant, entry: entry, isReplacement: replacing, store: store).run()
+            let remote = try await RemoteEnrollment(grant: grant, entry: entry, previous: try? store.entry(named: name), store: store).run()
             try await finish(entry, remote, allowsFailover: failover || address == nil, in: store)
         }
 
@@ -117,15 +117,13 @@ extension RemoteCommand {
             if let pem = server.environment?.certificateAuthority, let authority = try? Certificate(pem: pem) {
                 entry.authority = authority.fingerprint
             }
-            let previous = (try? store.entry(named: name)).flatMap(store.knownCluster)
+            let previous = (try? store.entry(named: name)).map { SavedRemote($0, in: store) }
             try await store.locked { [entry] () throws(CommandFailure) in try store.put(entry) }
             // A member tells a caller that has yet to sign in nothing about its cluster.
             var known = server.cluster.map { KnownCluster.updating(nil, with: $0) } ?? KnownCluster()
             known.allowsFailover = allowsFailover
             store.save(known, about: entry)
-            if let old = previous?.name, let new = known.name, old != new {
-                Terminal.error(Table.printable("WARNING: the remote \(name) now leads to the cluster \(new), and no longer to \(old)"))
-            }
+            for line in previous?.differences(to: SavedRemote(entry, in: store)) ?? [] { Terminal.error(Table.printable(line)) }
             if server.auth == "trusted" {
                 Terminal.error("added the remote \(name); to test it, run: credence cluster status --remote \(ShellWord.quoted(name))")
             } else {
@@ -160,7 +158,7 @@ extension RemoteCommand {
             let defaultName = try store.defaultName()
             format.show(
                 .array(try store.entries().map { (entry) throws(CommandFailure) in
-                    entry.shown(isSignedIn: try logins.login(at: entry.place) != nil, isDefault: entry.name == defaultName, learned: store.learnedAddresses(of: entry))
+                    entry.shown(isSignedIn: try logins.login(at: entry.place) != nil, isDefault: entry.name == defaultName, learned: SavedRemote(entry, in: store).learnedAddresses)
                 }),
                 columns: [
                     .init("NAME", "name"), .init("ADDRESSES", "addresses"), .init("AUTHENTICATION", "authentication"),

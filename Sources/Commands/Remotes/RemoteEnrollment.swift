@@ -11,8 +11,8 @@ struct RemoteEnrollment {
     let grant: AddTokenText
     /// The remote to be saved.
     let entry: RemoteStore.Entry
-    /// Whether a remote of that name exists.
-    let isReplacement: Bool
+    /// The remote of that name, if there is one.
+    let previous: RemoteStore.Entry?
     let store: RemoteStore
 
     /// - Returns: A connection to the member that has accepted the certificate.
@@ -90,21 +90,26 @@ struct RemoteEnrollment {
         let existing: Body<CertificateFields> = try await remote.get(target, as: CertificateFields.self)
         // Only an administrator can see what the token grants.
         let token: Body<OperationFields>? = try? await remote.operations().first { $0.metadata.secret == grant.secret }
-        let hasSameAccess: Bool? = token?.metadata.request.map(existing.hasAccess)
-        let isRepair: Bool =
-            existing.name == grant.name ? hasSameAccess != false : isReplacement && hasSameAccess == true
+        let hasSameName: Bool = existing.name == grant.name
+        let isRepair: Bool
+        if let request: Body<EnrollmentRequestFields> = token?.metadata.request {
+            isRepair = existing.hasAccess(of: request) && (hasSameName || previous != nil)
+        } else {
+            let hasNewServerCertificate: Bool = previous.map { $0.fingerprint != entry.fingerprint } ?? false
+            isRepair = hasSameName && hasNewServerCertificate
+        }
 
         let fact: String =
             "the cluster already trusts your client certificate as \"\(Table.printable(existing.name))\""
         guard isRepair else {
             var words: [String] = [entry.name, remote.name, "--fingerprint", entry.fingerprint, "--failover"]
-            if isReplacement { words.append("--force") }
+            if previous != nil { words.append("--force") }
             throw .refused(
                 "\(fact), so the token was not used; to save the remote with the access of that entry, run "
                     + "`credence remote add \(words.map(ShellWord.quoted).joined(separator: " "))`. "
                     + "For a second identity, set CREDENCE_CONFIG_DIR to another directory")
         }
-        Terminal.error("\(fact); you keep the access of that entry")
+        Terminal.error("\(fact); you keep the access of that entry, and do not get that of the token")
         // Anyone who finds an unused token could enroll with it.
         if let token, (try? await remote.delete("/1.0/operations/\(token.id)")) != nil { return }
         let command: String = "credence trust revoke-token \(ShellWord.quoted(grant.name))"
