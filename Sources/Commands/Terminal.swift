@@ -60,7 +60,8 @@ package enum Terminal {
         errorLine(errorRoute.withLock({ $0.format })(message, true) ?? "\(errorStyle.paint("Error:", .red)) \(message)")
     }
 
-    private static func errorLine(_ text: String) {
+    private static func errorLine(_ message: String) {
+        let text = SuggestedCommands.completed(in: message)
         if !errorRoute.withLock({ $0.queue })(text) { writeError(text + "\n") }
     }
 

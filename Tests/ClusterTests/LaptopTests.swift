@@ -181,12 +181,14 @@ extension ClusterTests {
             try await withLaptop { laptop in
                 try await laptop.run("credence remote switch prod; on staging token create --subject ann --name ann")
                 let revoked = try await laptop.run("credence revoke ann --kind owner --remote staging")
-                let undo = try #require(revoked.errorOutput.firstMatch(of: /credence .*revoke undo .*/)).0
-                #expect(undo.hasPrefix("credence --remote staging revoke undo"))
+                let undo = try #require(revoked.errorOutput.firstMatch(of: /credence revoke undo .*/)).0
+                #expect(undo.hasSuffix(" --remote staging"))
                 try await laptop.run(String(undo))
                 try await laptop.run("on staging token create --subject other --name ann")
                 let ambiguous = try await laptop.attempt("credence revoke ann --remote staging")
-                #expect(ambiguous.errorOutput.contains("credence --remote staging revoke --kind owner ann"))
+                #expect(ambiguous.errorOutput.contains("credence revoke --kind owner ann --remote staging"))
+                let unknown = try await laptop.attempt("credence revoke nobody --remote staging")
+                #expect(unknown.errorOutput.contains("--unseen SUBJECT --remote staging`"), "\(unknown.transcript)")
 
                 func onTerminal(_ command: String) async throws -> String {
                     try await laptop.attempt("script -qec 'credence \(command)' /dev/null").output

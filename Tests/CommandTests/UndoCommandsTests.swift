@@ -4,6 +4,13 @@ import Testing
 
 @Suite("The printed commands for an undo")
 struct UndoCommandsTests {
+    @Test("the option for the cluster never becomes an operand")
+    func optionForCluster() {
+        #expect(SuggestedCommands.adding("--remote a", to: "credence revoke x") == "credence revoke x --remote a")
+        #expect(
+            SuggestedCommands.adding("--remote a", to: "credence revoke -- -x") == "credence --remote a revoke -- -x")
+    }
+
     @Test("the descendants and the owner have separate lines")
     func labels() {
         #expect(

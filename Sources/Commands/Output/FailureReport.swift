@@ -6,7 +6,7 @@ package enum FailureReport {
     package static func show(_ failure: CommandFailure, after verb: any Verb) {
         // A command that has printed its result says the cause there.
         guard verb.outputFormat == .json, !Terminal.isErrorTerminal, !Terminal.hasOutput else { return }
-        Terminal.error(json(failure).encodedString)
+        Terminal.writeError(json(failure).encodedString + "\n")
     }
 
     static func json(_ failure: CommandFailure) -> JSON {

@@ -9,11 +9,20 @@ enum SuggestedCommands {
     /// - Parameter text: The result of `ConnectionChoice.optionToRepeat`.
     static func use(option text: String?) { option.withLock { $0 = text } }
 
-    /// The option goes first, because the command may end with `--` and an operand.
     static func printable(_ command: String) -> String {
-        guard let text: String = option.withLock({ $0 }), command.hasPrefix(program) else {
-            return Table.printable(command)
-        }
-        return Table.printable("\(program)\(text) \(command.dropFirst(program.count))")
+        Table.printable(option.withLock { $0 }.map { adding($0, to: command) } ?? command)
+    }
+
+    /// Completes the commands in a message, which may come from a member. Only `revoke` is completed, because other
+    /// commands may be meant for another machine.
+    static func completed(in message: String) -> String {
+        guard let text: String = option.withLock({ $0 }) else { return message }
+        return message.replacing(/`(credence revoke [^`]*)`/) { "`\(adding(Table.printable(text), to: String($0.1)))`" }
+    }
+
+    static func adding(_ option: String, to command: String) -> String {
+        guard command.hasPrefix(program) else { return command }
+        let mayEndOptions: Bool = command.contains(" -- ")
+        return mayEndOptions ? "\(program)\(option) \(command.dropFirst(program.count))" : "\(command) \(option)"
     }
 }
