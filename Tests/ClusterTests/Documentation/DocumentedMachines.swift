@@ -139,6 +139,7 @@ struct DocumentedMachines {
             [ "$MACHINE" != "$1" ] || return 0
             unset CREDENCE_ADDRESS CREDENCE_TOKEN CREDENCE_REMOTE
             export MACHINE=$1 CREDENCE_DATA=$FOLDER/$1/data CREDENCE_CONFIG_DIR=$FOLDER/$1/config
+            [ "$1" != laptop ] || unset CREDENCE_DATA
             mkdir -p "$FOLDER/$1/etc"
             [[ $1 != m* || -e $FOLDER/$1/etc/credence.yaml ]] || echo "data: $CREDENCE_DATA" >"$FOLDER/$1/etc/credence.yaml"
             [ "$1" = dev ] || return 0
