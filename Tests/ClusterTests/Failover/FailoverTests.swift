@@ -5,7 +5,7 @@ extension ClusterTests {
     @Suite("Using a remote while members fail")
     struct FailoverTests {
         /// Together, these seeds have every fault.
-        private static let seeds = SeedList(prefix: "CREDENCE_FAILOVER", ci: [1, 2, 3, 7], long: 1...200, width: 6)
+        private static let seeds = SeedList(prefix: "CREDENCE_FAILOVER", ci: [1, 2, 3, 6], long: 1...200, width: 6)
 
         @Test(
             "every command succeeds, and no change is applied twice", .ci, .serialized,
