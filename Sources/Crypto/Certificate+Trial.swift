@@ -23,9 +23,9 @@ extension Certificate {
         do throws(PathError) {
             _ = try anchors.path(from: issued, sent: [], at: now)
             return nil
-        } catch .refused(let reason, _) {
+        } catch .refused(let reason, _, let defect) {
             // Name constraints permit the CA's real clients, so the test certificate is expected to violate them.
-            let violatesConstraints: Bool = reason.contains("subtree") || reason.contains("constraint")
+            let violatesConstraints: Bool = defect == .forbiddenName || defect == .unsupportedNameConstraint
             return violatesConstraints ? nil : reason
         } catch {
             // The other errors, such as an expired certificate, are not reported as flaws.

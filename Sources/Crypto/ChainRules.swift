@@ -26,9 +26,7 @@ extension PathError {
     /// Whether another CA certificate with the same name may succeed. Without key identifiers, OpenSSL chooses an issuer
     /// by its name alone, and a renewed CA certificate may have other policies.
     package var mayDependOnChoiceOfIssuer: Bool {
-        guard case .refused(let reason, _) = self else { return false }
-        return [X509_V_ERR_CERT_SIGNATURE_FAILURE, X509_V_ERR_NO_EXPLICIT_POLICY].contains { code in
-            unsafe reason == String(cString: X509_verify_cert_error_string(Int(code)))
-        }
+        guard case .refused(_, _, let defect) = self else { return false }
+        return defect == .badSignature || defect == .missingPolicy
     }
 }

@@ -5,7 +5,7 @@ package enum PathError: Error, Equatable, Sendable {
     /// It, or one above it, is not valid at that time.
     case expired(depth: Int)
     /// In the words of OpenSSL; depth 0 is the certificate itself.
-    case refused(reason: String, depth: Int)
+    case refused(reason: String, depth: Int, defect: ChainDefect = .other)
     /// A certificate of an authority is no client's.
     case isAuthority
     /// See `AnybodysKey`.
@@ -105,7 +105,7 @@ package enum PathError: Error, Equatable, Sendable {
         case X509_V_ERR_CERT_HAS_EXPIRED, X509_V_ERR_CERT_NOT_YET_VALID: return .expired(depth: depth)
         default:
             let reason = unsafe X509_verify_cert_error_string(Int(code)).map { unsafe String(cString: $0) }
-            return .refused(reason: reason ?? "no reason given", depth: depth)
+            return .refused(reason: reason ?? "no reason given", depth: depth, defect: ChainDefect(code: code))
         }
     }
 

@@ -134,6 +134,30 @@ struct AuthorityTableTests {
         #expect(try !accepts(Case(name: "no CA:TRUE", sent: [], root: "silent", isAccepted: false), shop, level: 7, at: now))
     }
 
+    @Test("a hint names the certificate that has the defect")
+    func hints() async throws {
+        let shop = try Shop()
+        let serverOnly = ["extendedKeyUsage=serverAuth"]
+        try await shop.root("root")
+        try await shop.root("stranger")
+        try await shop.issue("server", by: "root", extensions: serverOnly)
+        try await shop.issue("web-ca", by: "root", extensions: ["basicConstraints=CA:TRUE"] + serverOnly)
+        try await shop.issue("below", by: "web-ca", extensions: Shop.client)
+        try await shop.issue("foreign", by: "stranger", extensions: Shop.client)
+        var world = AuthorityWorld(now: Int64(Date().timeIntervalSince1970))
+        world.apply(RaiseFeatureLevel(7))
+        world.trust(try shop.certificate("root"))
+        func hint(_ leaf: String, sending sent: String...) throws -> String {
+            let explained = CertificateExplainer.explain(
+                try shop.certificate(leaf), sent: try sent.map(shop.certificate), in: world.view, now: world.now)
+            return explained.steps.first { $0.outcome == .fail }?.hint ?? ""
+        }
+        #expect(try hint("server").hasPrefix("this is a server certificate"))
+        #expect(try hint("below", sending: "web-ca").contains("the CA at depth 1"))
+        #expect(try hint("foreign").contains("is not a trusted CA"))
+        #expect(try hint("foreign", sending: "stranger").contains("root CA that is not trusted"))
+    }
+
     @Test("clients without key identifiers work under both keys of a rekeyed CA, and under no other")
     func rekeyed() async throws {
         let shop = try Shop()

@@ -82,7 +82,7 @@ final class AuthorityChain: Sendable {
         do throws(PathError) {
             _ = try anchors.path(fromAuthority: certificates[0], at: time)
         } catch {
-            if case .refused(let reason, _) = error { flaws.append(reason) }
+            if case .refused(let reason, _, _) = error { flaws.append(reason) }
         }
         return flaws
     }

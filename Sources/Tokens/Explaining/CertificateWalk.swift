@@ -175,9 +175,9 @@ struct CertificateWalk {
                 .authority, .fail, "\(key) is insecure: anyone can forge its signatures",
                 hint: "generate a new key to replace it, and revoke its certificate")
             skip([.validity, .revocation, .crl])
-        case .refused(let reason, let depth)?:
+        case .refused(let reason, let depth, let defect)?:
             let whose = depth == 0 ? "" : " for the CA at depth \(depth)"
-            add(.authority, .fail, "OpenSSL reports\(whose): \(reason)", hint: hint(for: reason))
+            add(.authority, .fail, "OpenSSL reports\(whose): \(reason)", hint: hint(for: defect, at: depth))
             skip([.validity, .revocation, .crl])
         case nil:
             add(.authority, .fail, "no chain leads to a trusted CA")
@@ -249,54 +249,34 @@ struct CertificateWalk {
         }
     }
 
-    /// Translates an OpenSSL error message into advice for the person who issues the certificates.
-    private func hint(for reason: String) -> String? {
-        if reason.contains("issuer certificate"), let renewalHint { return renewalHint }
-        // The first match counts. Some fragments omit their first letter, so that they match it in either case.
-        let hints: [(fragment: String, hint: String)] = [
-            (
-                "issuer certificate",
-                "\(issuer) is not a trusted CA; add it with `credence authority add FILE`. If it is an intermediate of a trusted CA, the client must send the intermediate certificate after its own, in the same file. Behind a proxy, the intermediate must be a trusted CA too"
-            ),
-            ("first certificate", "\(issuer) is not a trusted CA; add it with `credence authority add FILE`"),
-            (
-                "self-signed",
-                "the certificate is self-signed; to trust it directly, run: credence trust add-certificate FILE"
-            ),
-            (
-                "self signed",
-                "the certificate is self-signed; to trust it directly, run: credence trust add-certificate FILE"
-            ),
-            (
-                "purpose",
-                "this is a server certificate: its extendedKeyUsage does not include clientAuth. Issue a client certificate"
-            ),
-            (
-                "key usage",
-                "the CA certificate has no keyUsage with keyCertSign (RFC 5280 §4.2.1.3); reissue it with that usage and add it again"
-            ),
-            (
-                "asic constraints",
-                "basicConstraints must be marked critical in the CA certificate (RFC 5280 §4.2.1.9); reissue it and add it again"
-            ),
-            (
-                "ey identifier",
-                "the chain cannot be built without subject and authority key identifiers (RFC 5280 §4.2.1); configure the CA to include them"
-            ),
-            (
-                "weak",
-                "RSA keys need at least 2048 bits, elliptic curve keys 256 bits, and signatures SHA-256 or stronger; issue a new certificate"
-            ),
-            (
-                "explicit policy",
-                "a CA in the chain requires a certificate policy; the client and every CA below the root need a common one in certificatePolicies"
-            ),
-            ("subtree", "the CA is not allowed to issue certificates for this name; check its nameConstraints"),
-            (
-                "path length",
-                "the chain has more intermediate CAs than the CA allows; check pathlen in its basicConstraints"
-            ),
-        ]
-        return hints.first { reason.contains($0.fragment) }?.hint
+    /// Advice for the person who issues the certificates.
+    ///
+    /// - Parameter depth: The position of the defective certificate in the chain.
+    private func hint(for defect: ChainDefect, at depth: Int) -> String? {
+        switch defect {
+        case .unknownIssuer:
+            renewalHint
+                ?? "\(issuer) is not a trusted CA; add it with `credence authority add FILE`. If it is an intermediate of a trusted CA, the client must send the intermediate certificate after its own, in the same file. Behind a proxy, the intermediate must be a trusted CA too"
+        case .selfSigned where depth == 0:
+            "the certificate is self-signed; to trust it directly, run: credence trust add-certificate FILE"
+        case .selfSigned:
+            "the chain ends in a root CA that is not trusted; add it with `credence authority add FILE`"
+        case .wrongPurpose where depth == 0:
+            "this is a server certificate: its extendedKeyUsage does not include clientAuth. Issue a client certificate"
+        case .wrongPurpose:
+            "the extendedKeyUsage of the CA at depth \(depth) does not include clientAuth; reissue that CA certificate, or use another CA"
+        case .keyUsage:
+            "the CA certificate has no keyUsage with keyCertSign (RFC 5280 §4.2.1.3); reissue it with that usage and add it again"
+        case .keyIdentifierMismatch:
+            "the chain cannot be built without subject and authority key identifiers (RFC 5280 §4.2.1); configure the CA to include them"
+        case .weakAlgorithm:
+            "RSA keys need at least 2048 bits, elliptic curve keys 256 bits, and signatures SHA-256 or stronger; issue a new certificate"
+        case .missingPolicy:
+            "a CA in the chain requires a certificate policy; the client and every CA below the root need a common one in certificatePolicies"
+        case .forbiddenName: "the CA is not allowed to issue certificates for this name; check its nameConstraints"
+        case .pathTooLong:
+            "the chain has more intermediate CAs than the CA allows; check pathlen in its basicConstraints"
+        case .badSignature, .unsupportedNameConstraint, .other: nil
+        }
     }
 }
