@@ -4,17 +4,21 @@ internal import TrustStore
 /// What a trusted CA certificate grants to its clients.
 struct ClientAccess: Sendable, Equatable, CustomStringConvertible {
     private let level: CertificateAccess
-    /// Empty unless the clients are restricted, because projects have no effect otherwise.
-    private let projects: Set<String>
+    private let limit: ProjectLimit
 
     init(of record: AuthorityRecord) {
         level = record.access
-        projects = level == .restricted ? Set(record.projects) : []
+        // A restriction has no effect on a client that can only read metrics.
+        limit = ProjectLimit(isRestricted: level == .restricted, projects: record.projects)
     }
 
+    private var projects: Set<String> { Set(limit.projects ?? []) }
+
     func includes(_ other: ClientAccess) -> Bool {
-        level == .administrator || (level == other.level && projects.isSuperset(of: other.projects))
+        level == .administrator || (level == other.level && !limit.allowsLess(than: other.limit))
     }
+
+    static func == (left: ClientAccess, right: ClientAccess) -> Bool { left.includes(right) && right.includes(left) }
 
     /// A noun phrase.
     var description: String {

@@ -55,7 +55,7 @@ package struct ChangeAuthority: AppliedChange, ConditionalChange {
     /// Whether the CA's clients may have lost access. Any change of the CRL's source or policy counts.
     private func narrows(from before: TrustState, to after: TrustState) -> Bool {
         guard let old = before.authorities[fingerprint], let new = after.authorities[fingerprint] else { return false }
-        let losesProjects = new.isRestricted && (!old.isRestricted || new.projects.lacksAny(of: old.projects))
+        let losesProjects = new.projectLimit.allowsLess(than: old.projectLimit)
         let changesRevocationChecks =
             new.overdue != old.overdue || new.listURL != old.listURL
             || new.listServerAuthorities != old.listServerAuthorities

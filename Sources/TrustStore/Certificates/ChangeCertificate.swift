@@ -83,7 +83,7 @@ package struct ChangeCertificate: AppliedChange {
         guard let new = after.certificateEntry(everNamed: fingerprint),
             let old = before.certificateEntry(everNamed: new.firstFingerprint) ?? before.certificates[fingerprint]
         else { return false }
-        let losesProjects = new.isRestricted && (!old.isRestricted || new.projects.lacksAny(of: old.projects))
+        let losesProjects = new.projectLimit.allowsLess(than: old.projectLimit)
         let losesRenewal = old.isRenewable && !new.isRenewable
         return losesProjects || losesRenewal
     }

@@ -20,7 +20,7 @@ extension RevocationComparison {
                 missing.append(MissingRevocation("\(name) was replaced, and its key may have leaked", removal))
                 continue
             }
-            if let projects = ProjectLimit(kept).narrowed(from: ProjectLimit(old), to: ProjectLimit(new)) {
+            if let projects = kept.projectLimit.narrowed(from: old.projectLimit, to: new.projectLimit) {
                 let edit = ChangeCertificate(fingerprint: kept.fingerprint, isRestricted: true, projects: projects)
                 missing.append(MissingRevocation("\(name) was restricted", change: edit))
             }
@@ -55,7 +55,7 @@ extension RevocationComparison {
         for (old, kept) in commonAuthorities(with: target) {
             guard let new = after.authorities[old.fingerprint] ?? renewal(of: old) else { continue }
             let name: String = Self.name(of: kept)
-            if let projects = ProjectLimit(kept).narrowed(from: ProjectLimit(old), to: ProjectLimit(new)) {
+            if let projects = kept.projectLimit.narrowed(from: old.projectLimit, to: new.projectLimit) {
                 let edit = ChangeAuthority(fingerprint: kept.fingerprint, isRestricted: true, projects: projects)
                 missing.append(MissingRevocation("\(name) was restricted", change: edit))
             }
@@ -151,25 +151,5 @@ extension TrustState {
     fileprivate func serials(revokedBy issuer: String) -> [PackedSerials] {
         revocationLists.values.filter { $0.isInForce && identity(of: $0) == issuer }
             .reduce([]) { $0.union(serials(of: $1).groups) }
-    }
-}
-
-/// The projects of a certificate or of a CA's clients.
-private struct ProjectLimit {
-    /// Nil means that there is no restriction.
-    let projects: [String]?
-
-    init(_ record: TrustedCertificateRecord) { projects = record.isRestricted ? record.projects : nil }
-    init(_ record: AuthorityRecord) { projects = record.isRestricted ? record.projects : nil }
-
-    /// The projects that remain of these after a change. Nil if the change takes none of them away.
-    func narrowed(from old: ProjectLimit, to new: ProjectLimit) -> [String]? {
-        guard let allowed: [String] = new.projects else { return nil }
-        let withdrawn: (String) -> Bool = { !allowed.contains($0) && old.projects?.contains($0) != false }
-        guard let projects else {
-            let isNarrower: Bool = old.projects?.contains(where: withdrawn) ?? true
-            return isNarrower ? allowed : nil
-        }
-        return projects.contains(where: withdrawn) ? projects.filter { !withdrawn($0) } : nil
     }
 }
