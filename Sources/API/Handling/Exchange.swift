@@ -64,6 +64,8 @@ final class Exchange: Sendable {
     var state: TrustState { view.tokens.state }
     /// The view that contains the changes which this request has made so far, also in a rehearsal.
     var newestView: MemberView { Rehearsal.current?.view ?? member.view }
+    /// Where this request's changes go.
+    var destination: any ChangeDestination { member.destination(for: Rehearsal.current) }
 
     var isRecursive: Bool {
         get throws(Problem) {

@@ -1,6 +1,7 @@
 import EventLoop
 import HashTreeCollections
 import Synchronization
+import Tokens
 import TrustStore
 
 /// Fetches the CRL of each trusted CA that has a CRL URL. The names in its schedule are the fingerprints of the CAs.
@@ -34,7 +35,9 @@ struct FetchRevocationLists: Duty {
             caches[source.name] = cache
             let isSent: Bool = round.send("fetch \(source.name)") { context in
                 // The fetch records its own failure.
-                let fetched = try? await context.fetches.fetchRevocationList(of: source.name, by: .system, cache: cache)
+                let fetched = try? await context.fetches.fetchRevocationList(
+                    of: source.name, into: RaftLogDestination(driver: context.fetches.driver), by: .system, cache: cache
+                )
                 let succeeded: Bool = fetched != nil && fetched?.deltaError == nil
                 return { duties, now in
                     duties.with(Self.self) { duty in
@@ -91,7 +94,7 @@ struct FetchRevocationLists: Duty {
     /// Also publishes the time of the next fetch, so that the member can show it.
     private mutating func scheduleForExpiry(of name: String, _ context: JobContext, now: MonotonicInstant) {
         let time: Int64 = context.shared.time.roughSeconds
-        let stored: RevocationListContents? = context.fetches.currentList(of: name)?.contents
+        let stored: RevocationListContents? = context.shared.view.tokens.currentList(ofAuthority: name)?.contents
         let dueTimes: [Int64] = [stored?.nextUpdateAt, stored?.delta?.nextUpdateAt].compactMap(\.self)
         schedule.bringForward(name, expiries: dueTimes.map { $0 - time }, now: now)
         let nextFetchAt: Int64? = schedule.dueAt(name).map { time + max(0, ($0 - now).components.seconds) }

@@ -8,19 +8,19 @@ import TrustStore
 extension Fetches {
     /// A fetch that a user asks for. It is never conditional, and does not wait for the leader's scheduled fetch.
     /// Each member runs one at a time for each CA.
-    func fetchRevocationList(of fingerprint: String, by actor: TrustStore.Actor) async throws(RevocationListFetchError) -> FetchedRevocationList {
+    func fetchRevocationList(of fingerprint: String, into destination: any ChangeDestination, by actor: TrustStore.Actor) async throws(RevocationListFetchError) -> FetchedRevocationList {
         guard shared.fetchRecords.lists.withLock({ $0.begin(fingerprint) }) else { throw .underWay }
         defer { shared.fetchRecords.lists.withLock { $0.end(fingerprint) } }
-        return try await fetchRevocationList(of: fingerprint, by: actor, cache: RevocationListCache())
+        return try await fetchRevocationList(of: fingerprint, into: destination, by: actor, cache: RevocationListCache())
     }
 
     /// Fetches a CA's CRL and its delta CRL from this member, and activates what is new.
     func fetchRevocationList(
-        of fingerprint: String, by actor: TrustStore.Actor, cache: RevocationListCache
+        of fingerprint: String, into destination: any ChangeDestination, by actor: TrustStore.Actor, cache: RevocationListCache
     ) async throws(RevocationListFetchError) -> FetchedRevocationList {
         guard let authority = shared.view.state.authorities[fingerprint] else { throw .noAuthority }
         guard authority.listURL != nil else { throw .noURL }
-        var fetch = await RevocationListFetch(of: authority, by: self, cache: cache)
+        var fetch = await RevocationListFetch(of: authority, into: RevocationListImporter(destination: destination, driver: driver), cache: cache)
         await fetch.finish(by: actor)
         await note(fetch)
         if let error = fetch.error { throw error }
@@ -30,11 +30,12 @@ extension Fetches {
     /// Records the result of a fetch on this member, and replicates it if it differs from the previous one.
     func note(_ fetch: RevocationListFetch) async {
         let authority: AuthorityRecord = fetch.authority
-        if Rehearsal.current == nil {
+        let destination: any ChangeDestination = fetch.importer.destination
+        if !destination.isRehearsal {
             log(fetch)
             noteEnd(of: authority.fingerprint, error: fetch.error?.description)
         }
-        let state: TrustState = newestView.state
+        let state: TrustState = destination.view.state
         guard state.supports(.revocationListFetchFailures), fetch.error?.concernsSource ?? true,
             let url: String = authority.listURL, let current: AuthorityRecord = state.authorities[authority.fingerprint]
         else { return }
@@ -42,7 +43,7 @@ extension Fetches {
         let note = NoteRevocationListFetch(
             error: fetch.error?.description, deltaError: fetch.result.deltaError, fetching: url, of: current, by: member)
         // If this fails, the next fetch tries again.
-        if let note { _ = try? await change(note, by: .system) }
+        if let note { _ = try? await destination.commit(note, by: .system) }
     }
 
     /// An overdue CRL is retried often, so the same failure is logged only once.

@@ -16,9 +16,10 @@ package struct FirstRevocationListFetch: Sendable {
     /// Downloads and verifies the CRL.
     ///
     /// - Parameter authority: The record as it will be after the request.
-    package init(for authority: AuthorityRecord, by member: Member) async {
+    package init(for authority: AuthorityRecord, into destination: any ChangeDestination, by member: Member) async {
         fetches = member.driver.fetches
-        fetch = await RevocationListFetch(of: authority, by: fetches, timeout: RevocationListFetch.firstTimeout)
+        let importer = RevocationListImporter(destination: destination, driver: member.driver)
+        fetch = await RevocationListFetch(of: authority, into: importer, timeout: RevocationListFetch.firstTimeout)
         await fetch.downloadDelta()
     }
 
@@ -28,7 +29,7 @@ package struct FirstRevocationListFetch: Sendable {
     package func unsupportedSource(under fingerprint: String?) async -> RevocationListFetchError? {
         do throws(RevocationListFetchError) {
             if let error { throw error }
-            if let fingerprint { _ = try await fetches.planImport(fetch.file, of: fingerprint, from: .request) }
+            if let fingerprint { _ = try await fetch.importer.plan(fetch.file, of: fingerprint, from: .request) }
             return nil
         } catch {
             return error.isUnsupportedSource ? error : nil

@@ -7,16 +7,16 @@ package import TrustStore
 extension Member {
     /// Puts a checked CRL in force on every member.
     package func importRevocationList(
-        _ file: RevocationListFile, of authority: String, hasMoved: Bool = false, by actor: TrustStore.Actor
+        _ file: RevocationListFile, of authority: String, hasMoved: Bool = false, into destination: any ChangeDestination, by actor: TrustStore.Actor
     ) async throws(RevocationListFetchError) -> FetchedRevocationList {
-        try await driver.fetches.importRevocationList(file, of: authority, from: hasMoved ? .movedList : .request, by: actor)
+        try await RevocationListImporter(destination: destination, driver: driver).run(file, of: authority, from: hasMoved ? .movedList : .request, by: actor)
     }
 
     /// Fetches an authority's CRL from its `crl_url` now, from this member.
     package func fetchRevocationList(
-        of authority: String, by actor: TrustStore.Actor
+        of authority: String, into destination: any ChangeDestination, by actor: TrustStore.Actor
     ) async throws(RevocationListFetchError) -> FetchedRevocationList {
-        try await driver.fetches.fetchRevocationList(of: authority, by: actor)
+        try await driver.fetches.fetchRevocationList(of: authority, into: destination, by: actor)
     }
 
     /// What this member itself tried; nil when it has not.

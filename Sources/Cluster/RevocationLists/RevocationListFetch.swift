@@ -24,28 +24,28 @@ struct RevocationListFetch: Sendable {
     private(set) var result = FetchedRevocationList(list: nil, isNew: false)
     /// True if a location of the delta CRL failed, even though another one may have responded.
     private var hasFailedLocation: Bool = false
-    private let fetches: Fetches
+    let importer: RevocationListImporter
     private let cache: RevocationListCache
     /// The CA's CRL when the fetch began.
     private let stored: RevocationListContents?
 
     /// Downloads and verifies the complete CRL.
-    init(of authority: AuthorityRecord, by fetches: Fetches, cache: RevocationListCache = RevocationListCache(), timeout: Duration = Self.timeout) async {
+    init(of authority: AuthorityRecord, into importer: RevocationListImporter, cache: RevocationListCache = RevocationListCache(), timeout: Duration = Self.timeout) async {
         self.authority = authority
-        self.fetches = fetches
+        self.importer = importer
         self.cache = cache
-        stored = fetches.currentList(of: authority.fingerprint)?.contents
+        stored = importer.view.currentList(ofAuthority: authority.fingerprint)?.contents
         do throws(RevocationListFetchError) {
             guard let url = authority.listURL.flatMap(RevocationListURL.init) else { throw .noURL }
             file = try await download(.complete, timeout).run(url)
-            complete = await fetches.completeList(in: file, of: authority.fingerprint)
+            complete = await importer.completeList(in: file, of: authority.fingerprint)
         } catch {
             self.error = error
         }
     }
 
     private func download(_ kind: RevocationListDownload.Kind, _ timeout: Duration) -> RevocationListDownload {
-        RevocationListDownload(kind: kind, authority: authority, cache: cache, timeout: timeout) { [time = fetches.shared.time] in time.roughSeconds }
+        RevocationListDownload(kind: kind, authority: authority, cache: cache, timeout: timeout) { [importer] in importer.now }
     }
 
     /// Downloads the delta CRL, and activates both CRLs.
@@ -63,12 +63,12 @@ struct RevocationListFetch: Sendable {
     /// This ends soon after `nextUpdate`, because a slow delta CRL may then be the only way to make the CRL current.
     private var mayClientsBeWaiting: Bool {
         guard let stored, authority.overdue == .refuse else { return false }
-        return abs(stored.nextUpdateAt - fetches.shared.time.roughSeconds) < Self.urgentSeconds
+        return abs(stored.nextUpdateAt - importer.now) < Self.urgentSeconds
     }
 
     /// Only a complete CRL that the CA signed can name the locations. All are asked at once, because any may be stale or slow.
     mutating func downloadDelta(within timeout: Duration = Self.deltaTimeout) async {
-        let state: TrustState = fetches.newestView.state
+        let state: TrustState = importer.view.state
         guard state.supports(.deltaRevocationLists), let base: RevocationListContents = complete?.contents(in: state) ?? stored else { return }
         let urls = base.deltaURLs.prefix(Self.deltaURLsMax)
         let downloads: [Task<RevocationListFile, any Error>] = urls.enumerated().map { position, url in
@@ -87,7 +87,7 @@ struct RevocationListFetch: Sendable {
         result.deltaError = hasUsableDelta ? nil : errors.first
     }
 
-    private var currentDeltas: [RevocationList] { file.deltas.filter { $0.nextUpdateAt > fetches.shared.time.roughSeconds } }
+    private var currentDeltas: [RevocationList] { file.deltas.filter { $0.nextUpdateAt > importer.now } }
 
     /// Activates what was downloaded.
     ///
@@ -105,14 +105,14 @@ struct RevocationListFetch: Sendable {
     private mutating func store(_ part: RevocationListFile, under fingerprint: String, by actor: TrustStore.Actor) async -> RevocationListFetchError? {
         do throws(RevocationListFetchError) {
             let earlier: FetchedRevocationList = result
-            result = try await fetches.importRevocationList(part, of: fingerprint, from: .storedURL, by: actor)
+            result = try await importer.run(part, of: fingerprint, from: .storedURL, by: actor)
             result.deltaError = earlier.deltaError
             result.isNew = result.isNew || earlier.isNew
             if let refusal: DeltaRefusal = result.deltaRefusal.take() { note(refusal) }
             return nil
         } catch {
             // The server is not at fault if another import has overtaken this fetch.
-            let current: RevocationListRecord? = fetches.currentList(of: fingerprint)
+            let current: RevocationListRecord? = importer.view.currentList(ofAuthority: fingerprint)
             guard case .notCommitted(.refused(let refusal)) = error, refusal.code == .revocationListOlder,
                 let stored, current?.contents.hash != stored.hash
             else { return error }

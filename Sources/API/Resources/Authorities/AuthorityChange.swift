@@ -57,7 +57,7 @@ struct AuthorityChange {
         guard (try? trial.apply(settings, by: .system, at: exchange.member.time.roughSeconds)) != nil,
             let record: AuthorityRecord = trial.view.state.authorities[fingerprint], record.listURL != nil
         else { return }
-        fetch = await FirstRevocationListFetch(for: record, by: exchange.member)
+        fetch = await FirstRevocationListFetch(for: record, into: exchange.destination, by: exchange.member)
 
         let certificates: [String] = [fingerprint] + trial.view.tokens.keys.authorities.siblings(of: fingerprint)
         let trusted: String? = certificates.first { exchange.newestView.state.authorities[$0] != nil }

@@ -65,7 +65,7 @@ enum AuthorityEndpoints {
             let authority = try lookup.authorityOfPath()
             let source: AuthorityRecord = lookup.describe(authority).status.source ?? authority
             return try await AuthorityChange.perform(on: authority.fingerprint, exchange) { change in
-                let fetched = try await exchange.member.fetchRevocationList(of: source.fingerprint, by: exchange.actor)
+                let fetched = try await exchange.member.fetchRevocationList(of: source.fingerprint, into: exchange.destination, by: exchange.actor)
                 change.imported = fetched
                 var list = fetched.list?.body
                 list?.new = fetched.isNew
@@ -133,7 +133,7 @@ private struct RevocationListUpload {
         let file = try await parsedFile(of: authority)
         return try await AuthorityChange.perform(on: authority.fingerprint, exchange) { change in
             do {
-                change.imported = try await exchange.member.importRevocationList(file, of: authority.fingerprint, hasMoved: hasMoved, by: exchange.actor)
+                change.imported = try await exchange.member.importRevocationList(file, of: authority.fingerprint, hasMoved: hasMoved, into: exchange.destination, by: exchange.actor)
             } catch RevocationListFetchError.notCommitted(let error) {
                 throw error
             } catch RevocationListFetchError.refused(let refusal) {
