@@ -6,53 +6,91 @@ extension RevocationListFile {
     /// A CA signs the CRLs of one publication within this time, and in any order.
     static let publicationSeconds: Int64 = 300
 
-    /// Prefers a CRL of the last publication that includes all others, and then the newest one for the partition in use.
+    /// Chooses the complete CRL to import. The first of these rules that finds one decides:
+    ///
+    /// 1. The newest candidate that can stand for the whole file.
+    /// 2. The newest candidate for the partition that the cluster uses.
+    /// 3. The newest CRL, even if it is overdue.
     ///
     /// - Parameter authority: The fingerprint of any certificate of the CA.
     package func completeList(for authority: String, in view: TokenView, at now: Int64) -> RevocationList? {
         guard let newest: RevocationList = completeLists.first else { return nil }
-        let inUse: RevocationListRecord? =
+        let stored: RevocationListRecord? =
             view.state.revocationList(ofAuthority: authority) ?? view.currentList(ofAuthority: authority)
+        let candidates: [RevocationList] = candidates(beside: newest, replacing: stored?.contents, at: now)
+
+        // Rule 1.
+        if let whole = candidates.first(where: { standsForFile($0, newest: newest, at: now) }) { return whole }
+
+        // Rule 2.
+        let pointsInUse: [String] = stored?.contents.points ?? []
+        if let inUse = candidates.first(where: { $0.contents.overlaps(points: pointsInUse) }) { return inUse }
+
+        // Rule 3.
+        return newest
+    }
+
+    /// A candidate is not overdue. Unless it is the newest CRL of the file, it is not older than the stored one.
+    private func candidates(beside newest: RevocationList, replacing stored: RevocationListContents?, at now: Int64)
+        -> [RevocationList]
+    {
         let current: [RevocationList] = currentLists(at: now)
-        let candidates: [RevocationList] = current.filter { list in
-            guard list.hash != newest.hash, let stored: RevocationListContents = inUse?.contents else { return true }
-            return list.contents.hasBase(notOlderThanThatOf: stored)
-        }
-        let whole: RevocationList? = candidates.first { list in
-            let coversAll: Bool = current.allSatisfy { list.contents.covers($0.contents) }
-            let isRecent: Bool = newest.thisUpdateAt - list.thisUpdateAt <= Self.publicationSeconds
-            guard coversAll, isRecent, !hasRevocations(omittedBy: list, at: now) else { return false }
-            return Self.staysAsCurrent(list, as: newest) || hasRevocations(omittedBy: newest, at: now)
-        }
-        return whole ?? candidates.first { $0.contents.overlaps(points: inUse?.contents.points ?? []) } ?? newest
+        guard let stored else { return current }
+        return current.filter { $0.hash == newest.hash || $0.contents.hasBase(notOlderThanThatOf: stored) }
+    }
+
+    /// A CRL can stand for the whole file if all of these hold:
+    ///
+    /// 1. It is part of the last publication.
+    /// 2. Its scope includes that of every other CRL.
+    /// 3. It omits none of their revocations.
+    /// 4. It is as useful as the newest CRL, or the newest one omits revocations.
+    private func standsForFile(_ list: RevocationList, newest: RevocationList, at now: Int64) -> Bool {
+        let ageSeconds: Int64 = newest.thisUpdateAt - list.thisUpdateAt
+        guard ageSeconds <= Self.publicationSeconds else { return false }
+        guard currentLists(at: now).allSatisfy({ list.contents.covers($0.contents) }) else { return false }
+        guard !hasRevocations(omittedBy: list, at: now) else { return false }
+        return list.isAsUseful(as: newest) || hasRevocations(omittedBy: newest, at: now)
     }
 
     /// Whether the file has a CRL that is neither wider nor narrower than `chosen`.
     func hasPartition(beside chosen: RevocationList, at now: Int64) -> Bool {
-        currentLists(at: now).contains { !$0.contents.covers(chosen.contents) && !chosen.contents.covers($0.contents) }
-    }
-
-    /// Whether the file has a revocation that `chosen` neither lists nor overrules.
-    func hasRevocations(omittedBy chosen: RevocationList, at now: Int64) -> Bool {
         currentLists(at: now).contains { other in
-            if chosen.contents.supersedes(other.contents), !chosen.contents.isTied(with: other.contents) {
-                return false
-            }
-            return other.serials.packed.subtracting(chosen.serials.packed).serialCount > 0
+            let isWider: Bool = other.contents.covers(chosen.contents)
+            let isNarrower: Bool = chosen.contents.covers(other.contents)
+            return !isWider && !isNarrower
         }
     }
 
-    /// Whether only a CRL that `chosen` does not overrule announces delta CRLs.
+    /// Whether the file has a revocation that `chosen` does not list. A CRL that `chosen` overrules does not count,
+    /// because the CA has dropped that revocation.
+    func hasRevocations(omittedBy chosen: RevocationList, at now: Int64) -> Bool {
+        let others: [RevocationList] = currentLists(at: now).filter { !chosen.overrules($0) }
+        return others.contains { $0.serials.packed.subtracting(chosen.serials.packed).serialCount > 0 }
+    }
+
+    /// Whether `chosen` announces no delta CRLs, although a CRL that it does not supersede announces some.
     func hasDeltas(omittedBy chosen: RevocationList, at now: Int64) -> Bool {
-        guard chosen.deltaPoints == nil else { return false }
-        return currentLists(at: now).contains { $0.deltaPoints != nil && !chosen.contents.supersedes($0.contents) }
+        guard !chosen.announcesDeltas else { return false }
+        return currentLists(at: now).contains { $0.announcesDeltas && !chosen.contents.supersedes($0.contents) }
     }
 
-    private static func staysAsCurrent(_ list: RevocationList, as newest: RevocationList) -> Bool {
-        let lagSeconds: Int64 = newest.nextUpdateAt - list.nextUpdateAt
-        let lacksDeltas: Bool = list.deltaPoints == nil && newest.deltaPoints != nil
-        return lagSeconds <= publicationSeconds && !lacksDeltas
-    }
-
+    /// The complete CRLs that are not overdue, newest first.
     private func currentLists(at now: Int64) -> [RevocationList] { completeLists.filter { now < $0.nextUpdateAt } }
+}
+
+extension RevocationList {
+    fileprivate var announcesDeltas: Bool { deltaPoints != nil }
+
+    /// Whether this CRL covers the other one, and is strictly newer.
+    fileprivate func overrules(_ other: RevocationList) -> Bool {
+        contents.supersedes(other.contents) && !contents.isTied(with: other.contents)
+    }
+
+    /// Whether this CRL stays current about as long as the other one, and announces delta CRLs if that one does.
+    fileprivate func isAsUseful(as other: RevocationList) -> Bool {
+        let isDueEarlier: Bool = other.nextUpdateAt - nextUpdateAt > RevocationListFile.publicationSeconds
+        let lacksDeltas: Bool = other.announcesDeltas && !announcesDeltas
+        return !isDueEarlier && !lacksDeltas
+    }
 }

@@ -2,38 +2,55 @@ import Crypto
 import HashTreeCollections
 import TrustStore
 
-/// Matches the certificates of two histories. Either history may have renewed a client's certificate, or a CA's.
+/// Finds, in the state that is being restored, the certificates that another history knows under other fingerprints.
+///
+/// A renewal changes the fingerprint of a client's certificate or of a CA's, and either history may have renewed it.
 struct CertificateRelatives {
+    /// The state in which to search.
     private let target: TrustState
+    /// The state from which the records and the fingerprints come.
     private let source: TrustState
-    /// The entries of `target`, by their original fingerprints.
-    private let entries: [String: TrustedCertificateRecord]
+    private let targetEntriesByOrigin: [String: TrustedCertificateRecord]
 
     init(in target: TrustState, of source: TrustState) {
         self.target = target
         self.source = source
-        entries = Dictionary(target.certificates.values.map { ($0.originalFingerprint, $0) }) { first, _ in first }
+        let pairs = target.certificates.values.map { ($0.originalFingerprint, $0) }
+        targetEntriesByOrigin = Dictionary(pairs, uniquingKeysWith: { first, _ in first })
     }
 
-    /// The entry in the target that has the same owner as this one.
+    /// The target's trust store entry for the same client:
+    ///
+    /// 1. The entry with the same certificate.
+    /// 2. Otherwise, the entry that began with the same certificate, before any renewal.
     func entry(of record: TrustedCertificateRecord) -> TrustedCertificateRecord? {
-        target.certificates[record.fingerprint] ?? entries[record.originalFingerprint]
+        target.certificates[record.fingerprint] ?? targetEntriesByOrigin[record.originalFingerprint]
     }
 
-    /// The other certificates in the target that a revocation of this one would cover, if the target knew both.
+    /// The target's certificates that must be revoked too, if the source has revoked this one.
+    ///
+    /// A revocation already reaches a certificate that the target knows, so there are only two cases:
+    ///
+    /// 1. The target lacks this certificate of a CA. Its relatives are the target's certificates of that CA.
+    /// 2. No entry of the target has ever had this client certificate. Its relative is that client's current one.
     func fingerprints(of fingerprint: String) -> [String] {
-        if let authority = source.authorities[fingerprint], target.authorities[fingerprint] == nil {
+        // Case 1.
+        let isKnownAuthority: Bool = target.authorities[fingerprint] != nil
+        if !isKnownAuthority, let authority: AuthorityRecord = source.authorities[fingerprint] {
             return target.authorities(withIdentity: authority.identity).map(\.fingerprint)
         }
-        guard let record = source.certificateEntry(everNamed: fingerprint), let kept = entry(of: record),
-            target.certificateEntry(everNamed: fingerprint) == nil
-        else { return [] }
-        return [kept.fingerprint]
+
+        // Case 2.
+        let isKnownClient: Bool = target.certificateEntry(everNamed: fingerprint) != nil
+        if !isKnownClient, let record: TrustedCertificateRecord = source.certificateEntry(everNamed: fingerprint) {
+            return entry(of: record).map { [$0.fingerprint] } ?? []
+        }
+        return []
     }
 }
 
 extension TrustedCertificateRecord {
-    /// Identifies the entry across the renewals of the cluster CA, and across those of its owner.
+    /// The entry's first certificate. It stays the same when the cluster CA or the client itself renews the certificate.
     fileprivate var originalFingerprint: String { renewal?.former.first ?? firstFingerprint }
 }
 
