@@ -174,10 +174,9 @@ enum ConfigurationRules {
         do throws(CommandRefusal) { try change.check() } catch { throw flaw(error) }
     }
 
-    /// A refusal names its field between the first pair of quotes, such as `field "rule.scopes[2]" must ...`. The state
-    /// machine's `summary` is called `description` in the file.
+    /// The state machine's `summary` is called `description` in the file.
     private static func flaw(_ refusal: CommandRefusal) -> Flaw {
-        let path: Substring = refusal.message.split(separator: "\"").dropFirst().first ?? ""
+        let path: String = refusal.field ?? ""
         let field: Substring =
             path.split(whereSeparator: ".[".contains).first { $0 != "rule" && $0 != "settings" } ?? ""
         return Flaw(

@@ -4,6 +4,8 @@ package struct CommandRefusal: Error, Sendable, Equatable {
     /// Released refusals store their text. Newer ones store only `arguments`, so that their text can be improved.
     private var storedMessage = ""
     private var arguments: [String] = []
+    /// The path of the field that breaks its rule, such as `rule.scopes[2]`. It is not stored, and so not compared.
+    package private(set) var field: String?
 
     /// For a person; holds no secret.
     package var message: String { storedMessage.isEmpty ? code.wording(arguments) : storedMessage }
@@ -20,7 +22,13 @@ package struct CommandRefusal: Error, Sendable, Equatable {
     }
 
     static func invalid(_ field: String, _ rule: String) -> CommandRefusal {
-        CommandRefusal(.invalid, "field \"\(field)\" \(rule)")
+        var refusal = CommandRefusal(.invalid, "field \"\(field)\" \(rule)")
+        refusal.field = field
+        return refusal
+    }
+
+    package static func == (left: CommandRefusal, right: CommandRefusal) -> Bool {
+        left.code == right.code && left.storedMessage == right.storedMessage && left.arguments == right.arguments
     }
 }
 
