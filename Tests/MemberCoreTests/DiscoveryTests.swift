@@ -19,6 +19,14 @@ final class DiscoveryTests {
         return discovery.search(isFresh: context.raft.leader != nil, Fixtures.reports(reachable), context, &effects)
     }
 
+    @Test("the reason by which a member recognizes its removal keeps its released text")
+    func removalReason() {
+        #expect(
+            Lifecycle.removedReason
+                == "this member was removed from the cluster; empty its data directory, or move it away, before it joins again"
+        )
+    }
+
     @Test("a replica dials only the voters, and a voter dials every member")
     func neighbors() {
         #expect(dialed() == ["m1", "m2", "m3"] && discovery.updatePeers(context).allowed.count == 4)

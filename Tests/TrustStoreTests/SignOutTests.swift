@@ -6,6 +6,9 @@ import Testing
 
 @Suite("Back-channel logouts in the revocation table")
 struct SignOutTests {
+    @Test("the reason that marks a stored logout keeps its released text")
+    func storedReason() { #expect(SignOuts.reason(issuer: "corp") == "signed out at corp") }
+
     private static let issuer = Fixtures.issuer().name
     private static let provider = Actor(id: issuer, method: SignOuts.method, address: nil)
     private static let day: Int64 = 86_400_000
