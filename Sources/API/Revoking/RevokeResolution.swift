@@ -73,8 +73,8 @@ struct RevokeResolution: Sendable {
     }
 
     private mutating func reportNoMatch(for request: Body<RevokeRequestFields>, by resolver: Resolver) throws(Problem) {
-        let adviceForText: String? = request.text.map { resolver.advice(forUnmatched: $0, kind: request.wantedKind) }
-        let advice = adviceForText ?? "No secret of this cluster was found in the input."
+        let adviceForText = request.text.map { resolver.advice(forUnmatched: $0, kind: request.wantedKind) }
+        let advice = adviceForText?.text ?? "No secret of this cluster was found in the input."
         let message: String = (["No credential matches, so nothing was revoked.", advice] + warnings).joined(
             separator: " ")
         guard request.dryRun else { throw .notFound(message) }
@@ -82,6 +82,13 @@ struct RevokeResolution: Sendable {
         response.outcome = .noMatch
         response.warnings = warnings.unlessEmpty
         response.message = message
+        response.serialMatches = (adviceForText?.serial ?? []).map { finding in
+            Body {
+                $0.summary = finding.summary
+                $0.owner = finding.owner?.label
+                $0.fingerprint = finding.owner?.fingerprint
+            }
+        }
     }
 
     private mutating func reportAmbiguity(of matches: [Match], isDryRun: Bool) throws(Problem) {

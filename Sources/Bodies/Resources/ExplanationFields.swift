@@ -24,6 +24,10 @@ package struct ExplanationStepFields: Fields {
     package let outcome = Field("outcome", .values(["pass", "fail", "skipped"]))
     package let detail = Field("detail", .string)
     package let hint = OptionalField("hint", .string, "The likely cause, or what to do.")
+    package let tokenID = OptionalField("token_id", .string, "The API key that has or had the secret.")
+    package let secretReplaced = OptionalField(
+        "secret_replaced", .boolean, "With token_id: true if a rotation replaced the secret.")
+    package let revocationID = OptionalField("revocation_id", .string, "The revocation that covers the token.")
 
     package init() {}
 }

@@ -62,9 +62,22 @@ package struct RevokeResultFields: Fields {
     package let effect = Included<ChangeEffectFields>()
     package let ends = OptionalField("ends", .object(CredentialLossFields.self))
     package let descendantUndoIDs = OptionalField("descendant_undo_ids", .strings, Self.descendantUndoSummary)
+    package let serialMatches = OptionalField(
+        "serial_matches", .objects(SerialMatchFields.self),
+        "If nothing matches: what the text would mean as a serial number.")
 
     static let descendantUndoSummary: String =
         "The IDs in undo_ids that bring back only descendants. The others bring back the owner's own credentials, including a leaked one."
+
+    package init() {}
+}
+
+package struct SerialMatchFields: Fields {
+    package static let summary: String = "Something that the cluster knows about a serial number."
+
+    package let summary = Field("summary", .string)
+    package let owner = OptionalField("owner", .string, "A description of the trusted certificate that has the number.")
+    package let fingerprint = OptionalField("fingerprint", .string, "The fingerprint of that certificate.")
 
     package init() {}
 }

@@ -4,6 +4,7 @@ import { post } from './api.js';
 import { openDialog, presentResult } from './dialog.js';
 import { reasonField } from './fields.js';
 import { optional, seconds } from './input.js';
+import { serialMatches } from './older-members.js';
 import { extractPem, hasPrivateKey } from './pem.js';
 import { entryList, lossText, permanence, remainder } from './plan.js';
 import { propagation } from './propagation.js';
@@ -23,9 +24,6 @@ const secretWarning = 'The text will be stored in the audit log. If it is part o
 const unseenSubjectLengthMax = 255;
 /** Part of a JWT, an API key or a PEM block. A prefix with hexadecimal digits is more likely a subject. */
 const damagedCredential = /\beyJ[\w-]{8}|\bcrd_|\w_(?![0-9a-fA-F]{32})(?:[0-9A-Za-z]\s*){32}|-----BEGIN/;
-/** The parts of the member's advice that concern a serial number. The rest names options of the CLI. */
-const serialAdvice = /(?:The certificate .*? has this serial number|The CRL of CA .*? already lists this serial number|If this is a serial number .*? its CRL)\./g;
-const serialOwner = /(The certificate .*?) has this serial number\. To revoke it, run `[^`]*\b([0-9a-f]{12,64})\b/g;
 /** The output of `openssl x509 -text`. The member does not recognize it without its line breaks. */
 const certificateDump = /^Certificate:\s+Data:.*-----END CERTIFICATE-----$/s;
 const stopsListedMax = 10;
@@ -89,14 +87,16 @@ function certificateIn(text) {
   }
 }
 
+const serialsIn = found => found.serial_matches ?? serialMatches(found.message);
+
 /** What a text that matches nothing could still revoke, each with its plan. */
-async function otherReadings(body, { message, near_matches: nearMatches = [] }) {
+async function otherReadings(body, unmatched) {
   const { text } = body;
   const certificate = certificateIn(text);
   const readings = [];
   const offer = (label, request, isCertain) => readings.push({ label, body: { ...body, ...request }, isCertain });
-  for (const [, owner, id] of message.matchAll(serialOwner)) offer(owner, { text: id, kind: 'certificate' });
-  for (const name of nearMatches) offer(`The similar name “${name}”`, { text: name });
+  for (const { owner, fingerprint } of serialsIn(unmatched)) if (owner) offer(owner, { text: fingerprint, kind: 'certificate' });
+  for (const name of unmatched.near_matches ?? []) offer(`The similar name “${name}”`, { text: name });
   if (certificate) {
     offer('The certificate in this text', { text: certificate }, certificateDump.test(text) || !text.includes('-----BEGIN'));
   } else if (text.length <= unseenSubjectLengthMax && !damagedCredential.test(text)) {
@@ -109,11 +109,11 @@ async function otherReadings(body, { message, near_matches: nearMatches = [] }) 
 }
 
 /** Nothing is preselected. Revoking a serial number or half a key as a subject would succeed, and stop nothing. */
-function chooseReading({ message }, readings, options) {
+function chooseReading(unmatched, readings, options) {
   const preview = ({ text, kind, unseen } = {}) => cli('revoke', { kind, unseen, ...options, 'dry-run': true }, kind === 'certificate' || (text && !couldBeSecret(text)) ? text : 'TEXT');
   openDialog({
     title: 'No credential matches',
-    description: ['Select what you meant. The next step shows what will be revoked.', ...(message.match(serialAdvice) ?? [])],
+    description: ['Select what you meant. The next step shows what will be revoked.', ...serialsIn(unmatched).map(({ summary }) => summary)],
     fields: [{ name: 'choice', label: 'Revoke instead', options: [['', 'Nothing'], ...readings.map(({ label }, index) => [String(index), label])] }],
     warning: ({ choice }) => readings[choice]?.body.kind === 'owner' && couldBeSecret(readings[choice].body.text) && secretWarning,
     command: ({ choice }) => preview(readings[choice]?.body),

@@ -11,6 +11,7 @@ import { h, icon } from './dom.js';
 import { labelWithFilePicker } from './file-picker.js';
 import { optional } from './input.js';
 import { isStale, isUnreachable, unreachableText } from './member-text.js';
+import { completeStep } from './older-members.js';
 import { extractPem, isPemOrDer, withoutPrivateKeys } from './pem.js';
 import { may } from './permissions.js';
 import { describeReason } from './reasons.js';
@@ -102,7 +103,7 @@ function inputForm({ state, refresh }) {
 async function report(token, { scope, audience, project }) {
   const [result, status] = await Promise.all([
     post('/tokens/explain', { token, accept_id: true, scope: optional(scope), audience: optional(audience), project: optional(project) })
-      .catch(error => (error.status === 400 || /limits of the role/.test(error.challenge) ? error : Promise.reject(error))),
+      .catch(error => (error.status === 400 || error.code === 'role_forbids' ? error : Promise.reject(error))),
     hasScope('read') ? clusterStatus() : { members: [] },
   ]);
   const ofCertificate = !result.valid && await fingerprintReport(token);
@@ -147,7 +148,7 @@ async function report(token, { scope, audience, project }) {
 }
 
 async function findRevocation(failure) {
-  const id = failure?.check === 'revocation' && /\b(?:entry|revocation) (\d[\w.-]*\w|\d)/.exec(failure.detail)?.[1];
+  const id = failure && completeStep(failure).revocation_id;
   const revocation = id && await get(path`/revocations/${id}`).catch(() => null);
   return revocation?.kind ? revocation : null;
 }

@@ -2,6 +2,7 @@
 // Until then, the text is sent only in the body of a request.
 
 import { post } from './api.js';
+import { completeStep } from './older-members.js';
 import { hasPrivateKey } from './pem.js';
 import { may } from './permissions.js';
 import { canOpen } from './routes.js';
@@ -43,12 +44,11 @@ async function findKey(text) {
 /** The stored API key that has this secret, or had it before a rotation. */
 async function keyWithSecret(token) {
   const steps = await explain({ token });
-  const detail = steps.find(({ check }) => check === 'key')?.detail ?? '';
-  const tokenId = /\(ID ([\w-]+)\)[^"]*$/.exec(detail)?.[1];
-  if (!tokenId) return null;
+  const key = steps.map(completeStep).find(step => step.token_id);
+  if (!key) return null;
   return {
-    tokenId,
-    isReplaced: /^a (previous secret|rotation replaced)/.test(detail),
+    tokenId: key.token_id,
+    isReplaced: key.secret_replaced,
     isRejected: steps.some(({ check, outcome }) => outcome === 'fail' && check !== 'freshness'),
   };
 }

@@ -1,5 +1,6 @@
 // Sends HTTP requests to the member that served the page, and tracks what its responses say about its health.
 
+import { errorCode } from './older-members.js';
 import { hasPrivateKey } from './pem.js';
 import { now, setClock } from './text.js';
 
@@ -31,7 +32,7 @@ export const isUpToDate = () => !member.isStale && member.ageMs != null && membe
 export class ApiError extends Error {
   /**
    * @param {number} status the HTTP status, or 0 if the member did not respond
-   * @param {{ requestId?: string, details?: object, challenge?: string }} [more] `challenge` is the WWW-Authenticate header
+   * @param {{ requestId?: string, details?: object, challenge?: string, code?: string }} [more] `challenge` is the WWW-Authenticate header
    */
   constructor(status, message, more) {
     super(message);
@@ -90,12 +91,13 @@ function networkError(error, path, signal) {
 }
 
 function responseError({ status, headers }, data) {
-  // Members before 0.4.0 send no code.
-  const message = headers.get('Credence-Error') === 'unknown_route' || data.error === 'not found'
+  const challenge = headers.get('WWW-Authenticate') ?? '';
+  const code = headers.get('Credence-Error') ?? errorCode(data.error, challenge);
+  const message = code === 'unknown_route'
     ? `Not found. The item may have been removed, or ${member.name} may run an older version than this page.`
     : data.error || `The request failed with HTTP status ${status}.`;
   return new ApiError(status, message, {
-    requestId: headers.get('X-Request-Id'), details: data.metadata, challenge: headers.get('WWW-Authenticate') ?? '',
+    requestId: headers.get('X-Request-Id'), details: data.metadata, challenge, code,
   });
 }
 

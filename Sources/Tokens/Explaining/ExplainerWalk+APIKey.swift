@@ -28,12 +28,14 @@ extension ExplainerWalk {
             pass(
                 .key, isPrevious ? "a previous secret of \(name), which a rotation replaced" : "the secret of \(name)"
             )
+            found(.apiKey(id: record.id, isSecretReplaced: isPrevious))
             return token
         case .replaced(let record):
             fail(
                 .key, .unknownKey,
                 "a rotation replaced this secret of the key \(Self.shown(record.name)) (ID \(record.id))",
                 hint: "use the key's new secret")
+            found(.apiKey(id: record.id, isSecretReplaced: true))
         case .unknown, .wrongChecksum:
             if failDeletedKey(at: .key, .unknownKey) { return nil }
             fail(
@@ -66,6 +68,7 @@ extension TokenExplainer {
         guard let record: RevocationRecord = view.state.revokedTokens[id] else { return nil }
         let cause: String = walk.cause(at: record.createdAt, by: record.createdBy, reason: record.reason)
         walk.fail(.revocation, .tokenRevoked, "the token was revoked by entry \(record.id) \(cause)")
+        walk.found(.revocation(id: record.id))
         return walk.explanation
     }
 }

@@ -19,6 +19,13 @@ package struct Explanation: Sendable, Equatable {
         package let detail: String
         /// The likely mistake and what to do, where one is recognised.
         package let hint: String?
+        /// The stored record that the step found.
+        var record: Record?
+    }
+
+    enum Record: Sendable, Equatable {
+        case apiKey(id: String, isSecretReplaced: Bool)
+        case revocation(id: String)
     }
 
     /// Nil for a token that is accepted; else the reason the verifier gives too: that of the first
@@ -71,6 +78,13 @@ extension Explanation.Step {
             "check": .string(check.rawValue), "outcome": .string(outcome.rawValue), "detail": .string(detail),
         ]
         if let hint { object["hint"] = .string(hint) }
+        switch record {
+        case .apiKey(let id, let isSecretReplaced)?:
+            object["token_id"] = .string(id)
+            object["secret_replaced"] = .bool(isSecretReplaced)
+        case .revocation(let id)?: object["revocation_id"] = .string(id)
+        case nil: break
+        }
         return .object(object)
     }
 }

@@ -115,6 +115,7 @@ extension RuleWords {
             default: "request a new token"
             }
         walk.fail(.revocation, reason, "\(opening) revoked by entry \(id) \(cause)", hint: hint)
+        walk.found(.revocation(id: id))
     }
 
     private mutating func failByList(_ fingerprint: String, _ reason: RejectionReason) {

@@ -79,6 +79,11 @@ struct ExplainerWalk {
         if explanation.reason == nil { explanation.reason = reason }
     }
 
+    /// Attaches the record to the step that was added last.
+    mutating func found(_ record: Explanation.Record) {
+        if let last = explanation.steps.indices.last { explanation.steps[last].record = record }
+    }
+
     mutating func skip(_ check: Explanation.Check, _ detail: String, hint: String? = nil) {
         add(check, .skipped, detail, hint)
     }

@@ -2,37 +2,67 @@ internal import Crypto
 internal import HashTreeCollections
 internal import Intake
 internal import JOSE
-internal import TrustStore
+package import TrustStore
 
-/// Advice for a serial number. It never identifies a certificate, because different CAs use the same numbers.
-extension Resolver {
-    /// Nil if the text is no serial number that the cluster knows, and no trusted CA could have issued one.
-    func advice(forSerial text: String) -> String? {
-        let serials: [[UInt8]] = SerialText.meanings(of: text)
-        guard !serials.isEmpty else { return nil }
-        let sentences: [String] = adviceForEntries(with: serials) + (roles == nil ? adviceForLists(with: serials) : [])
-        guard sentences.isEmpty else { return sentences.joined(separator: " ") }
-        guard !view.state.authorities.isEmpty else { return nil }
-        return
-            "If this is a serial number from a trusted CA, revoke the certificate at that CA, and import or fetch its "
-            + "CRL. If you have the certificate, run `credence revoke FILE`."
+/// Something that the cluster knows about a serial number.
+package enum SerialFinding {
+    /// A trust store entry has it.
+    case entry(TrustedCertificateRecord)
+    /// The CRL of the CA with this label lists it.
+    case listed(authority: String)
+    /// Nothing has it, but a trusted CA may have issued it.
+    case unknown
+
+    /// A noun phrase for the entry, and its fingerprint.
+    package var owner: (label: String, fingerprint: String)? {
+        guard case .entry(let record) = self else { return nil }
+        return (Self.label(of: record), record.fingerprint)
     }
 
-    private func adviceForEntries(with serials: [[UInt8]]) -> [String] {
+    /// One sentence that names no command.
+    package var summary: String {
+        switch self {
+        case .entry(let record): "\(Self.label(of: record)) has this serial number."
+        case .listed(let authority): "The CRL of CA \(authority) already lists this serial number."
+        case .unknown:
+            "If this is a serial number from a trusted CA, revoke the certificate at that CA, and import or fetch its CRL."
+        }
+    }
+
+    var advice: String {
+        switch self {
+        case .entry(let record):
+            "\(summary) To revoke it, run `\(Remedy.revoke(record.fingerprint, kind: .certificate).command)`."
+        case .listed: summary
+        case .unknown: "\(summary) If you have the certificate, run `credence revoke FILE`."
+        }
+    }
+
+    private static func label(of record: TrustedCertificateRecord) -> String {
+        let issuer: String = ExplainerWalk.shown((try? Certificate(der: record.certificate))?.issuerText)
+        return "The certificate \(QuotedText.quoted(record.name)) from the issuer \(issuer)"
+    }
+}
+
+/// Looks up a serial number. It never identifies a certificate, because different CAs use the same numbers.
+extension Resolver {
+    /// Empty if the text is no serial number that the cluster knows, and no trusted CA could have issued one.
+    func findings(forSerial text: String) -> [SerialFinding] {
+        let serials: [[UInt8]] = SerialText.meanings(of: text)
+        guard !serials.isEmpty else { return [] }
+        let known: [SerialFinding] = entries(with: serials) + (roles == nil ? lists(with: serials) : [])
+        return known.isEmpty && !view.state.authorities.isEmpty ? [.unknown] : known
+    }
+
+    private func entries(with serials: [[UInt8]]) -> [SerialFinding] {
         let entries: [TrustedCertificateRecord] = view.state.certificates.values.filter { record in
             SerialNumber.octets(ofCertificate: record.certificate).map(serials.contains) == true
                 && isVisible(record.name)
         }
-        return entries.sorted { $0.fingerprint < $1.fingerprint }.prefix(Self.suggestionsMax).map { record in
-            let issuer: String = ExplainerWalk.shown((try? Certificate(der: record.certificate))?.issuerText)
-            let command: String = Remedy.revoke(record.fingerprint, kind: .certificate).command
-            return
-                "The certificate \(QuotedText.quoted(record.name)) from the issuer \(issuer) has this serial number. "
-                + "To revoke it, run `\(command)`."
-        }
+        return entries.sorted { $0.fingerprint < $1.fingerprint }.prefix(Self.suggestionsMax).map(SerialFinding.entry)
     }
 
-    private func adviceForLists(with serials: [[UInt8]]) -> [String] {
+    private func lists(with serials: [[UInt8]]) -> [SerialFinding] {
         let listing: [AuthorityRecord] = view.state.authorities.values.filter { authority in
             guard let list: RevocationListRecord = view.state.revocationList(ofAuthority: authority.fingerprint) else {
                 return false
@@ -40,6 +70,6 @@ extension Resolver {
             return serials.contains(where: view.state.serials(of: list).contains)
         }
         let labels: [String] = listing.map(AuthorityWords(in: view, at: now).label(of:)).sorted()
-        return labels.prefix(Self.suggestionsMax).map { "The CRL of CA \($0) already lists this serial number." }
+        return labels.prefix(Self.suggestionsMax).map(SerialFinding.listed)
     }
 }

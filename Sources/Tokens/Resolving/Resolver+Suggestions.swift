@@ -45,18 +45,23 @@ extension Resolver {
     }
 
     /// What to do when the text matches nothing.
-    package func advice(forUnmatched text: String, kind: Match.Kind? = nil) -> String {
+    ///
+    /// - Returns: `serial` has the findings that the advice includes.
+    package func advice(forUnmatched text: String, kind: Match.Kind? = nil) -> (text: String, serial: [SerialFinding]) {
+        if let advice: String = advice(forRecognized: text, kind: kind) { return (advice, []) }
+        let serial: [SerialFinding] = findings(forSerial: text)
+        return ((serial.map(\.advice) + [advice(forName: Identifier(text))]).joined(separator: " "), serial)
+    }
+
+    private func advice(forRecognized text: String, kind: Match.Kind?) -> String? {
         if view.revocation(ofDeletedSecret: PlainText.trimmed(text)) != nil {
             return
                 "This secret belonged to an API key, and is revoked already. `credence token explain` has the details."
         }
         if let advice: String = advice(forRepeated: text, kind: kind) { return advice }
-        let identifier = Identifier(text)
-        if identifier.fingerprint != nil {
-            return
-                "If a trusted CA issued this certificate, add --unseen. For a certificate that was renewed many times, use its name."
-        }
-        return [advice(forSerial: text), advice(forName: identifier)].compactMap(\.self).joined(separator: " ")
+        guard Identifier(text).fingerprint != nil else { return nil }
+        return
+            "If a trusted CA issued this certificate, add --unseen. For a certificate that was renewed many times, use its name."
     }
 
     private func advice(forName identifier: Identifier) -> String {
