@@ -16150,6 +16150,11 @@ components:
           items:
             type: string
           description: "After a change to a trusted CA or a CRL: whom it affects."
+        warning_kinds:
+          type: array
+          items:
+            type: string
+          description: "For each warning, the kind of the CA's problem that it reports, or other."
       description: "A trusted client CA."
     AuthorityProblem:
       type: object
@@ -16226,6 +16231,11 @@ components:
           items:
             type: string
           description: "After a change to a trusted CA or a CRL: whom it affects."
+        warning_kinds:
+          type: array
+          items:
+            type: string
+          description: "For each warning, the kind of the CA's problem that it reports, or other."
       description: "A problem with a CA that was added anyway."
     AuthorizationServerMetadata:
       type: object
@@ -16422,6 +16432,11 @@ components:
           items:
             type: string
           description: "After a change to a trusted CA or a CRL: whom it affects."
+        warning_kinds:
+          type: array
+          items:
+            type: string
+          description: "For each warning, the kind of the CA's problem that it reports, or other."
       description: "A certificate revocation list."
     CRLFetchStatus:
       type: object
@@ -16835,6 +16850,12 @@ components:
         test_copy:
           type: boolean
           description: "True in a test copy. Absent in other clusters."
+        halt_cause:
+          type: string
+          x-extensible-enum:
+            - superseded
+            - superseded_verifier
+          description: "Present if a restored or recovered cluster has replaced this member's."
       description: "The status of the cluster as one member sees it. Unknown values are null."
     ClusterStatusResponse:
       type: object
@@ -17147,6 +17168,11 @@ components:
           items:
             type: string
           description: "After a change to a trusted CA or a CRL: whom it affects."
+        warning_kinds:
+          type: array
+          items:
+            type: string
+          description: "For each warning, the kind of the CA's problem that it reports, or other."
         issuing:
           type: array
           items:
@@ -17405,6 +17431,11 @@ components:
           items:
             type: string
           description: "After a change to a trusted CA or a CRL: whom it affects."
+        warning_kinds:
+          type: array
+          items:
+            type: string
+          description: "For each warning, the kind of the CA's problem that it reports, or other."
       description: "The result of a change that returns no record."
     EmptyResponse:
       type: object
@@ -17706,6 +17737,15 @@ components:
         hint:
           type: string
           description: "The likely cause, or what to do."
+        token_id:
+          type: string
+          description: "The API key that has or had the secret."
+        secret_replaced:
+          type: boolean
+          description: "With token_id: true if a rotation replaced the secret."
+        revocation_id:
+          type: string
+          description: "The revocation that covers the token."
       description: "One check of a token or a certificate."
     FetchCRLResponse:
       type: object
@@ -19923,6 +19963,11 @@ components:
           items:
             type: string
           description: "After a change to a trusted CA or a CRL: whom it affects."
+        warning_kinds:
+          type: array
+          items:
+            type: string
+          description: "For each warning, the kind of the CA's problem that it reports, or other."
       description: "What a sequence of requests would do."
     RehearsalFailure:
       type: object
@@ -20488,6 +20533,11 @@ components:
           items:
             type: string
           description: "The IDs in undo_ids that bring back only descendants. The others bring back the owner's own credentials, including a leaked one."
+        serial_matches:
+          type: array
+          items:
+            "$ref": "#/components/schemas/SerialMatch"
+          description: "If nothing matches: what the text would mean as a serial number."
       description: "The plan or the result of revoking what a text identifies."
     RevokeResultResponse:
       type: object
@@ -20796,6 +20846,20 @@ components:
         metadata:
           "$ref": "#/components/schemas/SecretRotationResult"
       description: "An envelope whose metadata field holds the result."
+    SerialMatch:
+      type: object
+      required:
+        - summary
+      properties:
+        summary:
+          type: string
+        owner:
+          type: string
+          description: "A description of the trusted certificate that has the number."
+        fingerprint:
+          type: string
+          description: "The fingerprint of that certificate."
+      description: "Something that the cluster knows about a serial number."
     Server:
       type: object
       required:

@@ -1,3 +1,4 @@
+import Bodies
 package import JOSE
 
 /// Checks the cluster as a whole, and the member that responded.
@@ -33,9 +34,9 @@ extension Diagnosis {
             Finding(check: "this member", outcome: .failure, detail: reason, advice: advice, alarm: alarm)
         }
         if let reason = status["halted"]?.stringValue {
-            if reason.hasPrefix(Self.supersededPrefix) {
+            if let cause: HaltCause = status[HaltCause.fieldName]?.stringValue.flatMap(HaltCause.init) {
                 let advice: String =
-                    reason.contains(Self.supersededVerifierMark)
+                    cause == .supersededVerifier
                     ? "wait for this verifier to follow automatically; if it has not within a minute, run credence doctor on the successor"
                     : "stop this member, run credence member wipe, and join again"
                 return failure(reason, advice: advice, alarm: "a-member-was-superseded")
@@ -73,27 +74,26 @@ extension Diagnosis {
         return Finding(check: "versions", outcome: .good, detail: versions.first ?? "unknown")
     }
 
-    /// Checks the result of `GET /readyz`. `reason` is nil if the member is ready.
-    package func readiness(_ reason: String?) -> Finding {
-        guard let reason else { return Finding(check: "ready", outcome: .good, detail: "this member verifies tokens") }
-        if reason.hasPrefix("out_of_service: \(Self.supersededPrefix)") {
+    /// Checks the result of `GET /readyz`. `failure` is nil if the member is ready.
+    package func readiness(_ failure: Unreadiness?) -> Finding {
+        guard let failure else { return Finding(check: "ready", outcome: .good, detail: "this member verifies tokens") }
+        let reason: String = failure.reason
+        if failure.isSuperseded {
             return Finding(
                 check: "ready", outcome: .failure, detail: reason, advice: "see the other checks",
                 alarm: "a-member-was-superseded")
         }
-        if reason.hasPrefix("not_reachable") {
+        if failure.code == .notReachable {
             return Finding(
                 check: "ready", outcome: .failure, detail: reason,
                 advice: "wait for DNS to follow the member's new address, or check --advertise and firewalls",
                 alarm: "other-members-cannot-connect")
         }
-        let alarm =
-            if reason.hasPrefix("clock_unsure") {
-                "the-time-is-not-known"
-            } else if reason.hasPrefix("out_of_service") {
-                "out-of-service"
-            } else {
-                "a-member-rejects-all-tokens-member_stale"
+        let alarm: String =
+            switch failure.code {
+            case .clockUnsure: "the-time-is-not-known"
+            case .outOfService: "out-of-service"
+            default: "a-member-rejects-all-tokens-member_stale"
             }
         return Finding(
             check: "ready", outcome: .failure, detail: reason,

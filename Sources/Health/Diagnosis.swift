@@ -8,11 +8,6 @@ package struct Diagnosis: Sendable {
 
     package init(now: Int64) { self.now = now }
 
-    /// The beginning of the halt reason of a member whose cluster was restored or recovered without it.
-    static let supersededPrefix: String = "this member has been superseded"
-    /// The part of that reason that only a verifier reports.
-    static let supersededVerifierMark: String = "if this verifier does not join it automatically"
-
     /// Formats a field of a response for a finding. A missing field appears as a dash.
     static func text(_ value: JSON?) -> String {
         switch value {

@@ -6,8 +6,11 @@ package struct Lifecycle: Equatable, Sendable {
     /// A halted member has left Raft permanently. It verifies tokens until it becomes stale, unless it halted because
     /// its cluster was superseded. In that case, it rejects them immediately.
     package internal(set) var haltReason: String?
+    /// True if it halted because a restored or recovered cluster has replaced its own.
+    package internal(set) var isSuperseded = false
     package internal(set) var isStopped = false
 
+    /// Part of the peer protocol: a removed member compares it with the reason that other versions send.
     package static let removedReason =
         "this member was removed from the cluster; empty its data directory, or move it away, before it joins again"
 

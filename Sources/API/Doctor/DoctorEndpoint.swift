@@ -32,7 +32,7 @@ enum DoctorEndpoint {
         let deployment: [Finding] = DeploymentFindings.all(
             of: exchange.member, status,
             mayCreateFromPeers: exchange.settings.bootstrap != nil && exchange.settings.mayCreateCluster)
-        let status = status.json
+        let status = status.json(haltCause: exchange.member.haltCause)
         let server: JSON = ["environment": ServerEndpoints.environment(exchange)]
         let keys = exchange.state.signingKeys.values.map { key -> JSON in
             ["state": .string(key.state.rawValue), "algorithm": .string(key.algorithm.rawValue)]
@@ -75,12 +75,12 @@ enum DoctorEndpoint {
     }
 
     /// The message of `/readyz`, or nil if the member is ready.
-    private static func notReady(_ exchange: Exchange) -> String? {
+    private static func notReady(_ exchange: Exchange) -> Unreadiness? {
         do throws(Problem) {
             _ = try PublicEndpoints.ready(exchange)
             return nil
         } catch {
-            return error.message
+            return Unreadiness(reason: error.message, code: error.code, metadata: error.metadata)
         }
     }
 }

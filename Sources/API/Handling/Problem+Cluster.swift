@@ -78,7 +78,7 @@ extension Problem {
 
     init(_ error: RemovalError) {
         switch error {
-        case .unknownMember: self = .notFound("Cluster member not found")
+        case .unknownMember: self = .unknownMember
         case .quorumAtRisk(let reason):
             self = .conflict(reason)
             // Of whom this member reaches; no leader knows that better.

@@ -31,6 +31,7 @@ package struct Problem: Error, Equatable, Sendable {
     }
 
     static var unknownRoute: Problem { Problem.notFound().with(.unknownRoute) }
+    static var unknownMember: Problem { Problem.notFound("Cluster member not found").with(.memberUnknown) }
 
     func with(_ code: ErrorCode) -> Problem {
         var problem = self

@@ -146,7 +146,11 @@ enum PublicEndpoints {
             throw .unavailable(.shuttingDown, "this member is about to stop; send new requests to another member")
         }
         if let trouble = exchange.member.troubleAffectingReadiness {
-            throw outOfService(because: trouble, exchange)
+            var problem = outOfService(because: trouble, exchange)
+            if let cause = exchange.member.haltCause {
+                problem.metadata = [HaltCause.fieldName: .string(cause.rawValue)]
+            }
+            throw problem
         }
         let freshness = exchange.member.freshness(of: exchange.view)
         guard freshness.vouches else {

@@ -10,6 +10,9 @@ package struct ErrorCode: RawRepresentable, Equatable, Sendable {
     package static let missingScope = ErrorCode(rawValue: "missing_scope")
     /// The request exceeds the limits of the caller's role.
     package static let roleForbids = ErrorCode(rawValue: "role_forbids")
+    package static let memberUnknown = ErrorCode(rawValue: "member_unknown")
+    /// An imported API key would expire later than the cluster or the role allows.
+    package static let lifetimeExceeded = ErrorCode(rawValue: "lifetime_exceeded")
     package static let signingKeyExists = ErrorCode(rawValue: "signing_key_exists")
     package static let certificateExists = ErrorCode(rawValue: "certificate_exists")
     package static let certificateRevoked = ErrorCode(rawValue: "certificate_revoked")
@@ -41,21 +44,4 @@ package struct ErrorCode: RawRepresentable, Equatable, Sendable {
     package let rawValue: String
 
     package init(rawValue: String) { self.rawValue = rawValue }
-
-    /// Recognizes the errors that older members send without a code. Those messages are released and cannot change.
-    package init?(ofOlderMember message: String, challenge: String) {
-        if message == "not found" {
-            self = .unknownRoute
-        } else if message.hasPrefix("not authorized: this operation requires the ") {
-            self = .missingScope
-        } else if challenge.contains("limits of the role") {
-            self = .roleForbids
-        } else if message.contains("signing key with this kid") {
-            self = .signingKeyExists
-        } else if message == "Client is already trusted" {
-            self = .certificateExists
-        } else {
-            return nil
-        }
-    }
 }

@@ -56,6 +56,8 @@ package struct AuthorityProblemFields: Fields {
 package struct AuthorityImpactFields: Fields {
     package let warnings = OptionalField(
         "warnings", .strings, "After a change to a trusted CA or a CRL: whom it affects.")
+    package let warningKinds = OptionalField(
+        "warning_kinds", .strings, "For each warning, the kind of the CA's problem that it reports, or other.")
 
     package init() {}
 }

@@ -32,8 +32,20 @@ package struct ClusterStatusFields: Fields {
     package let storageTrouble = NullableField("storage_trouble", .string)
     package let members = Field("members", .objects(MemberStatusFields.self))
     package let testCopy = OptionalField("test_copy", .boolean, "True in a test copy. Absent in other clusters.")
+    package let haltCause = OptionalField(
+        "halt_cause", .values(HaltCause.self), "Present if a restored or recovered cluster has replaced this member's.")
 
     package init() {}
+}
+
+/// Why a member has halted, if that needs another remedy than a restart.
+package enum HaltCause: String, Sendable, CaseIterable {
+    case superseded
+    /// A verifier can follow the new cluster automatically.
+    case supersededVerifier = "superseded_verifier"
+
+    /// The field in the metadata of a 503 from `/readyz`.
+    package static let fieldName: String = "halt_cause"
 }
 
 package struct MemberStatusFields: Fields {

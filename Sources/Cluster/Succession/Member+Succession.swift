@@ -6,10 +6,10 @@ import TrustStore
 
 /// Stops the members that a restore or a recovery has left behind (docs/consensus.md §10).
 extension Member {
-    /// The start of the reason that a superseded member reports.
+    /// The start of the reason that a superseded member reports. CLIs before 0.8.0 match it.
     package static let supersededSummary: String = "this member has been superseded"
 
-    package var isSuperseded: Bool { shared.lifecycle.haltReason?.hasPrefix(Self.supersededSummary) == true }
+    package var isSuperseded: Bool { shared.lifecycle.isSuperseded }
 
     package var previousMembers: [PreviousMember] { shared.previousMembers.recent(in: view.state, now: .now()) }
 

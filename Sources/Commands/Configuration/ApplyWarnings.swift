@@ -1,3 +1,4 @@
+import Bodies
 import JOSE
 import Tokens
 
@@ -22,11 +23,14 @@ struct ApplyWarnings {
         var label: String = entry?.label ?? "settings"
         if isInterim { label += ", after change \(position + 1) of \(plan.changes.count)" }
 
-        for text in response.warnings {
+        let kinds: [String]? = response["warning_kinds"]?.texts
+        for (number, text) in response.warnings.enumerated() {
             let isPredicted: Bool = plan.notices.contains(ConfigurationPlan.notice(predicting: text))
             if isPredicted, !repeatsPredictions { continue }
             let line: String = "Warning: \(label): \(Table.printable(text))"
-            let isAboutDifference: Bool = text.contains(AuthorityProblem.overridingCertificate + " \"")
+            let isAboutDifference: Bool =
+                kinds.map { $0.dropFirst(number).first == AuthorityProblem.Kind.overridden.rawValue }
+                ?? OlderMemberText.isAboutOverriddenSetting(text)
             if plan.isRehearsed, isAboutDifference {
                 heldBack.append(line)
             } else {

@@ -10,8 +10,8 @@ struct ChecksForOlderMembers {
     let reported: Result<[Finding], CommandFailure>
 
     func findings(_ status: JSON, _ server: JSON) async throws(CommandFailure) -> [Finding] {
-        var findings: [Finding] = [diagnosis.readiness(try await remote.reasonForNotReady(timeout: Remote.timeout))]
-        findings += diagnosis.cluster(status)
+        var findings: [Finding] = [diagnosis.readiness(try await remote.unreadiness())]
+        findings += diagnosis.cluster(OlderMemberText.completing(status: status))
         findings.append(diagnosis.serverCertificate(server))
         findings += [diagnosis.serverNames(server, status), diagnosis.authority(server)].compactMap(\.self)
         findings += await check("signing keys", at: "/1.0/keys") { [diagnosis.keys($0)] }

@@ -45,7 +45,7 @@ struct MemberQueries: Sendable {
     func readiness(of name: String) async -> String? {
         guard let target: Target = targets.first(where: { $0.name == name }) else { return "it has no address" }
         do throws(CommandFailure) {
-            return try await remote(target, token: nil).reasonForNotReady(timeout: Self.timeout)
+            return try await remote(target, token: nil).unreadiness(timeout: Self.timeout)?.reason
         } catch {
             return error.message
         }

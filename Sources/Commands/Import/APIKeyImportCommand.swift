@@ -110,7 +110,7 @@ struct APIKeyImportCommand: Verb {
         do throws(CommandFailure) {
             _ = try await send(keys, isDryRun: true, to: remote)
         } catch {
-            throw error.message.contains(flaw.message) ? failure(flaw) : error
+            throw error.code == .lifetimeExceeded ? failure(flaw) : error
         }
     }
 

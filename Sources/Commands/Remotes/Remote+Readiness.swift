@@ -1,5 +1,6 @@
 import HTTP
 import HTTPTypes
+import Health
 import Intake
 import JOSE
 
@@ -10,13 +11,17 @@ extension Remote {
         return Remote(name: "unix:" + path, endpoint: .unix(path: path), token: nil)
     }
 
-    /// The reason that `/readyz` gives, or nil if the member is ready.
-    func reasonForNotReady(timeout: Duration) async throws(CommandFailure) -> String? {
+    package func isSuperseded() async throws(CommandFailure) -> Bool { try await unreadiness()?.isSuperseded ?? false }
+
+    /// Nil if the member is ready.
+    func unreadiness(timeout: Duration = Self.timeout) async throws(CommandFailure) -> Unreadiness? {
         let request = ClientRequest(method: .get, target: "/readyz", fields: [.userAgent: "credence"], body: .none)
         let response: ClientResponse = try await send(request, timeout: timeout)
         guard response.status != .ok else { return nil }
         let json: JSON? = try? JSON(trusting: response.body)
         let text: String? = json?["reason"]?.stringValue ?? json?["error"]?.stringValue
-        return Table.printable(text ?? String(decoding: response.body.prefix(200), as: UTF8.self))
+        return Unreadiness(
+            reason: Table.printable(text ?? String(decoding: response.body.prefix(200), as: UTF8.self)),
+            code: Self.code(of: response), metadata: json?["metadata"])
     }
 }

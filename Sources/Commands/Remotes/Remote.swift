@@ -191,7 +191,7 @@ package struct Remote {
     static func code(of response: ClientResponse) -> ErrorCode? {
         if let code = HTTPField.Name(ErrorCode.headerName).flatMap({ response.fields[$0] }) { return ErrorCode(rawValue: code) }
         let message = (try? JSON(trusting: response.body))?["error"]?.stringValue ?? ""
-        return ErrorCode(ofOlderMember: message, challenge: response.fields[.wwwAuthenticate] ?? "")
+        return OlderMemberText.errorCode(of: message, challenge: response.fields[.wwwAuthenticate] ?? "")
     }
 
     /// What the reason alone does not tell: who the member took the caller for.

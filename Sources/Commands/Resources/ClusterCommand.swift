@@ -220,7 +220,7 @@ extension ClusterCommand {
             do throws(CommandFailure) {
                 _ = try await remote.delete(ClusterCommand.path(name))
             } catch {
-                guard error.message.hasPrefix("Cluster member not found") else { throw error }
+                guard error.code == .memberUnknown else { throw error }
                 throw .notFound("Cluster member not found; see `credence cluster list`")
             }
             Terminal.error("removed \(name). It was a verifier from before a restore or a recovery, and cannot join again automatically")

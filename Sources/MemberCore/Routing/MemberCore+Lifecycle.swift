@@ -44,6 +44,7 @@ extension MemberCore {
         reads.discardFreshnessRequests()
         guard context.lifecycle.isRunning else { return }
         context.lifecycle.haltReason = reason
+        context.lifecycle.isSuperseded = true
         effects.append(.setLifecycle(context.lifecycle))
         effects.logCritical("this member has stopped verifying tokens", ["reason": reason])
         failAllCalls(with: .halted(reason))

@@ -3,6 +3,18 @@ internal import HashTreeCollections
 internal import Notation
 internal import TrustStore
 
+/// A warning in the response to a change of a CA or a CRL.
+package struct AuthorityWarning: Sendable {
+    package let text: String
+    /// Nil unless it reports a problem in the CA's status.
+    package let problem: AuthorityProblem.Kind?
+
+    package init(_ text: String, problem: AuthorityProblem.Kind? = nil) {
+        self.text = text
+        self.problem = problem
+    }
+}
+
 /// Says whom a change to CAs or CRLs affects, by comparing the statuses before and after it. It reads trust store
 /// entries, so it must not run on a request loop.
 package struct AuthorityImpact {
@@ -11,8 +23,9 @@ package struct AuthorityImpact {
     private static let namedEntriesMax: Int = 5
 
     /// Whole sentences.
-    package var warnings: [String] { authorityWarnings + entryWarnings }
-    private var authorityWarnings: [String] = []
+    package var warnings: [String] { allWarnings.map(\.text) }
+    package var allWarnings: [AuthorityWarning] { authorityWarnings + entryWarnings.map { AuthorityWarning($0) } }
+    private var authorityWarnings: [AuthorityWarning] = []
     private(set) var entryWarnings: [String] = []
     /// The CAs that are still trusted, but whose clients are no longer accepted.
     private(set) var stopped: [AuthorityRecord] = []
@@ -44,8 +57,11 @@ package struct AuthorityImpact {
         view.state.authorities.values.sorted { ($0.name, $0.fingerprint) < ($1.name, $1.fingerprint) }
     }
 
-    private mutating func add(_ text: String, about record: AuthorityRecord, in view: TokenView) {
-        authorityWarnings.append("CA \(AuthorityWords(in: view, at: now).label(of: record)): \(text)")
+    private mutating func add(
+        _ text: String, about record: AuthorityRecord, in view: TokenView, problem: AuthorityProblem.Kind? = nil
+    ) {
+        let label: String = AuthorityWords(in: view, at: now).label(of: record)
+        authorityWarnings.append(AuthorityWarning("CA \(label): \(text)", problem: problem))
     }
 
     // MARK: CAs
@@ -92,73 +108,9 @@ package struct AuthorityImpact {
     }
 
     private mutating func addChange(from old: AuthorityStatus?, to new: AuthorityStatus, isSubject: Bool) {
-        if old?.acceptsClients == true, !new.acceptsClients { stopped.append(new.record) }
-        var texts: [String] = []
-        if old?.acceptsClients == false, new.acceptsClients { texts.append("its clients are accepted again.") }
-        if old == nil, new.acceptsClients, hasRevokedNamesake(new.record) {
-            texts.append(
-                "a CA with the same subject was revoked and removed. If this one has the same key, its clients are accepted again."
-            )
-        }
-        let hasChanged: Bool = old?.obstacle != new.obstacle || old?.record != new.record
-        for problem in new.problems {
-            let isKnown: Bool = old?.problems.contains { $0.kind == problem.kind } ?? false
-            if isSubject || hasChanged || !isKnown { texts.append("\(problem.detail). \(problem.advice)") }
-        }
-        if old?.source != nil, new.source == nil { texts.append("its CRL is no longer fetched.") }
-        if old?.list != nil, new.list == nil {
-            texts.append("its CRL is deleted, so its revocations are not enforced.")
-        }
-        // These concern all certificates of the CA, so only one of them reports them.
-        if new.acceptsClients, new.record == new.deciding {
-            let loss: String? = old.flatMap { lostAccess(from: $0, to: new) }
-            texts += [loss, droppedRevocations(of: new), retainedRevocations(of: new)].compactMap(\.self)
-            let known: [String] = old?.limits.map(\.detail) ?? []
-            texts += new.limits.filter { !known.contains($0.detail) }.map { "\($0.detail). \($0.advice)" }
-        }
-        for text in texts { add(text, about: new.record, in: after) }
-    }
-
-    private func lostAccess(from old: AuthorityStatus, to new: AuthorityStatus) -> String? {
-        let oldAccess = ClientAccess(of: old.deciding)
-        let newAccess = ClientAccess(of: new.deciding)
-        guard !newAccess.includes(oldAccess) else { return nil }
-        return "its clients have \(newAccess), instead of \(oldAccess)."
-    }
-
-    /// The cluster does not know the clients without an entry, so it can only count them.
-    private func droppedRevocations(of new: AuthorityStatus) -> String? {
-        guard let list: RevocationListRecord = new.list else { return nil }
-        let earlier: [RevocationListRecord] =
-            before.activeLists(ofIssuer: new.issuer) + before.retainedLists(ofIssuer: new.issuer)
-        let replaced: [RevocationListRecord] = earlier.filter { after.state.revocationLists[$0.id] == nil }
-        guard !replaced.isEmpty else { return nil }
-        let wasListed: [PackedSerials] = replaced.reduce([]) { $0.union(before.state.serials(of: $1).groups) }
-        let count: Int = wasListed.subtracting(after.state.serials(of: list).groups).serialCount
-        guard count > 0 else { return nil }
-        return "the new CRL undoes \(AuthorityWords.count(count, "revocation")). "
-            + "That is normal for a certificate that has expired or was on hold."
-    }
-
-    private func retainedRevocations(of new: AuthorityStatus) -> String? {
-        let earlier: [RevocationListRecord] = before.activeLists(ofIssuer: new.issuer)
-        let retained: RevocationListRecord? = earlier.compactMap { after.state.revocationLists[$0.id] }.first {
-            $0.retainedFor != nil
-        }
-        guard let retained, let list: RevocationListRecord = new.list else { return nil }
-        let omitted: [PackedSerials] = after.state.serials(of: retained).groups.subtracting(
-            after.state.serials(of: list).groups)
-        guard omitted.serialCount > 0 else { return nil }
-        return
-            "its CRL has another scope than the previous one, and omits \(AuthorityWords.count(omitted.serialCount, "revocation")). "
-            + "An omitted certificate stays revoked, unless it is among the \(AuthorityWords.scope(of: list.contents))."
-    }
-
-    private func hasRevokedNamesake(_ record: AuthorityRecord) -> Bool {
-        guard let name: String = after.keys.authorities.certificate(record.fingerprint)?.issuerName else {
-            return false
-        }
-        return after.state.broadRevocations[RevocationTarget.name(ofFormerAuthority: name)] != nil
+        let comparison = AuthorityComparison(old: old, new: new, before: before, after: after, isSubject: isSubject)
+        if comparison.stopsClients { stopped.append(new.record) }
+        for effect in comparison.effects { add(effect.text, about: new.record, in: after, problem: effect.problemKind) }
     }
 
     // MARK: Trust store entries

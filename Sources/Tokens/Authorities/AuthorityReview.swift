@@ -113,7 +113,7 @@ struct AuthorityReview {
     }
 
     private func otherCertificate(_ record: AuthorityRecord) -> String {
-        "\(AuthorityProblem.overridingCertificate) \(words.label(of: record))"
+        "the CA's other certificate \(words.label(of: record))"
     }
 
     /// A certificate that has been renewed is not reported, because the chain that lasts longest decides.

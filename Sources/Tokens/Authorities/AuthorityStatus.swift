@@ -122,9 +122,6 @@ package struct AuthorityProblem: Sendable, Equatable {
         }
     }
 
-    /// Precedes a quoted name in the detail of each `overridden` problem, and in no other warning.
-    package static let overridingCertificate: String = "the CA's other certificate"
-
     package static let omittedPartition: AuthorityProblem = AuthorityProblem(
         kind: .listPartial,
         detail: "its CRL is one of several partitions in a file, and the revocations of the others are not enforced",

@@ -71,29 +71,34 @@ struct AuthorityChange {
     }
 
     /// The change is committed by now, so a busy member must not report a failure.
-    private func warnings(from before: TokenView, to after: TokenView) async -> [String] {
+    private func warnings(from before: TokenView, to after: TokenView) async -> [AuthorityWarning] {
         let now: Int64 = exchange.member.time.roughSeconds
-        let impact: [String]? = try? await exchange.offLoop { [fingerprint] in
-            AuthorityImpact(from: before, to: after, at: now, subject: fingerprint).warnings
+        let impact: [AuthorityWarning]? = try? await exchange.offLoop { [fingerprint] in
+            AuthorityImpact(from: before, to: after, at: now, subject: fingerprint).allWarnings
         }
-        var warnings: [String] =
-            impact ?? ["This member is too busy to check whom the change affects. Run `credence doctor`."]
+        var texts: [String] = []
+        if impact == nil {
+            texts.append("This member is too busy to check whom the change affects. Run `credence doctor`.")
+        }
         let isFailureInStatus: Bool = after.state.authorities[fingerprint]?.fetchFailure != nil
-        if let error = fetch?.error, !isFailureInStatus { warnings.append("The CRL cannot be fetched: \(error).") }
-        if let result: FetchedRevocationList = imported ?? fetch?.result { warnings += result.warnings }
-        return warnings
+        if let error = fetch?.error, !isFailureInStatus { texts.append("The CRL cannot be fetched: \(error).") }
+        if let result: FetchedRevocationList = imported ?? fetch?.result { texts += result.warnings }
+        return (impact ?? []) + texts.map { AuthorityWarning($0) }
     }
 
-    private func adding(_ warnings: [String], to original: Answer) -> Answer {
+    private func adding(_ warnings: [AuthorityWarning], to original: Answer) -> Answer {
         var answer: Answer = original
         if fetch?.error == nil, let list = fetch?.result.list {
             answer = answer.noting(Notice.fetchedList(entries: list.contents.count))
         }
         guard !warnings.isEmpty, case .sync(let metadata) = answer.body else { return answer }
         // Only the creation of a CA has no result of its own.
-        let creation = Body<AuthorityWarningFields> { $0.warning = warnings.joined(separator: " ") }
+        let creation = Body<AuthorityWarningFields> { $0.warning = warnings.map(\.text).joined(separator: " ") }
         var result: JSONObject = metadata.objectValue ?? creation.object
-        let impact = Body<AuthorityImpactFields> { $0.warnings = warnings }
+        let impact = Body<AuthorityImpactFields> {
+            $0.warnings = warnings.map(\.text)
+            $0.warningKinds = warnings.map { $0.problem?.rawValue ?? "other" }
+        }
         for field in impact.object.members { result[field.name] = field.value }
         answer.body = .sync(.object(result))
         return answer

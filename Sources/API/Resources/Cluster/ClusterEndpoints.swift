@@ -26,7 +26,7 @@ enum ClusterEndpoints {
             id: "getClusterStatus", tag: .cluster, access: .read, availability: [.whileJoining, .whenStale, .onVerifierSocket], result: ClusterStatusFields.schema,
             summary: "Get the status of the Raft log and of every member, as this member sees it")) {
             (exchange) async throws(Problem) in
-            var status: JSONObject = await exchange.member.status().json.objectValue ?? [:]
+            var status: JSONObject = await exchange.member.status().json(haltCause: exchange.member.haltCause).objectValue ?? [:]
             status[ClusterStatusFields().storedTokens.name] = .integer(Int64(exchange.state.namedTokens.count))
             if exchange.member.isTestCopy { status[ClusterStatusFields().testCopy.name] = true }
             return exchange.markingAge(.sync(.object(status)))

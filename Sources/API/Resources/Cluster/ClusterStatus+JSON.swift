@@ -5,7 +5,7 @@ import Raft
 
 extension ClusterStatus {
     /// What `GET /1.0/cluster/status` answers with. Unknown is null, never zero.
-    var json: JSON {
+    func json(haltCause: HaltCause?) -> JSON {
         Body<ClusterStatusFields> {
             $0.leader = members.first { $0.id == leader }?.name
             $0.term = Int64(clamping: term.rawValue)
@@ -20,6 +20,7 @@ extension ClusterStatus {
             $0.snapshot = snapshot?.body
             $0.storageTrouble = storageTrouble
             $0.members = members.map(\.body)
+            $0.haltCause = haltCause?.rawValue
         }.json
     }
 }

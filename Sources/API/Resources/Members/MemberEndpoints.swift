@@ -102,7 +102,7 @@ struct MemberResource {
     }
 
     fileprivate func memberOfPath() throws(Problem) -> MemberRecord {
-        guard let record = exchange.state.member(named: exchange.parameter("name")) else { throw .notFound("Cluster member not found") }
+        guard let record = exchange.state.member(named: exchange.parameter("name")) else { throw .unknownMember }
         return record
     }
 

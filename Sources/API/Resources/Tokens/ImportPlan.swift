@@ -166,7 +166,7 @@ struct ImportPlan: Sendable {
         do throws(JSONFieldError) {
             try APIKeyEntry.checkLifetime(of: entry.key, secondsMax: secondsMax, now: now)
         } catch {
-            throw entry.problem(error.message)
+            throw entry.problem(error.message).with(.lifetimeExceeded)
         }
     }
 

@@ -65,8 +65,7 @@ struct BackupDirectory {
 
     /// A superseded member lacks the changes of the cluster, so a job that reads it must not look successful.
     static func checkIsNotSuperseded(_ remote: Remote) async throws(CommandFailure) {
-        let response: ClientResponse = try await remote.send(ClientRequest(method: .get, target: "/readyz"))
-        guard String(decoding: response.body, as: UTF8.self).contains(Member.supersededSummary) else { return }
+        guard try await remote.isSuperseded() else { return }
         throw .refused(
             "this member was superseded by a restore or a recovery, and lacks all later changes; "
                 + "run the backup job against a member of the new cluster")

@@ -1,0 +1,40 @@
+internal import TrustStore
+
+/// One consequence of a change for a trusted CA certificate. `AuthorityComparison` finds them, and this words them.
+enum AuthorityEffect {
+    case acceptedAgain
+    case hasRevokedNamesake
+    case problem(AuthorityProblem)
+    case fetchingStopped
+    case listDeleted
+    case lostAccess(old: ClientAccess, new: ClientAccess)
+    case undoneRevocations(count: Int)
+    /// The new CRL omits revocations of a CRL that is retained.
+    case retainedRevocations(count: Int, newList: RevocationListContents)
+    case newLimit(AuthorityLimit)
+
+    var problemKind: AuthorityProblem.Kind? {
+        guard case .problem(let problem) = self else { return nil }
+        return problem.kind
+    }
+
+    /// Follows the name of the CA.
+    var text: String {
+        switch self {
+        case .acceptedAgain: "its clients are accepted again."
+        case .hasRevokedNamesake:
+            "a CA with the same subject was revoked and removed. If this one has the same key, its clients are accepted again."
+        case .problem(let problem): "\(problem.detail). \(problem.advice)"
+        case .fetchingStopped: "its CRL is no longer fetched."
+        case .listDeleted: "its CRL is deleted, so its revocations are not enforced."
+        case .lostAccess(let old, let new): "its clients have \(new), instead of \(old)."
+        case .undoneRevocations(let count):
+            "the new CRL undoes \(AuthorityWords.count(count, "revocation")). "
+                + "That is normal for a certificate that has expired or was on hold."
+        case .retainedRevocations(let count, let newList):
+            "its CRL has another scope than the previous one, and omits \(AuthorityWords.count(count, "revocation")). "
+                + "An omitted certificate stays revoked, unless it is among the \(AuthorityWords.scope(of: newList))."
+        case .newLimit(let limit): "\(limit.detail). \(limit.advice)"
+        }
+    }
+}
