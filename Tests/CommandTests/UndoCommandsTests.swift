@@ -4,6 +4,17 @@ import Testing
 
 @Suite("The printed commands for an undo")
 struct UndoCommandsTests {
+    @Test(
+        "only the revoke commands in a message get the option",
+        arguments: [
+            "run `credence revoke undo 7@`, or `credence init`", "to undo it, run: credence revoke undo 7@\nnext",
+            "run `credence revoke - < 'a`b'@`", "a token named credence revoke x",
+        ])
+    func commandsInMessage(template: String) {
+        let completed = SuggestedCommands.adding("--remote a", toCommandsIn: template.replacing("@", with: ""))
+        #expect(completed == template.replacing("@", with: " --remote a"))
+    }
+
     @Test("the option for the cluster never becomes an operand")
     func optionForCluster() {
         #expect(SuggestedCommands.adding("--remote a", to: "credence revoke x") == "credence revoke x --remote a")

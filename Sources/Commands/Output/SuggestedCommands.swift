@@ -16,8 +16,13 @@ enum SuggestedCommands {
     /// Completes the commands in a message, which may come from a member. Only `revoke` is completed, because other
     /// commands may be meant for another machine.
     static func completed(in message: String) -> String {
-        guard let text: String = option.withLock({ $0 }) else { return message }
-        return message.replacing(/`(credence revoke [^`]*)`/) { "`\(adding(Table.printable(text), to: String($0.1)))`" }
+        option.withLock { $0 }.map { adding(Table.printable($0), toCommandsIn: message) } ?? message
+    }
+
+    static func adding(_ option: String, toCommandsIn message: String) -> String {
+        // A quoted operand may contain a backquote.
+        message.replacing(/`(credence revoke (?:'[^']*'|[^`'])*)`/) { "`\(adding(option, to: String($0.1)))`" }
+            .replacing(/(?m)run: (credence revoke undo [\w.-]+)$/) { "run: \(adding(option, to: String($0.1)))" }
     }
 
     static func adding(_ option: String, to command: String) -> String {

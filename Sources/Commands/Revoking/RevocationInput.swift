@@ -140,8 +140,9 @@ struct RevocationInput {
         do throws(CommandFailure) {
             return try Terminal.readInput(bytesMax: LeakedText.bytesMax)
         } catch {
+            let filter: String = ShellWord.quoted(SuggestedCommands.printable("credence revoke -") + " || true")
             throw .usage(
-                "\(error.message), so nothing was revoked; for a larger log, run `split -C 4M --filter='credence revoke - || true' FILE`"
+                "\(error.message), so nothing was revoked; for a larger log, run `split -C 4M --filter=\(filter) FILE`"
             )
         }
     }
