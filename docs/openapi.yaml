@@ -16154,7 +16154,7 @@ components:
           type: array
           items:
             type: string
-          description: "For each warning, the kind of the CA's problem that it reports, or other."
+          description: "For each warning, the kind of the CA's problem that it reports, or other. Absent after an import or a fetch of a CRL."
       description: "A trusted client CA."
     AuthorityProblem:
       type: object
@@ -16235,7 +16235,7 @@ components:
           type: array
           items:
             type: string
-          description: "For each warning, the kind of the CA's problem that it reports, or other."
+          description: "For each warning, the kind of the CA's problem that it reports, or other. Absent after an import or a fetch of a CRL."
       description: "A problem with a CA that was added anyway."
     AuthorizationServerMetadata:
       type: object
@@ -16436,7 +16436,7 @@ components:
           type: array
           items:
             type: string
-          description: "For each warning, the kind of the CA's problem that it reports, or other."
+          description: "For each warning, the kind of the CA's problem that it reports, or other. Absent after an import or a fetch of a CRL."
       description: "A certificate revocation list."
     CRLFetchStatus:
       type: object
@@ -17172,7 +17172,7 @@ components:
           type: array
           items:
             type: string
-          description: "For each warning, the kind of the CA's problem that it reports, or other."
+          description: "For each warning, the kind of the CA's problem that it reports, or other. Absent after an import or a fetch of a CRL."
         issuing:
           type: array
           items:
@@ -17435,7 +17435,7 @@ components:
           type: array
           items:
             type: string
-          description: "For each warning, the kind of the CA's problem that it reports, or other."
+          description: "For each warning, the kind of the CA's problem that it reports, or other. Absent after an import or a fetch of a CRL."
       description: "The result of a change that returns no record."
     EmptyResponse:
       type: object
@@ -19967,7 +19967,7 @@ components:
           type: array
           items:
             type: string
-          description: "For each warning, the kind of the CA's problem that it reports, or other."
+          description: "For each warning, the kind of the CA's problem that it reports, or other. Absent after an import or a fetch of a CRL."
       description: "What a sequence of requests would do."
     RehearsalFailure:
       type: object

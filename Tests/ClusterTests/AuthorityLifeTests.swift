@@ -130,7 +130,8 @@ extension ClusterTests {
                 try await company.run("credence authority import-crl office office2.crl --moved --dry-run")
                 try await company.expectAccepted(["laptop"])
                 try await company.run(
-                    "credence authority import-crl office office2.crl --moved", says: "omits 1 revocation")
+                    "credence authority import-crl office office2.crl --moved >result; ! grep warning result",
+                    says: "omits 1 revocation")
                 try await company.expectAccepted([])
                 try await company.run("PART=2 crl office; credence authority import-crl office office2.crl")
                 try await company.expectAccepted(["laptop"])

@@ -82,7 +82,7 @@ struct RevokeResolution: Sendable {
         response.outcome = .noMatch
         response.warnings = warnings.unlessEmpty
         response.message = message
-        response.serialMatches = (adviceForText?.serial ?? []).map { finding in
+        response.serialMatches = adviceForText?.serial.unlessEmpty?.map { finding in
             Body {
                 $0.summary = finding.summary
                 $0.owner = finding.owner?.label

@@ -57,7 +57,9 @@ package struct AuthorityImpactFields: Fields {
     package let warnings = OptionalField(
         "warnings", .strings, "After a change to a trusted CA or a CRL: whom it affects.")
     package let warningKinds = OptionalField(
-        "warning_kinds", .strings, "For each warning, the kind of the CA's problem that it reports, or other.")
+        "warning_kinds", .strings,
+        "For each warning, the kind of the CA's problem that it reports, or other. Absent after an import or a fetch of a CRL."
+    )
 
     package init() {}
 }

@@ -95,12 +95,20 @@ struct AuthorityChange {
         // Only the creation of a CA has no result of its own.
         let creation = Body<AuthorityWarningFields> { $0.warning = warnings.map(\.text).joined(separator: " ") }
         var result: JSONObject = metadata.objectValue ?? creation.object
-        let impact = Body<AuthorityImpactFields> {
-            $0.warnings = warnings.map(\.text)
-            $0.warningKinds = warnings.map { $0.problem?.rawValue ?? "other" }
-        }
+        var impact = Body<AuthorityImpactFields>(warnings)
+        // Released CLIs print every unknown field of a CRL as a column.
+        if imported != nil { impact.warningKinds = nil }
         for field in impact.object.members { result[field.name] = field.value }
         answer.body = .sync(.object(result))
         return answer
+    }
+}
+
+extension Body<AuthorityImpactFields> {
+    init(_ warnings: [AuthorityWarning]) {
+        self.init {
+            $0.warnings = warnings.map(\.text).unlessEmpty
+            $0.warningKinds = warnings.map { $0.problem?.rawValue ?? "other" }.unlessEmpty
+        }
     }
 }

@@ -43,10 +43,10 @@ enum RehearsalEndpoint {
         result.restores = restores
         let now: Int64 = exchange.member.time.roughSeconds
         if routes.contains(where: { $0.endpoint.document.tag == .authorities }) {
-            let warnings: [String] = try await exchange.offLoop {
-                AuthorityImpact(from: before, to: rehearsal.view.tokens, at: now).warnings
+            let warnings: [AuthorityWarning] = try await exchange.offLoop {
+                AuthorityImpact(from: before, to: rehearsal.view.tokens, at: now).allWarnings
             }
-            result.impact = Body { $0.warnings = warnings.unlessEmpty }
+            result.impact = Body(warnings)
         }
         if request.revokeEverything {
             var revocation = Revoke(.everything(before: request.before), reason: nil, keepsAPIKeys: request.keepAPIKeys)
