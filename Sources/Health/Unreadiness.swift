@@ -9,7 +9,7 @@ package struct Unreadiness: Sendable {
 
     /// - Parameters:
     ///   - code: The header `Credence-Error`.
-    ///   - metadata: That of the response's envelope.
+    ///   - metadata: The metadata in the response's envelope.
     package init(reason: String, code: ErrorCode?, metadata: JSON?) {
         self.reason = reason
         self.code = code ?? OlderMemberText.readinessCode(of: reason)

@@ -55,7 +55,8 @@ def older_texts(desk, cluster) -> None:
         binary.chmod(0o700)
         older = responses(str(binary), folder)
 
-    found = page.run(f"""import(document.querySelector('script').src.replace('main.js', 'older-members.js')).then(older => ({{
+    module = "import(document.querySelector('script').src.replace('main.js', 'older-members.js'))"
+    found = page.run(f"""{module}.then(older => ({{
         matches: older.serialMatches({json.dumps(older["plan"]["message"])}),
         steps: {json.dumps(older["steps"])}.map(older.completeStep),
     }}))""")

@@ -24,7 +24,7 @@ struct RPCError: Error, Equatable {
     static func failed(_ why: String) -> RPCError { RPCError(methodFailedCode, why) }
 
     static func missingPermission(_ method: String, _ needed: StandardScope) -> RPCError {
-        RPCError(methodFailedCode, "missing permission to invoke '\(method)' (need '\(needed.rawValue)')")
+        RPCError(methodFailedCode, "\(RPCErrorFields.missingPermissionPrefix) to invoke '\(method)' (need '\(needed.rawValue)')")
     }
 
     var json: JSON { Body<RPCErrorFields> { ($0.code, $0.message) = (code, message) }.json }

@@ -17,7 +17,7 @@ package enum OlderMemberText {
         return nil
     }
 
-    /// - Parameter reason: Of `/readyz`, which begins with its code.
+    /// - Parameter reason: The error of `/readyz`, which begins with its code.
     package static func readinessCode(of reason: String) -> ErrorCode {
         ErrorCode(rawValue: String(reason.prefix { $0 != ":" }))
     }
@@ -30,10 +30,10 @@ package enum OlderMemberText {
 
     /// Adds `halt_cause` to the result of `GET /1.0/cluster/status`.
     package static func completing(status: JSON) -> JSON {
-        guard var object: JSONObject = status.objectValue, object["halt_cause"] == nil,
+        guard var object: JSONObject = status.objectValue, object[HaltCause.fieldName] == nil,
             let cause: HaltCause = object["halted"]?.stringValue.flatMap(haltCause)
         else { return status }
-        object["halt_cause"] = .string(cause.rawValue)
+        object[HaltCause.fieldName] = .string(cause.rawValue)
         return .object(object)
     }
 

@@ -13,6 +13,8 @@ package struct RPCResponseFields: Fields {
 
 package struct RPCErrorFields: Fields {
     package static let summary: String = "The error of a JSON-RPC call."
+    /// Lotus gives every failed call the same code, so its protocol marks this cause only by the start of the message.
+    package static let missingPermissionPrefix: String = "missing permission"
 
     package let code = Field("code", .integer)
     package let message = Field("message", .string)

@@ -33,7 +33,8 @@ package struct ClusterStatusFields: Fields {
     package let members = Field("members", .objects(MemberStatusFields.self))
     package let testCopy = OptionalField("test_copy", .boolean, "True in a test copy. Absent in other clusters.")
     package let haltCause = OptionalField(
-        "halt_cause", .values(HaltCause.self), "Present if a restored or recovered cluster has replaced this member's.")
+        HaltCause.fieldName, .values(HaltCause.self),
+        "Present if a restored or recovered cluster has replaced this member's.")
 
     package init() {}
 }
@@ -44,7 +45,7 @@ package enum HaltCause: String, Sendable, CaseIterable {
     /// A verifier can follow the new cluster automatically.
     case supersededVerifier = "superseded_verifier"
 
-    /// The field in the metadata of a 503 from `/readyz`.
+    /// The field in the status, and in the metadata of a 503 from `/readyz`.
     package static let fieldName: String = "halt_cause"
 }
 

@@ -1,3 +1,4 @@
+import Bodies
 import HTTP
 import HTTPTypes
 import JOSE
@@ -16,7 +17,7 @@ extension Remote {
         }
         if let result = answer["result"] { return result }
         let message = Table.printable(answer["error"]?["message"]?.stringValue ?? "no result")
-        let isMissingToken = token == nil && login == nil && message.hasPrefix("missing permission")
+        let isMissingToken = token == nil && login == nil && message.hasPrefix(RPCErrorFields.missingPermissionPrefix)
         throw .refused(message + (isMissingToken ? "; pass --token, set CREDENCE_TOKEN, or run this command on a member's machine as root or as the user that runs the member" : ""))
     }
 

@@ -6,7 +6,7 @@ const serialSummary =
 const serialOwner = /(The certificate .*?) has this serial number\. To revoke it, run `[^`]*\b([0-9a-f]{12,64})\b/g;
 
 /**
- * The value of the header Credence-Error, for a response without one.
+ * The value of the header Credence-Error, for a response without one. OlderMemberTests checks the same two texts.
  * @param {string | undefined} message
  * @param {string} challenge
  */

@@ -61,6 +61,24 @@ extension ClusterTests {
                     causes.append(
                         (.missingScope, "curl -sik -X DELETE https://\(site.member.address)/1.0/keys/none \(bearer)"))
                 }
+                if release.featureLevel >= 3 {
+                    let holder = "credence role create few --allow tokens --subject a --scope b --audience c >&2"
+                    let bearer = #"-H "Authorization: Bearer $(credence token create --subject h --scope role:few)""#
+                    let request =
+                        #"curl -sik https://\#(site.member.address)/1.0/tokens \#(json) -d '{"subject":"x","scopes":["b"],"audience":["c"]}'"#
+                    causes.append((.roleForbids, "\(holder); \(request) \(bearer)"))
+                }
+                let addition = """
+                    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=c -keyout c.key -out c.crt
+                    credence trust add-certificate c.crt >&2
+                    curl -sik https://\(site.member.address)/1.0/certificates --cert c.crt --key c.key \(json) -d '{"type":"client"}'
+                    """
+                let keyImport = """
+                    credence key import --kind pem --kid twice c.key >&2
+                    jq -Rs '{kind: "pem", kid: "twice", pem: .}' c.key | api POST /1.0/keys/import \(json) -d @-
+                    """
+                causes.append((.certificateExists, addition))
+                if release.featureLevel >= 3 { causes.append((.signingKeyExists, keyImport)) }
                 if release.featureLevel >= 7 {
                     let key =
                         #"{"sha256":"\#(String(repeating: "a", count: 64))","subject":"a","audience":["a"],"expires_at":"2099-01-01T00:00:00Z"}"#
@@ -72,6 +90,12 @@ extension ClusterTests {
                     #expect(found.code == code.rawValue, "\(script)")
                     #expect(found.isInHeader || binary != Binary.path, "\(script)")
                 }
+                guard release.featureLevel >= 7 else { return }
+                let removal = try await site.run("credence cluster remove nobody --yes")
+                #expect(removal.errorOutput.contains("see `credence cluster list`"), "\(removal.transcript)")
+                let keys = try await site.run(
+                    #"printf 'sha256,subject,audience,expires_at\n%064d,a,a,2099-01-01\n' 1 | credence token import -"#)
+                #expect(keys.exitCode == 2 && keys.errorOutput.contains("line 2"), "\(keys.transcript)")
             }
         }
 
