@@ -32,7 +32,9 @@ struct FieldExemption {
 
     static let all: [String: [FieldExemption]] = [
         "authority": [
-            recorded("created_at created_by trace version requires_crl crl_fetch_failure crl_delta_error"),
+            recorded("created_at created_by trace version crl_fetch_failure crl_delta_error"),
+            FieldExemption(
+                "requires_crl", reason: .notNeeded("It is computed whenever `crl_url` or `crl_overdue` changes.")),
             FieldExemption("fingerprint", in: .export, .apply, reason: derived),
             FieldExemption("certificate", in: .apply, reason: identifier),
             FieldExemption("certificate", in: .audit, .restore, reason: shownAsFingerprint),
@@ -40,24 +42,32 @@ struct FieldExemption {
             FieldExemption("name summary", in: .restore, reason: displayOnly),
             FieldExemption("summary", in: .audit, reason: freeText),
             FieldExemption(
-                "crl_ca", in: .restore, reason: .gap("The CRL can no longer be fetched, unless its URL changed too.")),
+                "crl_ca", in: .restore,
+                reason: .gap("The CRL's server is verified with the replaced CAs, unless the URL changed too.")),
             FieldExemption(
                 "crl_refresh_seconds", in: .restore, reason: .gap("Revocations arrive at the previous interval.")),
         ],
         "certificate": [
             recorded(
-                "token_hash created_at created_by trace previous_names version last_used_on role_id is_renewed_through_role"
+                "token_hash created_at created_by trace previous_names version last_used_on"
             ),
             FieldExemption("renewal history", reason: .notNeeded("A renewal sets it, together with the fingerprint.")),
             FieldExemption("fingerprint", in: .export, .apply, reason: derived),
             FieldExemption("certificate", in: .audit, .restore, reason: shownAsFingerprint),
             FieldExemption("type", in: .restore, reason: immutable),
-            FieldExemption("name summary", in: .restore, reason: displayOnly),
+            FieldExemption("summary", in: .restore, reason: displayOnly),
+            FieldExemption(
+                "name", in: .restore, reason: .gap("Roles renew and revoke the certificate by its previous name.")),
+            FieldExemption(
+                "role_id is_renewed_through_role",
+                reason: .notNeeded("It is set together with a new fingerprint, or with `renews_for_seconds`.")),
             FieldExemption("summary", in: .audit, reason: freeText),
             FieldExemption(
                 "renews_for_seconds", in: .export, .apply,
                 reason: .notNeeded("The file does not manage renewable entries.")),
-            FieldExemption("renews_for_seconds", in: .audit, reason: .notNeeded("The changes show it as `renewable`.")),
+            FieldExemption(
+                "renews_for_seconds", in: .audit,
+                reason: .notNeeded("An edit shows `renewable`, and `IssueCertificate` shows the field.")),
         ],
         "client": [
             recorded("secret_since last_used_on created_at created_by trace previous_names version"),
@@ -99,7 +109,8 @@ struct FieldExemption {
                 "certificate_fingerprint", in: .audit, reason: .gap("The entry does not show that the token is bound.")),
         ],
         "API key": [
-            recorded("sha512 awaits_current complete"),
+            recorded("awaits_current complete"),
+            FieldExemption("sha512", reason: .notNeeded("It names the algorithm of `hash`, and changes only with it.")),
             FieldExemption("hash", in: .audit, reason: secret),
             FieldExemption("hash", in: .restore, reason: rotation),
             FieldExemption("previous", reason: rotation),
