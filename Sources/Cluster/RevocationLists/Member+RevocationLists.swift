@@ -5,7 +5,7 @@ import Tokens
 package import TrustStore
 
 extension Member {
-    /// Puts a checked CRL in force on every member.
+    /// Activates a verified CRL in the destination.
     package func importRevocationList(
         _ file: RevocationListFile, of authority: String, hasMoved: Bool = false, into destination: any ChangeDestination, by actor: TrustStore.Actor
     ) async throws(RevocationListFetchError) -> FetchedRevocationList {

@@ -103,7 +103,7 @@ struct RevocationListImporter: Sendable {
         do { return try await driver.shared.loop.runLong { work(view) } } catch { return work(view) }
     }
 
-    /// Starting again at once would cancel the upload that has cancelled this one.
+    /// Starting again immediately would cancel the upload that has cancelled this one.
     private func waitForOtherUpload(of authority: String) async {
         let deadline: MonotonicInstant = .now() + Member.defaultTimeout
         while deadline > .now() {

@@ -22,6 +22,7 @@ struct AuthorityComparison {
     /// Whether the request names this certificate.
     let isSubject: Bool
 
+    /// This is not among the effects, because rule 3 reports its cause.
     var stopsClients: Bool { old?.acceptsClients == true && !new.acceptsClients }
 
     var effects: [AuthorityEffect] {
@@ -29,8 +30,8 @@ struct AuthorityComparison {
         effects += problems
         effects += [fetchingStopped, listDeleted]
         // Rules 6 to 9 concern all certificates of the CA, so only the one whose settings apply reports them.
-        let speaksForAuthority: Bool = new.acceptsClients && new.record == new.deciding
-        if speaksForAuthority {
+        let isDeciding: Bool = new.acceptsClients && new.record == new.deciding
+        if isDeciding {
             effects += [lostAccess, undoneRevocations, retainedRevocations]
             effects += newLimits
         }
@@ -52,11 +53,13 @@ struct AuthorityComparison {
         return isRevoked ? .hasRevokedNamesake : nil
     }
 
-    /// Rule 3. A certificate that the change neither names nor affects reports only the kinds of problem that are new.
+    /// Rule 3. A certificate that the change adds, names or affects reports all its problems. Any other certificate
+    /// reports only the kinds of problem that it did not have before.
     private var problems: [AuthorityEffect] {
-        guard let old, !isSubject else { return new.problems.map(AuthorityEffect.problem) }
-        let isAffected: Bool = old.obstacle != new.obstacle || old.record != new.record
-        let knownKinds: [AuthorityProblem.Kind] = isAffected ? [] : old.problems.map(\.kind)
+        let isAffected: Bool = old?.record != new.record || old?.obstacle != new.obstacle
+        if isSubject || isAffected { return new.problems.map(AuthorityEffect.problem) }
+
+        let knownKinds: [AuthorityProblem.Kind] = old?.problems.map(\.kind) ?? []
         return new.problems.filter { !knownKinds.contains($0.kind) }.map(AuthorityEffect.problem)
     }
 
@@ -74,7 +77,7 @@ struct AuthorityComparison {
         return newAccess.includes(oldAccess) ? nil : .lostAccess(old: oldAccess, new: newAccess)
     }
 
-    /// Rule 7. The cluster does not know the clients without an entry, so it can only count them.
+    /// Rule 7. The cluster does not know the clients without a trust store entry, so it can only count them.
     private var undoneRevocations: AuthorityEffect? {
         guard let list: RevocationListRecord = new.list else { return nil }
         let earlier: [RevocationListRecord] =

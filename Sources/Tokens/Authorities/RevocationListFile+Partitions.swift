@@ -6,7 +6,8 @@ extension RevocationListFile {
     /// A CA signs the CRLs of one publication within this time, and in any order.
     static let publicationSeconds: Int64 = 300
 
-    /// Chooses the complete CRL to import. The first of these rules that finds one decides:
+    /// Chooses the complete CRL to import. A candidate is a CRL that is neither overdue nor older than the stored one.
+    /// The first of these rules that finds a CRL decides:
     ///
     /// 1. The newest candidate that can stand for the whole file.
     /// 2. The newest candidate for the partition that the cluster uses.
@@ -30,7 +31,7 @@ extension RevocationListFile {
         return newest
     }
 
-    /// A candidate is not overdue. Unless it is the newest CRL of the file, it is not older than the stored one.
+    /// The newest CRL of the file may be older than the stored one. The state machine decides whether to reject it.
     private func candidates(beside newest: RevocationList, replacing stored: RevocationListContents?, at now: Int64)
         -> [RevocationList]
     {
@@ -44,7 +45,7 @@ extension RevocationListFile {
     /// 1. It is part of the last publication.
     /// 2. Its scope includes that of every other CRL.
     /// 3. It omits none of their revocations.
-    /// 4. It is as useful as the newest CRL, or the newest one omits revocations.
+    /// 4. It is as useful as the newest CRL. A less useful one is chosen only if the newest one would lose revocations.
     private func standsForFile(_ list: RevocationList, newest: RevocationList, at now: Int64) -> Bool {
         let ageSeconds: Int64 = newest.thisUpdateAt - list.thisUpdateAt
         guard ageSeconds <= Self.publicationSeconds else { return false }
@@ -69,10 +70,12 @@ extension RevocationListFile {
         return others.contains { $0.serials.packed.subtracting(chosen.serials.packed).serialCount > 0 }
     }
 
-    /// Whether `chosen` announces no delta CRLs, although a CRL that it does not supersede announces some.
+    /// Whether importing `chosen` loses the location of the delta CRLs, because only another CRL announces it. A CRL
+    /// that `chosen` supersedes does not count, even if both have the same time and number.
     func hasDeltas(omittedBy chosen: RevocationList, at now: Int64) -> Bool {
-        guard !chosen.announcesDeltas else { return false }
-        return currentLists(at: now).contains { $0.announcesDeltas && !chosen.contents.supersedes($0.contents) }
+        if chosen.announcesDeltas { return false }
+        let others: [RevocationList] = currentLists(at: now).filter { !chosen.contents.supersedes($0.contents) }
+        return others.contains(where: \.announcesDeltas)
     }
 
     /// The complete CRLs that are not overdue, newest first.

@@ -16,7 +16,7 @@ package struct ProjectLimit: Sendable {
 
     /// Repeats the restrictive part of a change that was made to another copy of the record.
     ///
-    /// - Returns: The projects that remain of these. Nil if the change takes none of them away.
+    /// - Returns: The projects that remain of these. Nil if the change removes none of them.
     package func narrowed(from old: ProjectLimit, to new: ProjectLimit) -> [String]? {
         guard new.allowsLess(than: old), let allowed: [String] = new.projects else { return nil }
         guard let projects else { return allowed }

@@ -2,9 +2,9 @@ import Crypto
 import HashTreeCollections
 import TrustStore
 
-/// Finds, in the state that is being restored, the certificates that another history knows under other fingerprints.
+/// Finds the certificates of one state in another state, where they may have other fingerprints.
 ///
-/// A renewal changes the fingerprint of a client's certificate or of a CA's, and either history may have renewed it.
+/// A renewal changes the fingerprint of a client's certificate or of a CA's, and either state may have renewed it.
 struct CertificateRelatives {
     /// The state in which to search.
     private let target: TrustState
@@ -33,7 +33,7 @@ struct CertificateRelatives {
     ///
     /// 1. The target lacks this certificate of a CA. Its relatives are the target's certificates of that CA.
     /// 2. No entry of the target has ever had this client certificate. Its relative is that client's current one.
-    func fingerprints(of fingerprint: String) -> [String] {
+    func revokedTogether(with fingerprint: String) -> [String] {
         // Case 1.
         let isKnownAuthority: Bool = target.authorities[fingerprint] != nil
         if !isKnownAuthority, let authority: AuthorityRecord = source.authorities[fingerprint] {
@@ -50,7 +50,8 @@ struct CertificateRelatives {
 }
 
 extension TrustedCertificateRecord {
-    /// The entry's first certificate. It stays the same when the cluster CA or the client itself renews the certificate.
+    /// The entry's first certificate. `renewal` records the renewals that the client made itself, and `firstFingerprint`
+    /// records those that the cluster CA made.
     fileprivate var originalFingerprint: String { renewal?.former.first ?? firstFingerprint }
 }
 

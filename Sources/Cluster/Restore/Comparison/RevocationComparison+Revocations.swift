@@ -45,7 +45,7 @@ extension RevocationComparison {
         for record in records.map(\.alone) {
             var equivalents: [BroadRevocationRecord] = [record]
             if case .certificate(let fingerprint) = record.target {
-                for relative in relatives.fingerprints(of: fingerprint) {
+                for relative in relatives.revokedTogether(with: fingerprint) {
                     var equivalent: BroadRevocationRecord = record
                     equivalent.target = .certificate(fingerprint: relative)
                     equivalents.append(equivalent)
