@@ -30,8 +30,7 @@ package enum Terminal {
 
     private static func isPutOut(_ text: String) -> Bool {
         noteOutput()
-        let shown = isOutputTerminal ? SuggestedCommands.completed(in: text) : text
-        guard let code = write(shown + "\n", to: STDOUT_FILENO) else { return true }
+        guard let code = write(text + "\n", to: STDOUT_FILENO) else { return true }
         if code != EPIPE, !hasLostOutput.exchange(true, ordering: .relaxed) {
             error("Error: cannot write to standard output (\(unsafe String(cString: strerror(code)))); the command took effect, but its output was lost")
         }

@@ -190,6 +190,14 @@ extension ClusterTests {
                 let unknown = try await laptop.attempt("credence revoke nobody --remote staging")
                 #expect(unknown.errorOutput.contains("--unseen SUBJECT --remote staging`"), "\(unknown.transcript)")
 
+                let explained = try await laptop.attempt(
+                    """
+                    on staging trust issue --name till --out till; on staging revoke till.crt
+                    credence trust explain till.crt --remote staging
+                    """)
+                #expect(
+                    explained.output.contains(/`credence revoke undo \d+ --remote staging`/), "\(explained.transcript)")
+
                 func onTerminal(_ command: String) async throws -> String {
                     try await laptop.attempt("script -qec 'credence \(command)' /dev/null").output
                 }

@@ -7,7 +7,7 @@ struct UndoCommandsTests {
     @Test(
         "only the revoke commands in a message get the option",
         arguments: [
-            "run `credence revoke undo 7@`, or `credence init`", "to undo it, run: credence revoke undo 7@\nnext",
+            "run `credence revoke undo 7@`, or `credence init`",
             "run `credence revoke - < 'a`b'@`", "a token named credence revoke x",
         ])
     func commandsInMessage(template: String) {

@@ -13,6 +13,8 @@ enum ExplanationText {
             columns: [.init("CHECK", \.check), .init("OUTCOME", \.outcome), .init("DETAIL", \.detail)])
         // CSV has no place for hints, which apply only to individual steps.
         guard format == .table else { return }
-        for hint in explanation.steps.compactMap(\.hint) { Terminal.out("hint: \(Table.printable(hint))") }
+        for hint in explanation.steps.compactMap(\.hint) {
+            Terminal.out("hint: \(SuggestedCommands.completed(in: Table.printable(hint)))")
+        }
     }
 }

@@ -1,3 +1,4 @@
+import JOSE
 import Synchronization
 
 /// Keeps the commands that a command suggests in the cluster that it used. Revocation IDs, names and fingerprints are
@@ -19,10 +20,18 @@ enum SuggestedCommands {
         option.withLock { $0 }.map { adding(Table.printable($0), toCommandsIn: message) } ?? message
     }
 
+    /// For a finding of the doctor, before a table wraps it.
+    static func completingAdvice(in finding: JSON) -> JSON {
+        guard var object: JSONObject = finding.objectValue, let advice: String = object["advice"]?.stringValue else {
+            return finding
+        }
+        object["advice"] = .string(completed(in: advice))
+        return .object(object)
+    }
+
     static func adding(_ option: String, toCommandsIn message: String) -> String {
         // A quoted operand may contain a backquote.
         message.replacing(/`(credence revoke (?:'[^']*'|[^`'])*)`/) { "`\(adding(option, to: String($0.1)))`" }
-            .replacing(/(?m)run: (credence revoke undo [\w.-]+)$/) { "run: \(adding(option, to: String($0.1)))" }
     }
 
     static func adding(_ option: String, to command: String) -> String {

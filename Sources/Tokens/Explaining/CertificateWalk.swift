@@ -79,7 +79,7 @@ struct CertificateWalk {
         }
         add(
             .revocation, .fail, "revoked \(AuthorityWords(in: view, at: now).origin(of: revocation))",
-            hint: "to undo the revocation, run: credence revoke undo \(revocation.id)")
+            hint: "to undo the revocation, run `credence revoke undo \(revocation.id)`")
     }
 
     /// Checks the certificate against the CRLs.
