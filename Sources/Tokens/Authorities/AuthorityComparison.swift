@@ -56,10 +56,12 @@ struct AuthorityComparison {
     /// Rule 3. A certificate that the change adds, names or affects reports all its problems. Any other certificate
     /// reports only the kinds of problem that it did not have before.
     private var problems: [AuthorityEffect] {
-        let isAffected: Bool = old?.record != new.record || old?.obstacle != new.obstacle
-        if isSubject || isAffected { return new.problems.map(AuthorityEffect.problem) }
+        let all: [AuthorityEffect] = new.problems.map(AuthorityEffect.problem)
+        guard let old else { return all }
+        let isAffected: Bool = old.record != new.record || old.obstacle != new.obstacle
+        if isSubject || isAffected { return all }
 
-        let knownKinds: [AuthorityProblem.Kind] = old?.problems.map(\.kind) ?? []
+        let knownKinds: [AuthorityProblem.Kind] = old.problems.map(\.kind)
         return new.problems.filter { !knownKinds.contains($0.kind) }.map(AuthorityEffect.problem)
     }
 

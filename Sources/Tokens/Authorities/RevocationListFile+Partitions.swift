@@ -6,12 +6,13 @@ extension RevocationListFile {
     /// A CA signs the CRLs of one publication within this time, and in any order.
     static let publicationSeconds: Int64 = 300
 
-    /// Chooses the complete CRL to import. A candidate is a CRL that is neither overdue nor older than the stored one.
-    /// The first of these rules that finds a CRL decides:
+    /// Chooses the complete CRL to import. The first of these rules that finds one decides:
     ///
     /// 1. The newest candidate that can stand for the whole file.
     /// 2. The newest candidate for the partition that the cluster uses.
     /// 3. The newest CRL, even if it is overdue.
+    ///
+    /// An overdue CRL is no candidate. Neither is one that is older than both the stored CRL and the file's newest.
     ///
     /// - Parameter authority: The fingerprint of any certificate of the CA.
     package func completeList(for authority: String, in view: TokenView, at now: Int64) -> RevocationList? {
@@ -31,13 +32,15 @@ extension RevocationListFile {
         return newest
     }
 
-    /// The newest CRL of the file may be older than the stored one. The state machine decides whether to reject it.
     private func candidates(beside newest: RevocationList, replacing stored: RevocationListContents?, at now: Int64)
         -> [RevocationList]
     {
         let current: [RevocationList] = currentLists(at: now)
         guard let stored else { return current }
-        return current.filter { $0.hash == newest.hash || $0.contents.hasBase(notOlderThanThatOf: stored) }
+        return current.filter { list in
+            let isNewestInFile: Bool = list.hash == newest.hash
+            return isNewestInFile || list.contents.hasBase(notOlderThanThatOf: stored)
+        }
     }
 
     /// A CRL can stand for the whole file if all of these hold:
@@ -71,7 +74,7 @@ extension RevocationListFile {
     }
 
     /// Whether importing `chosen` loses the location of the delta CRLs, because only another CRL announces it. A CRL
-    /// that `chosen` supersedes does not count, even if both have the same time and number.
+    /// that `chosen` supersedes does not count. Unlike for revocations, that includes one with the same time and number.
     func hasDeltas(omittedBy chosen: RevocationList, at now: Int64) -> Bool {
         if chosen.announcesDeltas { return false }
         let others: [RevocationList] = currentLists(at: now).filter { !chosen.contents.supersedes($0.contents) }
