@@ -198,6 +198,14 @@ extension ClusterTests {
                 #expect(
                     explained.output.contains(/`credence revoke undo \d+ --remote staging`/), "\(explained.transcript)")
 
+                let advice = try await laptop.attempt(
+                    """
+                    openssl req -x509 $NEW_KEY -subj /CN=office -keyout office.key -out office.crt
+                    on staging authority add office.crt; on staging revoke office.crt --yes
+                    credence authority show office --remote staging; credence doctor --remote staging
+                    """)
+                #expect(advice.output.ranges(of: /undo \d+ --remote staging`/).count == 2, "\(advice.transcript)")
+
                 func onTerminal(_ command: String) async throws -> String {
                     try await laptop.attempt("script -qec 'credence \(command)' /dev/null").output
                 }

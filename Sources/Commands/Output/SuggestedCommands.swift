@@ -20,7 +20,7 @@ enum SuggestedCommands {
         option.withLock { $0 }.map { adding(Table.printable($0), toCommandsIn: message) } ?? message
     }
 
-    /// For a finding of the doctor, before a table wraps it.
+    /// For a finding of the doctor or a problem of a CA, before a table wraps it.
     static func completingAdvice(in finding: JSON) -> JSON {
         guard var object: JSONObject = finding.objectValue, let advice: String = object["advice"]?.stringValue else {
             return finding

@@ -131,7 +131,12 @@ extension AuthorityCommand {
 
         func perform() async throws(CommandFailure) {
             let remote = try connection.remote()
-            CertificateText.show(try await remote.get(try await AuthorityArgument.target(fingerprint, remote)), connection.format)
+            var authority = try await remote.get(try await AuthorityArgument.target(fingerprint, remote))
+            if connection.format == .table, var object = authority.objectValue, let problems = object["problems"]?.arrayValue {
+                object["problems"] = .array(problems.map(SuggestedCommands.completingAdvice))
+                authority = .object(object)
+            }
+            CertificateText.show(authority, connection.format)
         }
     }
 

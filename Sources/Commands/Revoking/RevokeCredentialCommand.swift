@@ -259,6 +259,7 @@ struct RevokeCredentialCommand: Verb {
 
     private func finish(_ response: Plan, _ conclusion: String?) {
         if let text = connection.format.text(of: response.json) { Terminal.out(text) }
-        show(PlanText.remainder(response.remainder, warnings: response.warnings) + [conclusion].compactMap(\.self))
+        let warnings: [String]? = response.warnings?.map(SuggestedCommands.completed)
+        show(PlanText.remainder(response.remainder, warnings: warnings) + [conclusion].compactMap(\.self))
     }
 }
