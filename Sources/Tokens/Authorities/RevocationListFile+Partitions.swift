@@ -12,8 +12,6 @@ extension RevocationListFile {
     /// 2. The newest candidate for the partition that the cluster uses.
     /// 3. The newest CRL, even if it is overdue.
     ///
-    /// An overdue CRL is no candidate. Neither is one that is older than both the stored CRL and the file's newest.
-    ///
     /// - Parameter authority: The fingerprint of any certificate of the CA.
     package func completeList(for authority: String, in view: TokenView, at now: Int64) -> RevocationList? {
         guard let newest: RevocationList = completeLists.first else { return nil }
@@ -32,6 +30,7 @@ extension RevocationListFile {
         return newest
     }
 
+    /// A candidate is current. It is also the newest CRL of the file, or at least as new as the stored one.
     private func candidates(beside newest: RevocationList, replacing stored: RevocationListContents?, at now: Int64)
         -> [RevocationList]
     {
@@ -73,12 +72,12 @@ extension RevocationListFile {
         return others.contains { $0.serials.packed.subtracting(chosen.serials.packed).serialCount > 0 }
     }
 
-    /// Whether importing `chosen` loses the location of the delta CRLs, because only another CRL announces it. A CRL
-    /// that `chosen` supersedes does not count. Unlike for revocations, that includes one with the same time and number.
+    /// Whether importing `chosen` loses the location of the delta CRLs, because only a CRL that is still needed
+    /// announces it.
     func hasDeltas(omittedBy chosen: RevocationList, at now: Int64) -> Bool {
         if chosen.announcesDeltas { return false }
-        let others: [RevocationList] = currentLists(at: now).filter { !chosen.contents.supersedes($0.contents) }
-        return others.contains(where: \.announcesDeltas)
+        let stillNeeded: [RevocationList] = currentLists(at: now).filter { !chosen.contents.supersedes($0.contents) }
+        return stillNeeded.contains(where: \.announcesDeltas)
     }
 
     /// The complete CRLs that are not overdue, newest first.
