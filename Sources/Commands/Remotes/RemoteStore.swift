@@ -142,9 +142,10 @@ extension RemoteStore.Entry {
 
     /// Never the token: lists are copied into tickets.
     func shown(isSignedIn: Bool, isDefault: Bool, learned: [String]) -> JSON {
-        .object([
+        let saved: JSON = token == nil ? "certificate" : "token"
+        return .object([
             "name": .string(name), "addresses": .strings(addresses), "fingerprint": .string(fingerprint),
-            "authentication": isSignedIn ? "login" : token == nil ? "certificate" : "token", "default": .bool(isDefault),
+            "authentication": isSignedIn ? "login" : saved, "default": .bool(isDefault),
             "learned_addresses": .strings(learned),
         ])
     }

@@ -44,13 +44,13 @@ struct ConnectionChoice {
         if let path = settings[.dataVariable] { return (.dataVariable, .socket(in: files.occupiedDirectory(path))) }
 
         let directory: String = files.occupiedDirectory(files.defaultDataDirectory)
-        let local: (ConnectionSetting, Destination) = (.defaultDirectory, .socket(in: directory))
-        if files.holdsMember(directory) { return local }
+        let local: Destination = .socket(in: directory)
+        if files.holdsMember(directory) { return (.defaultDirectory, local) }
         if let text = settings[.forestVariable] { return (.forestVariable, try entries(text, of: .forestVariable)) }
         // A container may have only the socket of a member.
-        if files.exists(MemberContact.socketPath(dataDirectory: directory)) { return local }
+        if files.exists(MemberContact.socketPath(dataDirectory: directory)) { return (.defaultDirectory, local) }
         if let name: String = try files.defaultRemote() { return (.defaultRemote, .remote(try files.remote(name))) }
-        return local
+        return (.defaultDirectory, local)
     }
 
     private static func entries(_ text: String, of variable: ConnectionSetting) throws(CommandFailure) -> Destination {

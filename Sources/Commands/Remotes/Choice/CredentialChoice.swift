@@ -39,11 +39,11 @@ struct CredentialChoice {
     /// The tokens that may be sent to the destination, in order of precedence.
     private static func tokens(for choice: ConnectionChoice) -> [(setting: ConnectionSetting, text: String)] {
         var tokens: [(ConnectionSetting, String?)] = [(.tokenFlag, choice.settings[.tokenFlag])]
-        let variable: (ConnectionSetting, String?) = (.tokenVariable, choice.settings[.tokenVariable])
+        let variable: String? = choice.settings[.tokenVariable]
         switch choice.destination {
         case .remote(let entry): tokens.append((.savedToken, entry.token))
-        case .address: tokens.append(variable)
-        case .apiInfo(let first, _): tokens += [variable, (choice.source, first.token)]
+        case .address: tokens.append((.tokenVariable, variable))
+        case .apiInfo(let first, _): tokens += [(.tokenVariable, variable), (choice.source, first.token)]
         }
         return tokens.compactMap { setting, text in text.map { (setting, $0) } }
     }
