@@ -74,7 +74,7 @@ enum DoctorEndpoint {
         }
     }
 
-    /// The message of `/readyz`, or nil if the member is ready.
+    /// The error of `/readyz`, or nil if the member is ready.
     private static func notReady(_ exchange: Exchange) -> Unreadiness? {
         do throws(Problem) {
             _ = try PublicEndpoints.ready(exchange)

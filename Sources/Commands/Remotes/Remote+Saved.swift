@@ -35,7 +35,7 @@ extension Remote {
         try self.init(entry, named: entry.name, as: identity, token: token)
         let store = RemoteStore()
         let saved = SavedRemote(entry, in: store)
-        // The user has not vouched for a learned host name, so a certificate for that name is not enough.
+        // The user did not choose a learned host name, so a certificate for that name is not enough.
         var pinned: RemoteStore.Entry = entry
         pinned.trustedCertificates = []
         pinned.usesSystemAuthorities = false
