@@ -68,10 +68,9 @@ extension AuthorityCommand {
             body.description = description
             (body.crlURL, body.crlRefreshSeconds) = (source.crlUrl, try source.refreshSeconds())
             body.crlCA = try source.crlCA.map(FileArgument.certificateBundle)
-            (body.restricted, body.projects) = (conditions.restricted, conditions.projectNames)
-            conditions.warnIfUnrestricted()
+            (body.restricted, body.projects) = (conditions.restrictionOfNewItem, conditions.projectNames)
             let exists = try await existing.skips("an entry for this CA", connection.format) { () async throws(CommandFailure) in
-                try await ExistingResources(remote: remote).entry(in: "authorities", pem: body.certificate)
+                conditions.checking(existing: try await ExistingResources(remote: remote).entry(in: "authorities", pem: body.certificate))
             }
             if exists { return }
             _ = change.report(try await remote.postLong(try await change.target("/1.0/authorities", waits: false, at: remote), body.object))

@@ -18,7 +18,7 @@ extension TrustCommand {
                 add`, `incus remote add` or `lxc remote add`, or as trust_token in POST /1.0/certificates.
 
                 Example:
-                  credence trust add alice-laptop --restricted --project web
+                  credence trust add alice-laptop --project web
                 """
         )
         @Argument(help: "Name for the client's entry in the trust store.") var name: String
@@ -31,7 +31,9 @@ extension TrustCommand {
             let exists = try await existing.skips("a certificate or enrollment token for \(name)", connection.format) {
                 () async throws(CommandFailure) in
                 let resources = try ExistingResources(remote: connection.remote())
-                if let certificate = try await resources.certificate(named: name) { return certificate }
+                if let certificate = try await resources.certificate(named: name) {
+                    return conditions.checking(existing: certificate)
+                }
                 return try await resources.unusedToken(for: name) { $0.request?.name }
             }
             if exists { return }
@@ -40,9 +42,8 @@ extension TrustCommand {
                 $0.entry.type = "client"
                 $0.token = true
             }
-            body.entry.restricted = conditions.restricted
+            body.entry.restricted = conditions.restrictionOfNewItem
             body.entry.projects = conditions.projectNames
-            conditions.warnIfUnrestricted()
             let metadata = try await connection.remote().post("/1.0/certificates", body.object).decoded(
                 as: OperationFields.self
             ).metadata

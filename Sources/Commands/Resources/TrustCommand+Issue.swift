@@ -42,7 +42,7 @@ extension TrustCommand {
             let remote = try connection.remote()
             let exists = try await existing.skips("a certificate named \(name)", connection.format) {
                 () async throws(CommandFailure) in
-                try await ExistingResources(remote: remote).certificate(named: name)
+                conditions.checking(existing: try await ExistingResources(remote: remote).certificate(named: name))
             }
             if exists { return }
             guard let csr else { return try await issueWithKey(remote) }
@@ -70,7 +70,7 @@ extension TrustCommand {
 
             try write(issued, to: files.certificatePath)
             if let text = connection.format.text(of: issued.json) { return Terminal.out(text) }
-            let access = conditions.restricted == true ? "is restricted" : "is a cluster administrator"
+            let access = conditions.restrictionOfNewItem == true ? "is restricted" : "is a cluster administrator"
             Terminal.error(
                 "wrote \(files.keyPath) and \(files.certificatePath); this client \(access). To test the certificate, run:"
             )
@@ -97,9 +97,8 @@ extension TrustCommand {
                 }
             }
             body.description = description
-            body.restricted = conditions.restricted
+            body.restricted = conditions.restrictionOfNewItem
             body.projects = conditions.projectNames
-            conditions.warnIfUnrestricted()
             return try await remote.post("/1.0/certificates/issue", body.object).decoded(
                 as: IssuedCertificateFields.self)
         }

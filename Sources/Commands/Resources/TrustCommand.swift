@@ -97,13 +97,12 @@ extension TrustCommand {
             body.entry.certificate = try FileArgument.client(file)
             body.entry.name = name
             body.entry.description = description
-            body.entry.restricted = conditions.restricted
+            body.entry.restricted = conditions.restrictionOfNewItem
             body.entry.projects = conditions.projectNames
-            conditions.warnIfUnrestricted()
             let exists = try await existing.skips("an entry for this certificate", connection.format) {
                 () async throws(CommandFailure) in
-                try await ExistingResources(remote: remote).entry(
-                    in: "certificates", pem: body.entry.certificate)
+                let resources = ExistingResources(remote: remote)
+                return conditions.checking(existing: try await resources.entry(in: "certificates", pem: body.entry.certificate))
             }
             if exists { return }
             _ = try await remote.post("/1.0/certificates", body.object)
