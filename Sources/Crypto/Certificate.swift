@@ -75,6 +75,7 @@ internal import Notation
     package var dnsNames: [String] { names.dnsNames }
     package var uriNames: [String] { names.uriNames }
     package var emailNames: [String] { names.emailNames }
+    package var principalNames: [String] { names.principalNames }
     /// 4 or 16 bytes each, in network order.
     package var ipAddresses: [[UInt8]] { names.addresses }
 

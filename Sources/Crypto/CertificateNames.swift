@@ -6,6 +6,8 @@ struct CertificateNames: Equatable, Sendable {
     var uriNames: [String] = []
     /// These are only read. `encoded` does not write them.
     var emailNames: [String] = []
+    /// Microsoft's user principal names. These are only read too.
+    var principalNames: [String] = []
     /// 4 or 16 bytes each, in network order.
     var addresses: [[UInt8]] = []
 
@@ -23,12 +25,24 @@ struct CertificateNames: Equatable, Sendable {
             case GEN_DNS: unsafe Self.printable(value).map { dnsNames.append($0) }
             case GEN_URI: unsafe Self.printable(value, allowsSpaces: allowsSpacesInURIs).map { uriNames.append($0) }
             case GEN_EMAIL: unsafe Self.printable(value).map { emailNames.append($0) }
+            case GEN_OTHERNAME: unsafe Self.principalName(value).map { principalNames.append($0) }
             case GEN_IPADD:
                 let address = unsafe Self.bytes(value)
                 if address.count == 4 || address.count == 16 { addresses.append(address) }
             default: break
             }
         }
+    }
+
+    /// Nil for another kind of otherName, and for text with control characters.
+    private static func principalName(_ value: UnsafeMutableRawPointer) -> String? {
+        let name: OTHERNAME = unsafe value.assumingMemoryBound(to: OTHERNAME.self).pointee
+        guard unsafe OBJ_obj2nid(name.type_id) == NID_ms_upn, let content = unsafe name.value,
+            unsafe content.pointee.type == V_ASN1_UTF8STRING, let string = unsafe content.pointee.value.utf8string
+        else { return nil }
+        let utf8: [UInt8] = unsafe bytes(UnsafeMutableRawPointer(string))
+        guard !utf8.isEmpty, utf8.allSatisfy({ $0 >= 0x20 && $0 != 0x7f }) else { return nil }
+        return String(validating: utf8, as: UTF8.self)
     }
 
     private static func bytes(_ string: UnsafeMutableRawPointer) -> [UInt8] {

@@ -20,7 +20,13 @@ struct CertificateAuth {
     private static let prefix = Array("/auth/certificate/".utf8)
     private static let envoyPrefix = Array("/auth/envoy-certificate/".utf8)
     /// An unknown parameter is an error, so that a misspelled `project` does not skip the check.
-    private static let parameters: Set<String> = ["project", "consistency"]
+    private static let parameters: Set<String> = ["project", "name", "consistency"]
+
+    /// What `X-Auth-Name` contains. A new header could be forged, because existing proxies do not remove it.
+    private enum NameSource: String {
+        case usual = ""
+        case principalName = "upn"
+    }
 
     let handler: APIHandler
     let request: IncomingRequest
@@ -38,26 +44,30 @@ struct CertificateAuth {
         let head = request.head
         if head.bytes[head.pathRange].starts(with: Self.envoyPrefix) {
             let project: String? = try ForwardAuth.requirement(.credenceProject, in: head)
-            return .now(try answer(header: .clientCert, project: project, view))
+            return .now(try answer(header: .clientCert, project: project, name: .usual, view))
         }
         let header = try ForwardedCertificate.header(namedBy: head, after: Self.prefix)
         let query = head.queryRange == nil ? .none : try QueryParameters(head)
         try query.requireOnly(Self.parameters)
         let project = try query.value("project")
+        guard let name = NameSource(rawValue: try query.value("name") ?? "") else {
+            throw .badRequest("query parameter name must be upn")
+        }
         let conditions = try Conditions(head, query)
-        if conditions.areMet(by: view) { return .now(try answer(header: header, project: project, view)) }
+        if conditions.areMet(by: view) { return .now(try answer(header: header, project: project, name: name, view)) }
         if !request.connection.isUnix { try handler.limitStrangers(request) }
         return .later {
             do throws(Problem) {
                 try await handler.wait(for: conditions)
-                return try answer(header: header, project: project, handler.member.view)
+                return try answer(header: header, project: project, name: name, handler.member.view)
             } catch {
                 return handler.encode(error, for: request, label: label, caller: nil, view: handler.member.view)
             }
         }
     }
 
-    private func answer(header: HTTPField.Name, project: String?, _ view: MemberView) throws(Problem)
+    private func answer(header: HTTPField.Name, project: String?, name source: NameSource, _ view: MemberView)
+        throws(Problem)
         -> OutgoingResponse
     {
         let workspace = handler.workspace.value
@@ -88,10 +98,18 @@ struct CertificateAuth {
         if let project, !ProjectAccess(record).includes(project) {
             throw refusal(denial, certificate, "it is restricted to other projects")
         }
+        var name: String = record.name
+        if source == .principalName {
+            // A client with a trust store entry may have signed its own certificate.
+            guard verdict.authority != nil, certificate.principalNames.count == 1 else {
+                throw refusal(denial, certificate, "it needs exactly one user principal name from a trusted CA")
+            }
+            name = certificate.principalNames[0]
+        }
         // Records the duration of the accepted request in this loop's histogram.
         handler.vouched.addAlone(.now() - request.requestStart)
         var fields = handler.commonFields(view, label: label, verdict.freshness)
-        Self.appendFields(record, authority: verdict.authority, to: &fields)
+        Self.appendFields(record, name: name, authority: verdict.authority, to: &fields)
         Self.appendAlternativeNames(of: verdict.authority == nil ? nil : certificate, to: &fields)
         // `trustedUntil` is set only for the previous certificate of a renewed entry, and is the end of its overlap.
         let expiresAt: Int64 = min(certificate.notAfterAt, record.trustedUntil ?? .max)
@@ -109,11 +127,13 @@ struct CertificateAuth {
     }
 
     /// Every header is sent even if it is empty, so that a proxy always replaces a client's header of that name.
-    private static func appendFields(_ record: TrustedCertificateRecord, authority: String?, to bytes: inout [UInt8]) {
+    private static func appendFields(
+        _ record: TrustedCertificateRecord, name: String, authority: String?, to bytes: inout [UInt8]
+    ) {
         bytes += "X-Auth-Subject: ".utf8
         bytes += record.fingerprint.utf8
         bytes += "\r\nX-Auth-Name: ".utf8
-        HeaderText.append(record.name, to: &bytes)
+        HeaderText.append(name, to: &bytes)
         // The list of projects is empty both for an unrestricted certificate and for one that may use no project.
         bytes += (record.isRestricted ? "\r\nX-Auth-Restricted: true" : "\r\nX-Auth-Restricted: false").utf8
         bytes += "\r\nX-Auth-Projects: ".utf8

@@ -112,7 +112,12 @@ enum PublicEndpoints {
         id: "certificateAuth", tag: .verification, access: .open, availability: .inPlaintext, result: .noJSON,
         summary: "Check the client certificate that a proxy forwards in the request header that the path names",
         query: [
-            EndpointDocument.Parameter(name: "project", summary: "Project that a restricted certificate must have.")
+            EndpointDocument.Parameter(name: "project", summary: "Project that a restricted certificate must have."),
+            EndpointDocument.Parameter(
+                name: "name", schema: .values(["upn"]),
+                summary:
+                    "Set to upn to get the user principal name in X-Auth-Name. A client gets 403 unless a trusted CA has certified exactly one."
+            ),
         ],
         statuses: [200, 401, 403, 503])
 
