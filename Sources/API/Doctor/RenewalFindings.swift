@@ -39,13 +39,19 @@ enum RenewalFindings {
     static func all(in view: TokenView, at now: Int64) -> [Finding] {
         var names: [RenewalStatus: [String]] = [:]
         var expiring: [String] = []
+        var expiringOfOtherIssuers: [String] = []
         for record in view.state.certificates.values where !view.isRevoked(record, at: now) {
             guard let expiresAt = CertificateEnd.seconds(ofDER: record.certificate) else { continue }
             let status = RenewalStatus(record, in: view.state, expiresAt: expiresAt, at: now)
             // An expired certificate that cannot be renewed is not reported.
             if status == .manual, expiresAt < now { continue }
             names[status, default: []].append(record.name)
-            if status == .manual, expiresAt - now < expiryWarningSeconds { expiring.append(record.name) }
+            guard status == .manual, expiresAt - now < expiryWarningSeconds else { continue }
+            if view.state.issuedCertificates[record.fingerprint] == nil {
+                expiringOfOtherIssuers.append(record.name)
+            } else {
+                expiring.append(record.name)
+            }
         }
         let warnings = [
             warning(
@@ -59,6 +65,10 @@ enum RenewalFindings {
             warning(
                 "not renewable, and expiring within 7 days", expiring, check: expiryCheck,
                 advice: "Issue a new certificate, or run credence trust edit NAME --renewable."),
+            warning(
+                "not renewable, and expiring within 7 days", expiringOfOtherIssuers, check: expiryCheck,
+                advice:
+                    "Get a new certificate from the same issuer, and run credence trust edit NAME --certificate FILE."),
         ].compactMap(\.self)
         guard warnings.isEmpty, !names.isEmpty else { return warnings }
         let detail =

@@ -40,6 +40,9 @@ package struct CertificateFields: Fields {
         "status_detail", .string, "The cause, if a CRL or the lack of one rejects the certificate.")
     package let details = Included<CertificateDetailFields>()
     package let expiresAt = OptionalField("expires_at", .time, CertificateDetailFields.omission)
+    package let issuedByCluster = OptionalField(
+        "issued_by_cluster", .boolean,
+        "Whether the cluster CA issued this client certificate. \(CertificateDetailFields.omission)")
 
     package init() {}
 }

@@ -67,7 +67,7 @@ export const editCertificate = ({ fingerprint }) => openEditDialog(path`/certifi
     { ...nameField, value: certificate.name },
     { name: 'description', label: 'Description', value: certificate.description },
     ...accessFields(certificate),
-    renewableField(certificate.renewable),
+    { ...renewableField(certificate.renewable), when: () => certificate.issued_by_cluster !== false },
     pemField('certificate', {
       name: 'certificate', label: 'Replacement certificate',
       hint: 'Optional. The current certificate is no longer trusted after it is replaced.',
@@ -98,9 +98,10 @@ export const removeCertificate = ({ fingerprint, name, renewable, previous }) =>
   then: returnTo('#/certificates'),
 });
 
-/** A command that renews a certificate with exactly the access that it has now. */
-export function renewalCommand({ fingerprint, name, type, restricted, projects }) {
-  // `trust issue` cannot express these, and would grant more. Replacing the certificate keeps the entry's access.
-  if (type !== 'client' || projects.some(project => project.includes(','))) return cli('trust edit', { certificate: 'NEW.crt' }, fingerprint);
+/** A command that renews a certificate with exactly the issuer and the access that it has now. */
+export function renewalCommand({ fingerprint, name, type, restricted, projects, issued_by_cluster: isIssuedByCluster }) {
+  // `trust issue` cannot express these, and would grant more or leave the issuer's CRL. Replacing the certificate keeps the entry's access.
+  const needsReplacement = !isIssuedByCluster || type !== 'client' || projects.some(project => project.includes(','));
+  if (needsReplacement) return cli('trust edit', { certificate: 'NEW.crt' }, fingerprint);
   return cli('trust issue', { name, restricted, project: restricted && projects.join(','), out: fileName(name) });
 }

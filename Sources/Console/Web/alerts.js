@@ -70,7 +70,8 @@ export function expiryAlerts(expiring) {
   const alerts = expiring.slice(0, expiryAlertsMax).map(item =>
     notice('warn', `${kindLabel(item.kind)} ${item.name || shortId(item.id)} expires ${relative(item.ends_at)}`,
       h('p', `It is not renewed automatically. After ${dateTime(item.ends_at)} UTC, it is rejected.`,
-        item.entry && ' This command renews it with the same access:'),
+        item.entry && (item.entry.issued_by_cluster
+          ? ' This command renews it with the same access:' : ' Get a new certificate from its issuer, and replace it with this command:')),
       item.entry && copyable(renewalCommand(item.entry)),
       h('div.actions', h('a.button', { href: addressOfItem(item) }, 'Details'))));
   const more = expiring.length - alerts.length;

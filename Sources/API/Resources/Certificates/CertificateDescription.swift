@@ -26,6 +26,7 @@ struct CertificateDescription: Sendable {
     private(set) var roleName: String?
     private var lastUse: LastUse?
     private var renewalSeconds: Int64?
+    private var isIssuedByCluster: Bool?
 
     init(_ record: TrustedCertificateRecord, in view: TokenView, at now: Int64) {
         owner = .entry(record)
@@ -36,6 +37,7 @@ struct CertificateDescription: Sendable {
         roleName = record.roleID.flatMap { view.state.roles[$0]?.name }
         lastUse = view.useTracking?.lastUse(of: record)
         renewalSeconds = CertificateRenewalRules.lifetime(of: record, in: view.state)
+        isIssuedByCluster = view.state.issuedCertificates[record.fingerprint] != nil
     }
 
     init(_ member: MemberRecord) {
@@ -73,6 +75,7 @@ struct CertificateDescription: Sendable {
         guard let certificate = try? Certificate(pem: detailed.certificate) else { return detailed.json }
         detailed.details = Body(describing: certificate)
         detailed.expiresAt = certificate.notAfterAt
+        detailed.issuedByCluster = isIssuedByCluster
         return detailed.json
     }
 
