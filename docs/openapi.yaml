@@ -7678,7 +7678,7 @@ paths:
       operationId: createAuthority
       tags:
         - authorities
-      summary: "Trust a client CA. Any client that presents a certificate issued by it is trusted"
+      summary: "Trust a client CA, or a chain of CAs with their CRLs. Any client that presents a certificate issued by it is trusted. A request with a chain, crls or crl_urls can be repeated, and then adds what is missing"
       x-credence-scope: admin
       security:
         -
@@ -7711,12 +7711,12 @@ paths:
               properties:
                 certificate:
                   type: string
-                  description: "CA certificate, as PEM or base64-encoded DER."
+                  description: "CA certificate, or a chain of them in any order, as PEM or as base64-encoded DER or PKCS #7. Every CA of a chain gets the same settings."
                 name:
                   type:
                     - string
                     - "null"
-                  description: "Display name. Default: the certificate's common name."
+                  description: "Display name. In a chain, it names the issuing CA. Default: the certificate's common name."
                 type:
                   type:
                     - string
@@ -7759,6 +7759,20 @@ paths:
                     - string
                     - "null"
                   description: "CA certificate (PEM) for verifying the CRL's HTTPS server. If empty, the system CAs are used."
+                crls:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                  description: "CRL files, as PEM or base64-encoded DER. Each CRL is enforced from the moment that the CA which signed it is trusted."
+                crl_urls:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                  description: "Like crls, but each URL is fetched, and becomes the crl_url of the CA that signed its CRL."
               additionalProperties: false
               required:
                 - certificate
@@ -8180,7 +8194,16 @@ paths:
         -
           name: moved
           in: query
-          description: "Set to true to accept a CRL that looks like a second partition, because its distribution point has moved."
+          description: "Set to true to accept a CRL that looks like a second partition, because its distribution point or its scope has changed."
+          schema:
+            type: string
+            x-extensible-enum:
+              - "true"
+              - "false"
+        -
+          name: restored
+          in: query
+          description: "Set to true if the CA was restored from a backup. The CRL may then have a lower number, and the revocations that it omits stay in effect."
           schema:
             type: string
             x-extensible-enum:
@@ -8428,6 +8451,123 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    put:
+      operationId: importCRLs
+      tags:
+        - authorities
+      summary: "Import CRLs in DER, PEM or base64, each for the trusted CA that signed it. If one is rejected, the request imports the others and then fails"
+      x-credence-scope: admin
+      security:
+        -
+          bearer: []
+      x-credence-exceptions:
+        if_match: "The number and the dates of a CRL decide whether it replaces the current one."
+      parameters:
+        -
+          name: dry_run
+          in: query
+          description: "Set to true to get the response and its warnings without changing anything."
+          schema:
+            type: string
+            x-extensible-enum:
+              - "true"
+              - "false"
+        -
+          name: moved
+          in: query
+          description: "Set to true to accept a CRL that looks like a second partition, because its distribution point or its scope has changed."
+          schema:
+            type: string
+            x-extensible-enum:
+              - "true"
+              - "false"
+        -
+          name: restored
+          in: query
+          description: "Set to true if the CA was restored from a backup. The CRL may then have a lower number, and the revocations that it omits stay in effect."
+          schema:
+            type: string
+            x-extensible-enum:
+              - "true"
+              - "false"
+        -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
+      requestBody:
+        content:
+          "application/pkix-crl":
+            schema:
+              type: string
+              format: binary
+          "application/octet-stream":
+            schema:
+              type: string
+              format: binary
+      responses:
+        "200":
+          description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ImportedCRLsResponse"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "413":
+          description: "Request body too large"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "415":
+          description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
@@ -12491,6 +12631,14 @@ paths:
           schema:
             type: string
         -
+          name: name
+          in: query
+          description: "Set to upn to get the user principal name in X-Auth-Name. A client gets 403 unless a trusted CA has certified exactly one."
+          schema:
+            type: string
+            x-extensible-enum:
+              - upn
+        -
           name: consistency
           in: query
           description: "With linearizable, the response reflects every acknowledged change."
@@ -12562,6 +12710,14 @@ paths:
           schema:
             type: string
         -
+          name: name
+          in: query
+          description: "Set to upn to get the user principal name in X-Auth-Name. A client gets 403 unless a trusted CA has certified exactly one."
+          schema:
+            type: string
+            x-extensible-enum:
+              - upn
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -12623,6 +12779,14 @@ paths:
           description: "Project that a restricted certificate must have."
           schema:
             type: string
+        -
+          name: name
+          in: query
+          description: "Set to upn to get the user principal name in X-Auth-Name. A client gets 403 unless a trusted CA has certified exactly one."
+          schema:
+            type: string
+            x-extensible-enum:
+              - upn
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -12686,6 +12850,14 @@ paths:
           schema:
             type: string
         -
+          name: name
+          in: query
+          description: "Set to upn to get the user principal name in X-Auth-Name. A client gets 403 unless a trusted CA has certified exactly one."
+          schema:
+            type: string
+            x-extensible-enum:
+              - upn
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -12748,6 +12920,14 @@ paths:
           schema:
             type: string
         -
+          name: name
+          in: query
+          description: "Set to upn to get the user principal name in X-Auth-Name. A client gets 403 unless a trusted CA has certified exactly one."
+          schema:
+            type: string
+            x-extensible-enum:
+              - upn
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -12809,6 +12989,14 @@ paths:
           description: "Project that a restricted certificate must have."
           schema:
             type: string
+        -
+          name: name
+          in: query
+          description: "Set to upn to get the user principal name in X-Auth-Name. A client gets 403 unless a trusted CA has certified exactly one."
+          schema:
+            type: string
+            x-extensible-enum:
+              - upn
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -16156,6 +16344,27 @@ components:
             type: string
           description: "For each warning, the kind of the CA's problem that it reports, or other. Absent after an import or a fetch of a CRL."
       description: "A trusted client CA."
+    AuthorityChain:
+      type: object
+      required:
+        - authorities
+      properties:
+        authorities:
+          type: array
+          items:
+            "$ref": "#/components/schemas/Authority"
+          description: "Each CA follows its issuer."
+        warnings:
+          type: array
+          items:
+            type: string
+          description: "After a change to a trusted CA or a CRL: whom it affects."
+        warning_kinds:
+          type: array
+          items:
+            type: string
+          description: "For each warning, the kind of the CA's problem that it reports, or other. Absent after an import or a fetch of a CRL."
+      description: "The result of a request with several CAs, or with crls or crl_urls."
     AuthorityProblem:
       type: object
       required:
@@ -16171,6 +16380,8 @@ components:
             - revoked
             - defective
             - expiring
+            - dependent_clients
+            - crl_of_other_key
             - crl_missing
             - crl_overdue
             - crl_due
@@ -16642,6 +16853,9 @@ components:
           type: string
           format: date-time
           description: "The list of trusted certificates omits it."
+        issued_by_cluster:
+          type: boolean
+          description: "Whether the cluster CA issued this client certificate. The list of trusted certificates omits it."
       description: "A trusted client certificate, or the certificate of a member."
     CertificateResponse:
       type: object
@@ -17055,7 +17269,11 @@ components:
         metadata:
           anyOf:
             -
-              "$ref": "#/components/schemas/AuthorityWarning"
+              anyOf:
+                -
+                  "$ref": "#/components/schemas/AuthorityWarning"
+                -
+                  "$ref": "#/components/schemas/AuthorityChain"
             -
               type: "null"
       description: "An envelope whose metadata field holds the result."
@@ -17929,6 +18147,62 @@ components:
           type: string
           description: "In an export, the ID of the key whose rotation created this secret. The imported key keeps that ID. An import skips the secret if this cluster has revoked the key or rotated it again."
       description: "An API key that another system issued."
+    ImportedCRLs:
+      type: object
+      required:
+        - crls
+      properties:
+        crls:
+          type: array
+          items:
+            "$ref": "#/components/schemas/CRL"
+        effective_everywhere:
+          type: boolean
+          description: "In the response to a change, whether it is certain that every member enforces it."
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberEffect"
+          description: "Present if the response to a change waited for the members."
+        warnings:
+          type: array
+          items:
+            type: string
+          description: "After a change to a trusted CA or a CRL: whom it affects."
+        warning_kinds:
+          type: array
+          items:
+            type: string
+          description: "For each warning, the kind of the CA's problem that it reports, or other. Absent after an import or a fetch of a CRL."
+      description: "The CRLs that are active after an import."
+    ImportedCRLsResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/ImportedCRLs"
+      description: "An envelope whose metadata field holds the result."
     Introspection:
       type: object
       required:

@@ -39,11 +39,11 @@ package enum PEM {
     /// so is a text without any.
     ///
     /// - Parameter bytesMax: of the text; a long revocation list is longer than anything else.
-    package static func decode(_ text: String, bytesMax: Int = textBytesMax) throws(CryptoError) -> [Block] {
-        try decode(Array(text.utf8), bytesMax: bytesMax)
+    package static func decode(_ text: String, bytesMax: Int = textBytesMax, blocksMax: Int = blocksMax) throws(CryptoError) -> [Block] {
+        try decode(Array(text.utf8), bytesMax: bytesMax, blocksMax: blocksMax)
     }
 
-    package static func decode(_ source: [UInt8], bytesMax: Int = textBytesMax) throws(CryptoError) -> [Block] {
+    package static func decode(_ source: [UInt8], bytesMax: Int = textBytesMax, blocksMax: Int = blocksMax) throws(CryptoError) -> [Block] {
         guard source.count <= bytesMax, !source.contains(0) else { throw .malformed(.pem) }
         var scan = PEMScan(source)
         let blocks = scan.blocks(countMax: blocksMax)

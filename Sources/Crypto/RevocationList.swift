@@ -5,6 +5,7 @@ internal import Notation
 package enum RevocationListError: Error, Equatable, Sendable {
     case malformed
     case tooLarge
+    case tooMany
     case wrongIssuer
     case mayNotSign
     /// By its name, such as `sha1`; `?` for a signature algorithm that is not known.
@@ -30,11 +31,12 @@ extension RevocationListError: CustomStringConvertible {
         switch self {
         case .malformed: "the data contains no CRL in DER or PEM format, or is damaged"
         case .tooLarge: "the CRL is larger than the limit of \(RevocationList.derBytesMax) bytes"
+        case .tooMany: "the file has more than \(RevocationListFile.countMax) PEM blocks; split it"
         case .wrongIssuer: "the CRL's issuer does not match the CA's subject; indirect CRLs are not supported, so use the CRL that this CA issued itself"
         case .mayNotSign: "the CA certificate does not allow signing CRLs (keyUsage cRLSign)"
         case .weakSignature(let digest):
             "the CRL is signed with the unsupported hash \(digest); configure the CA to sign CRLs with SHA-256 or stronger"
-        case .badSignature: "the CRL is not signed with the CA's key"
+        case .badSignature: "the CRL is not signed with the CA's key; if the CA has a new key, add its new certificate with this CRL"
         case .missingNextUpdate: "the CRL has no nextUpdate time"
         case .badTimes: "the CRL's thisUpdate and nextUpdate times are invalid or in the wrong order"
         case .badNumber: "the CRL number is not a positive integer of at most 20 octets"
@@ -43,7 +45,7 @@ extension RevocationListError: CustomStringConvertible {
         case .authoritiesOnly: "the CRL covers only CA certificates; use the CA's CRL for client certificates"
         case .partial: "the CRL covers only some revocation reasons or only attribute certificates; use a complete CRL"
         case .unknownCriticalExtension(let oid): "the CRL has an unsupported critical extension: \(oid)"
-        case .badSerial: "a serial number in the CRL is empty or longer than \(SerialNumber.octetsMax) octets"
+        case .badSerial: "a serial number in the CRL is empty or longer than \(SerialNumber.readOctetsMax) octets"
         case .removal: "a CRL entry is marked removeFromCRL, which is allowed only in delta CRLs"
         }
     }
@@ -63,6 +65,10 @@ package struct RevocationList: Sendable {
     package let hash: [UInt8]
     /// It says nothing of the CAs that its issuer has issued certificates to, and there may be some.
     package let isForUsersOnly: Bool
+    /// It covers only CA certificates.
+    package let isForAuthoritiesOnly: Bool
+    /// Whether its authority key identifier has the serial number of the CA's certificate.
+    package let namesIssuerSerial: Bool
     /// URLs where it is published, if it names any: its issuer may keep others elsewhere.
     package let points: [String]
     /// Set for a delta CRL: the lowest number of a CRL to which it applies. A delta CRL always has a `number`.
@@ -88,6 +94,9 @@ package struct RevocationList: Sendable {
         let scope = try unsafe Self.scope(of: crl)
         // A CA whose certificate says that there is none below it issues to users only.
         isForUsersOnly = scope.isForUsersOnly && !issuesToUsersOnly
+        if scope.isForAuthoritiesOnly, issuesToUsersOnly { throw .authoritiesOnly }
+        isForAuthoritiesOnly = scope.isForAuthoritiesOnly
+        namesIssuerSerial = unsafe Self.namesIssuerSerial(crl)
         points = scope.points
         number = try unsafe Self.number(NID_crl_number, of: crl)
         baseNumber = try unsafe Self.number(NID_delta_crl, of: crl)
@@ -107,8 +116,16 @@ package struct RevocationList: Sendable {
         return unsafe DistributionPoints.urls(consuming: X509_CRL_get_ext_d2i(crl, NID_freshest_crl, nil, nil), allowsSpaces: true)
     }
 
+    private static func namesIssuerSerial(_ crl: OpaquePointer) -> Bool {
+        guard let value = unsafe X509_CRL_get_ext_d2i(crl, NID_authority_key_identifier, nil, nil) else { return false }
+        let identifier = unsafe value.assumingMemoryBound(to: AUTHORITY_KEYID.self)
+        defer { unsafe AUTHORITY_KEYID_free(identifier) }
+        return unsafe identifier.pointee.serial != nil
+    }
+
     private struct Scope {
         var isForUsersOnly = false
+        var isForAuthoritiesOnly: Bool = false
         var points: [String] = []
     }
 
@@ -132,9 +149,9 @@ package struct RevocationList: Sendable {
         let point = unsafe value.assumingMemoryBound(to: ISSUING_DIST_POINT.self)
         defer { unsafe ISSUING_DIST_POINT_free(point) }
         if unsafe point.pointee.indirectCRL > 0 { throw .indirect }
-        if unsafe point.pointee.onlyCA > 0 { throw .authoritiesOnly }
         guard unsafe point.pointee.onlyattr <= 0, unsafe point.pointee.onlysomereasons == nil else { throw .partial }
-        var scope = Scope(isForUsersOnly: unsafe point.pointee.onlyuser > 0)
+        var scope = Scope(isForUsersOnly: unsafe point.pointee.onlyuser > 0, isForAuthoritiesOnly: unsafe point.pointee.onlyCA > 0)
+        if scope.isForUsersOnly, scope.isForAuthoritiesOnly { throw .partial }
         guard let place = unsafe point.pointee.distpoint else { return scope }
         // Names of another kind are compared with nothing here, and so cannot tell the list from a part of it.
         guard let names = unsafe cossl_point_names(place) else { throw .partial }

@@ -6,6 +6,14 @@ package struct RevocationListFile: Sendable {
     /// Why further CRLs with this CA's name were skipped.
     package private(set) var skipped: [RevocationListError] = []
 
+    /// True if the file also has CRLs that another name or key signed.
+    package private(set) var hasForeignLists: Bool = false
+
+    /// A complete CRL and a delta CRL for each CA that a cluster can trust, twice over.
+    package static let countMax: Int = 256
+    /// A file with more blocks is reported as damaged, because counting them would take much memory.
+    private static let blocksReadMax: Int = 65_536
+
     package init() {}
 
     /// Throws if the file has no valid CRL of this CA.
@@ -17,13 +25,28 @@ package struct RevocationListFile: Sendable {
             do throws(RevocationListError) {
                 valid.append(try RevocationList(der: der, issuer: issuer))
             } catch {
+                if error == .wrongIssuer || error == .badSignature { hasForeignLists = true }
                 if error != .wrongIssuer, !skipped.contains(error) { skipped.append(error) }
             }
         }
         guard !valid.isEmpty else { throw skipped.last ?? .wrongIssuer }
-        valid.sort { Self.order(of: $0) > Self.order(of: $1) }
-        completeLists = valid.filter { $0.baseNumber == nil }
-        deltas = valid.filter { $0.baseNumber != nil }
+        add(valid)
+    }
+
+    /// - Parameter lists: Further CRLs of the same CA.
+    package mutating func add(_ lists: [RevocationList]) {
+        let sorted: [RevocationList] = (all + lists).sorted { Self.order(of: $0) > Self.order(of: $1) }
+        completeLists = sorted.filter { $0.baseNumber == nil }
+        deltas = sorted.filter { $0.baseNumber != nil }
+    }
+
+    package var all: [RevocationList] { completeLists + deltas }
+
+    package func keeping(where isKept: (RevocationList) -> Bool) -> RevocationListFile {
+        var file: RevocationListFile = self
+        file.completeLists = completeLists.filter(isKept)
+        file.deltas = deltas.filter(isKept)
+        return file
     }
 
     package func addingDeltas(of other: RevocationListFile) -> RevocationListFile {
@@ -35,6 +58,9 @@ package struct RevocationListFile: Sendable {
     /// DER begins with the tag of a SEQUENCE, with which no text begins.
     package static func isDER(_ bytes: [UInt8]) -> Bool { bytes.first == DERReader.Tag.sequence.rawValue }
 
+    /// Whether DER has the outer form of a CRL.
+    package static func isList(_ der: [UInt8]) -> Bool { UnverifiedRevocationList(der) != nil }
+
     /// An OCSP response begins with its status (RFC 6960 §4.2.1).
     package static func isOCSPResponse(_ bytes: [UInt8]) -> Bool {
         var reader = DERReader(bytes[...])
@@ -42,11 +68,14 @@ package struct RevocationListFile: Sendable {
         return DERReader(response.content).begins(with: .enumerated)
     }
 
-    private static func encodings(in bytes: [UInt8]) throws(RevocationListError) -> [[UInt8]] {
+    /// Splits DER or PEM into single CRLs in DER, without reading them.
+    package static func encodings(in bytes: [UInt8]) throws(RevocationListError) -> [[UInt8]] {
         guard bytes.count <= RevocationList.derBytesMax else { throw .tooLarge }
         if isOCSPResponse(bytes) { throw .ocsp }
         if isDER(bytes) { return [bytes] }
-        let blocks: [PEM.Block] = (try? PEM.decode(bytes, bytesMax: RevocationList.derBytesMax)) ?? []
+        let blocks: [PEM.Block] =
+            (try? PEM.decode(bytes, bytesMax: RevocationList.derBytesMax, blocksMax: blocksReadMax)) ?? []
+        guard blocks.count <= countMax else { throw .tooMany }
         let encodings: [[UInt8]] = blocks.filter { $0.label == "X509 CRL" }.map(\.bytes)
         guard !encodings.isEmpty else { throw .malformed }
         return encodings

@@ -4,6 +4,14 @@ internal import COpenSSL
 package enum SerialNumber {
     /// RFC 5280 allows no more.
     package static let octetsMax = 20
+    /// The longest serial number that is read at all.
+    static let readOctetsMax: Int = 127
+
+    /// The form in which a set has a serial number. Some CAs exceed `octetsMax`, often only by the byte for the sign.
+    /// Such a number is replaced by its hash.
+    package static func key(for serial: [UInt8]) -> [UInt8] {
+        serial.count <= octetsMax ? serial : Array(SHA256.hash(serial).prefix(octetsMax))
+    }
 
     /// Read without decoding the rest, for who goes over hundreds. Nil for what has not the form of a certificate.
     package static func octets(ofCertificate der: [UInt8]) -> [UInt8]? {

@@ -44,6 +44,15 @@ struct UnverifiedRevocationList {
         guard try unsafe isSigned(by: issuer, algorithm) else { throw .badSignature }
     }
 
+    /// For a message about a CRL that no trusted CA signed.
+    var issuerCommonName: String? {
+        guard issuer.count <= Certificate.derBytesMax,
+            let name = unsafe derDecoding(issuer.span, { unsafe d2i_X509_NAME(nil, $0, $1) }, free: { unsafe X509_NAME_free($0) })
+        else { return nil }
+        defer { unsafe X509_NAME_free(name) }
+        return unsafe DistinguishedName.commonName(of: name).map { String($0.prefix(DistinguishedName.commonNameCharactersMax)) }
+    }
+
     private func isNamed(by certificate: Certificate) throws(RevocationListError) -> Bool {
         // Longer than any name that the authority's certificate has room for.
         guard issuer.count <= Certificate.derBytesMax else { return false }

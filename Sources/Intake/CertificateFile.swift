@@ -16,9 +16,10 @@ package struct CertificateFile: Sendable {
         /// No certificate matches the given key.
         case foreignKey
         case tooMany
+        case chainTooLong(count: Int)
         /// Carries the names of the certificates.
         case severalClients([String])
-        case severalAuthorities([String])
+        case severalChains([String])
     }
 
     /// The certificates in file order, without duplicates.
@@ -41,17 +42,26 @@ package struct CertificateFile: Sendable {
     /// Parses untrusted input. It reads no keys and decrypts nothing, because the sender controls how long that would
     /// take.
     package init(sent text: String) throws(Flaw) {
+        try self.init(reading: text, tooMany: { _ in .tooMany })
+        // The count is limited because finding the issuers compares all pairs.
+        guard certificates.count <= Self.sentCountMax else { throw .tooMany }
+    }
+
+    /// Like `init(sent:)`, for an administrator's chain of CAs, which `authorityChain` limits.
+    package init(sentChain text: String) throws(Flaw) { try self.init(reading: text, tooMany: Flaw.chainTooLong) }
+
+    private init(reading text: String, tooMany: (_ count: Int) -> Flaw) throws(Flaw) {
         let bytes = Array(text.utf8)
         switch EncodedFile(bytes) {
         case nil: throw EncodedFile.isBroken(bytes) ? .broken : .unreadable
-        case .blocks(let blocks)?: self.init(try Parts(blocks, readsKeys: false))
+        case .blocks(let blocks)?:
+            guard blocks.count <= PEM.blocksMax else { throw tooMany(blocks.count) }
+            self.init(try Parts(blocks, readsKeys: false))
         case .der(let der)?:
             // PKCS #12 would have to be decrypted. It usually contains a private key, so it is reported as one.
             guard !PKCS12.isLikely(der) else { throw .holdsOnlyPrivateKey }
             self.init(try Parts(der: der, passphrase: nil))
         }
-        // The count is limited because finding the issuers compares all pairs.
-        guard certificates.count <= Self.sentCountMax else { throw .tooMany }
     }
 
     /// The maximum number of certificates in untrusted input.
@@ -104,16 +114,8 @@ package struct CertificateFile: Sendable {
         return certificates.first { !chain.contains($0) && last.isIssued(by: $0) }
     }
 
-    /// Returns the only CA certificate, or the leaf certificate if the file has no CA.
-    package func authority() throws(Flaw) -> Certificate {
-        let authorities = certificates.filter(\.isAuthority)
-        guard authorities.count <= 1 else { throw .severalAuthorities(authorities.map(Self.name)) }
-        if let authority = authorities.first { return authority }
-        return try client()
-    }
-
     /// Names a certificate in an error message. The common name is used only if it is short, printable ASCII.
-    private static func name(_ certificate: Certificate) -> String {
+    package static func name(_ certificate: Certificate) -> String {
         let name = certificate.subjectCommonName ?? ""
         let isPlain = !name.isEmpty && name.utf8.count <= 64 && name.utf8.allSatisfy { $0 >= 0x20 && $0 < 0x7F }
         return "\(isPlain ? name : "certificate") (\(certificate.fingerprint.prefix(12)))"
@@ -183,6 +185,13 @@ extension CertificateFile {
 extension CertificateFile.Flaw: CustomStringConvertible {
     fileprivate static var holdsOnlyPrivateKey: Self { .holdsOther("a private key", hasPrivateKey: true) }
 
+    private static let namesMax: Int = 8
+
+    private static func list(_ names: [String]) -> String {
+        let more: String = names.count > namesMax ? " and \(names.count - namesMax) more" : ""
+        return names.prefix(namesMax).joined(separator: ", ") + more
+    }
+
     package var description: String {
         switch self {
         case .broken: EncodedFile.brokenText
@@ -194,9 +203,11 @@ extension CertificateFile.Flaw: CustomStringConvertible {
         case .foreignKey: "no certificate in the file matches the private key"
         case .tooMany: "found more than the maximum of \(CertificateFile.sentCountMax) certificates"
         case .severalClients(let names):
-            "found \(names.count) certificates that do not form a chain: \(names.joined(separator: ", ")); provide only the one that you want to use"
-        case .severalAuthorities(let names):
-            "found \(names.count) CA certificates: \(names.joined(separator: ", ")); provide only the one that you want to use"
+            "found \(names.count) certificates that do not form a chain: \(Self.list(names)); provide only the one that you want to use"
+        case .chainTooLong(let count):
+            "found \(count) certificates, but a chain can have at most \(CertificateFile.chainCountMax); provide only your CA and the CAs above it"
+        case .severalChains(let names):
+            "found CA certificates that do not form one chain: \(Self.list(names)); add one chain at a time"
         }
     }
 }

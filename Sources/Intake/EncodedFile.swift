@@ -20,7 +20,8 @@ enum EncodedFile {
             return
         }
         let text = PlainText.of(bytes)
-        if let blocks = try? PEM.decode(text, bytesMax: Self.bytesMax) {
+        // The size of the input limits the number of blocks.
+        if let blocks = try? PEM.decode(text, bytesMax: Self.bytesMax, blocksMax: .max) {
             self = .blocks(blocks)
         } else if let der = Self.der(inBareBase64: text) {
             self = .der(der)

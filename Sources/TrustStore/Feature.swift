@@ -134,6 +134,16 @@ package enum Feature: Sendable {
     case revokedNames
     /// Voters dial a member that has just joined, even if it has connected to them first.
     case welcomeDials
+    /// A CRL can be stored before its CA is trusted, so that both take effect together.
+    case stagedRevocationLists
+    /// A CRL may cover only CA certificates.
+    case authorityRevocationLists
+    /// A CRL may list serial numbers of more than 20 octets.
+    case longSerials
+    /// A CRL records whether it names the serial number of its CA, and an empty CRL is retained if its CA has a new key.
+    case renewalEvidence
+    /// The CRL of a CA that was restored from a backup may have a lower number, and undoes no revocation.
+    case restoredAuthorities
 
     package var level: Int64 {
         switch self {
@@ -157,7 +167,8 @@ package enum Feature: Sendable {
             .certificateLabels, .partialRevocationLists, .importedRotations, .requestNotes, .secondClusters,
             .servingRemovedMembers:
             7
-        case .revokedNames, .welcomeDials:
+        case .revokedNames, .welcomeDials, .stagedRevocationLists, .authorityRevocationLists, .longSerials,
+            .renewalEvidence, .restoredAuthorities:
             8
         }
     }

@@ -77,7 +77,7 @@ struct CertificateFileTests {
             #expect(try file.client() == shop.client, "\(text)")
             #expect(file.holdsPrivateKey == text.contains("PRIVATE KEY"))
         }
-        #expect(try CertificateFile(Array((root + client).utf8)).authority() == shop.root)
+        #expect(try CertificateFile(Array((root + client).utf8)).authorityChain() == [shop.root])
         #expect(
             try CertificateFile(Array((root + middle + client).utf8)).chain(of: shop.key.publicKey) == [
                 shop.client, shop.middle, shop.root,
@@ -146,6 +146,33 @@ struct CertificateFileTests {
         #expect(try CertificateFile(sent: many.dropFirst().joined()).certificates.count == CertificateFile.sentCountMax)
     }
 
+    @Test("a chain of CAs is sorted from its root, and a bundle of unrelated CAs is rejected as what it is")
+    func authorityChain() throws {
+        let shop = try Workshop()
+        defer { shop.end() }
+        for order in [[shop.root, shop.middle], [shop.middle, shop.client, shop.root]] {
+            #expect(
+                try CertificateFile(sentChain: order.map(\.pem).joined()).authorityChain() == [shop.root, shop.middle])
+        }
+        let others = try (0...CertificateFile.chainCountMax).map { number in
+            var template = CertificateTemplate(commonName: "\(number)", notBeforeAt: 0, notAfterAt: 9)
+            template.isAuthority = true
+            return try Certificate.issue(template, publicKey: shop.key.publicKey, issuer: nil, key: shop.key)
+        }
+        #expect(throws: CertificateFile.Flaw.severalChains([shop.root, others[0]].map(CertificateFile.name))) {
+            try CertificateFile(sentChain: shop.root.pem + others[0].pem).authorityChain()
+        }
+        let bundle = others.map(\.pem).joined()
+        #expect(try CertificateFile(Array(bundle.utf8)).certificates == others)
+        #expect(throws: CertificateFile.Flaw.chainTooLong(count: others.count)) {
+            try CertificateFile(Array(bundle.utf8)).authorityChain()
+        }
+        #expect(throws: CertificateFile.Flaw.chainTooLong(count: others.count)) {
+            try CertificateFile(sentChain: bundle)
+        }
+        #expect(throws: CertificateFile.Flaw.tooMany) { try CertificateFile(sent: bundle) }
+    }
+
     @Test("an ambiguous file is rejected with both candidates, and other content is rejected with its type")
     func refusals() throws {
         let shop = try Workshop()
@@ -156,13 +183,6 @@ struct CertificateFileTests {
             ])
         ) {
             try CertificateFile(Array((shop.client.pem + shop.stranger.pem).utf8)).client()
-        }
-        #expect(
-            throws: CertificateFile.Flaw.severalAuthorities([
-                "Root (\(shop.root.fingerprint.prefix(12)))", "Issuing (\(shop.middle.fingerprint.prefix(12)))",
-            ])
-        ) {
-            try CertificateFile(Array((shop.root.pem + shop.middle.pem).utf8)).authority()
         }
         #expect(throws: CertificateFile.Flaw.holdsOther("a private key", hasPrivateKey: true)) {
             try CertificateFile(Array(shop.keyText.utf8))

@@ -410,7 +410,8 @@ struct RevocationListRefusalTests {
         #expect(refusal(try shop.read("unsigned.crl"), noCRL) == .mayNotSign)
         for (name, line, expected) in [
             ("delta", "2.5.29.27=critical,DER:020101", nil), ("bad-delta", "2.5.29.27=critical,DER:0500", RevocationListError.badNumber), ("indirect", "issuingDistributionPoint=critical,indirectCRL:TRUE", .indirect),
-            ("users", "issuingDistributionPoint=critical,onlyuser:TRUE", nil), ("cas", "issuingDistributionPoint=critical,onlyCA:TRUE", .authoritiesOnly),
+            ("users", "issuingDistributionPoint=critical,onlyuser:TRUE", nil), ("cas", "issuingDistributionPoint=critical,onlyCA:TRUE", nil),
+            ("neither", "issuingDistributionPoint=critical,onlyCA:TRUE,onlyuser:TRUE", .partial),
             ("reasons", "issuingDistributionPoint=critical,onlysomereasons:keyCompromise", .partial),
             ("odd", "1.3.6.1.4.1.99999.1=critical,ASN1:NULL", .unknownCriticalExtension(oid: "1.3.6.1.4.1.99999.1")),
             ("harmless", "1.3.6.1.4.1.99999.1=ASN1:NULL", nil),

@@ -65,8 +65,16 @@ package struct AuthorityImpactFields: Fields {
 }
 
 package struct NewAuthorityFields: Fields {
-    package let certificate = Field("certificate", .certificate, "CA certificate, as PEM or base64-encoded DER.")
-    package let name = OptionalField("name", .string, "Display name. Default: the certificate's common name.")
+    /// A complete CRL and a delta CRL for each CA of the longest chain.
+    package static let listsMax: Int = 32
+    package static let bytesMax: Int = 96 << 20
+
+    package let certificate = Field(
+        "certificate", .certificate,
+        "CA certificate, or a chain of them in any order, as PEM or as base64-encoded DER or PKCS #7. Every CA of a chain gets the same settings."
+    )
+    package let name = OptionalField(
+        "name", .string, "Display name. In a chain, it names the issuing CA. Default: the certificate's common name.")
     package let type = Field(
         "type", .values(TrustedCertificateType.self), "Type of the CA's clients: client (default) or metrics.",
         absent: "client")
@@ -81,6 +89,13 @@ package struct NewAuthorityFields: Fields {
     package let crlURL = AuthorityChangeFields.crlURL
     package let crlRefreshSeconds = AuthorityChangeFields.crlRefresh(from: AuthorityRecord.listRefreshRange.lowerBound)
     package let crlCA = AuthorityChangeFields.crlCA
+    package let crls = OptionalField(
+        "crls", .strings(max: Self.listsMax, each: Self.bytesMax),
+        "CRL files, as PEM or base64-encoded DER. Each CRL is enforced from the moment that the CA which signed it is trusted."
+    )
+    package let crlURLs = OptionalField(
+        "crl_urls", .strings(max: Self.listsMax),
+        "Like crls, but each URL is fetched, and becomes the crl_url of the CA that signed its CRL.")
 
     package init() {}
 }
@@ -130,6 +145,25 @@ package struct AuthorityWarningFields: Fields {
     package static let summary: String = "A problem with a CA that was added anyway."
 
     package let warning = Field("warning", .string, "All warnings in one string.")
+    package let impact = Included<AuthorityImpactFields>()
+
+    package init() {}
+}
+
+package struct AuthorityChainFields: Fields {
+    package static let summary: String = "The result of a request with several CAs, or with crls or crl_urls."
+
+    package let authorities = Field("authorities", .objects(AuthorityFields.self), "Each CA follows its issuer.")
+    package let impact = Included<AuthorityImpactFields>()
+
+    package init() {}
+}
+
+package struct ImportedCRLsFields: Fields {
+    package static let summary: String = "The CRLs that are active after an import."
+
+    package let crls = Field("crls", .objects(CRLFields.self))
+    package let propagation = Included<ChangeEffectFields>()
     package let impact = Included<AuthorityImpactFields>()
 
     package init() {}

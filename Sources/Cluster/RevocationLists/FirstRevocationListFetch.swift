@@ -1,4 +1,4 @@
-import Crypto
+package import Crypto
 import Tokens
 package import TrustStore
 
@@ -11,6 +11,7 @@ package struct FirstRevocationListFetch: Sendable {
 
     /// Nil while every step has succeeded.
     package var error: RevocationListFetchError? { fetch.error }
+    package var file: RevocationListFile { fetch.file }
     package var result: FetchedRevocationList { fetch.result }
 
     /// Downloads and verifies the CRL.
@@ -48,6 +49,9 @@ package struct FirstRevocationListFetch: Sendable {
     /// Call this after the URL is committed.
     package mutating func finish() async {
         await store(under: fetch.authority.fingerprint)
-        await fetches.note(fetch)
+        await note()
     }
+
+    /// Like `finish`, for a caller that has imported `file` itself.
+    package func note() async { await fetches.note(fetch) }
 }

@@ -1,15 +1,18 @@
 package import Crypto
 import EventLoop
 import Synchronization
-import Tokens
+package import Tokens
 package import TrustStore
 
 extension Member {
     /// Activates a verified CRL in the destination.
+    ///
+    /// - Parameter additions: The CAs that the caller is about to trust. A CRL of one of them takes effect together with it.
     package func importRevocationList(
-        _ file: RevocationListFile, of authority: String, hasMoved: Bool = false, into destination: any ChangeDestination, by actor: TrustStore.Actor
+        _ file: RevocationListFile, of authority: String, from source: RevocationListImport.Source = .request, additions: [NewAuthority] = [],
+        into destination: any ChangeDestination, by actor: TrustStore.Actor
     ) async throws(RevocationListFetchError) -> FetchedRevocationList {
-        try await RevocationListImporter(destination: destination, driver: driver).run(file, of: authority, from: hasMoved ? .movedList : .request, by: actor)
+        try await RevocationListImporter(destination: destination, driver: driver, additions: additions).run(file, of: authority, from: source, by: actor)
     }
 
     /// Fetches an authority's CRL from its `crl_url` now, from this member.

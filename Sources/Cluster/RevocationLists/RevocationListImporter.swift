@@ -15,8 +15,13 @@ struct RevocationListImporter: Sendable {
     let destination: any ChangeDestination
     /// Supplies the time and the threads. Changes go only to `destination`.
     let driver: MemberDriver
+    /// The CAs that are about to be trusted. Their CRLs are staged.
+    var additions: [NewAuthority] = []
 
-    var view: TokenView { destination.view.tokens }
+    /// The state as it will be after the additions.
+    var view: TokenView {
+        additions.isEmpty ? destination.view.tokens : destination.view.tokens.applying(additions, at: now)
+    }
     var now: Int64 { driver.shared.time.roughSeconds }
 
     /// Uploads the CRL, and activates it with the last entry. Until then, the previous CRL stays active.
@@ -42,7 +47,9 @@ struct RevocationListImporter: Sendable {
 
     /// The complete CRL that an import of this file would choose.
     func completeList(in file: RevocationListFile, of authority: String) async -> RevocationList? {
-        await offLoop { [now] view in file.completeList(for: authority, in: view, at: now) }
+        await offLoop { [now] view in
+            file.ofOneKind(for: authority, in: view).completeList(for: authority, in: view, at: now)
+        }
     }
 
     /// Compares the file with the CRLs that the destination has now. This changes nothing.
@@ -60,7 +67,10 @@ struct RevocationListImporter: Sendable {
 
     /// The leader deletes what an abandoned upload leaves behind.
     private func upload(_ plan: RevocationListImport, by actor: TrustStore.Actor) async throws(ProposeError) {
-        let begin = BeginRevocationList(authority: plan.holder, contents: plan.contents)
+        var begin = BeginRevocationList(authority: plan.holder, contents: plan.contents)
+        if additions.contains(where: { $0.fingerprint == plan.holder }) {
+            begin.stagedFor = view.certificate(ofAuthority: plan.holder)?.issuerIdentity
+        }
         if actor == .system {
             // Otherwise, a server with an older CRL would add a rejected entry to the log at every fetch.
             _ = try Rehearsal(startingFrom: destination.view).apply(begin, by: actor, at: now)
@@ -92,6 +102,7 @@ struct RevocationListImporter: Sendable {
         result.deltaRefusal = plan.deltaRefusal
         result.skipped = file.skipped
         result.omitsPartition = plan.omitsPartition
+        result.omitsOtherKind = plan.omitsOtherKind
         let hasDeltas: Bool = !file.deltas.isEmpty || file.completeLists.contains { $0.deltaPoints != nil }
         result.awaitsUpgrade = hasDeltas && !state.supports(.deltaRevocationLists)
         return result

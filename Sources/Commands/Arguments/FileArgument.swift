@@ -51,7 +51,7 @@ package enum FileArgument {
         return try certificates(in: bytes, from: path).certificates
     }
 
-    private static func certificates(in bytes: [UInt8], from path: String) throws(CommandFailure) -> CertificateFile {
+    static func certificates(in bytes: [UInt8], from path: String) throws(CommandFailure) -> CertificateFile {
         do throws(CertificateFile.Flaw) {
             do throws(CertificateFile.Flaw) {
                 return try CertificateFile(bytes)
@@ -72,11 +72,6 @@ package enum FileArgument {
         try chosen(path) { (file) throws(CertificateFile.Flaw) in try file.client() }
     }
 
-    /// Returns the file's CA certificate in PEM format.
-    package static func authority(_ path: String) throws(CommandFailure) -> String {
-        try chosen(path) { (file) throws(CertificateFile.Flaw) in try file.authority() }
-    }
-
     /// Returns the client certificate followed by the file's other certificates, in PEM format.
     package static func chain(_ path: String) throws(CommandFailure) -> String {
         let all = try certificates(path).certificates
@@ -91,6 +86,12 @@ package enum FileArgument {
             throw .refused("\(path) does not contain a certificate")
         }
         return certificate.fingerprint
+    }
+
+    /// Returns the client certificate followed by its issuers, as far as the file has them.
+    static func clientAndIssuers(_ path: String) throws(CommandFailure) -> [Certificate] {
+        let file: CertificateFile = try certificates(path)
+        do throws(CertificateFile.Flaw) { return try file.chain() } catch { throw .refused("\(path): \(error)") }
     }
 
     private static func chosen(
@@ -169,6 +170,12 @@ extension FileArgument {
     /// An empty path gives an empty bundle.
     static func certificateBundle(_ path: String) throws(CommandFailure) -> String {
         guard !path.isEmpty else { return "" }
-        return try certificates(path).certificates.map(\.pem).joined()
+        let bundle: [Certificate] = try certificates(path).certificates
+        guard bundle.count <= CertificateFile.sentCountMax else {
+            throw .refused(
+                "\(path) has \(bundle.count) certificates, but at most \(CertificateFile.sentCountMax) can verify a server; pass only the server's CA, or omit the option to use the system's CAs"
+            )
+        }
+        return bundle.map(\.pem).joined()
     }
 }

@@ -9,7 +9,7 @@ struct AuthorityCommand: Noun {
         commandName: "authority", abstract: "Manage the certificate authorities (CAs) that are trusted to issue client certificates.",
         subcommands: [List.self, Add.self, Show.self, Edit.self, Remove.self, ImportCRL.self, FetchCRL.self], aliases: ["ca"])
 
-    private static var overdueHelp: ArgumentHelp {
+    static var overdueHelp: ArgumentHelp {
         "What to do when the CA's CRL is overdue or missing: refuse (reject the CA's certificates) or warn. A CRL counts as missing if the CA has a CRL URL, or if another CA in the chain has a CRL."
     }
 }
@@ -24,6 +24,8 @@ extension AuthorityCommand {
 
         func perform() async throws(CommandFailure) {
             let authorities = try await connection.remote().getAll("/1.0/authorities?recursion=1", of: AuthorityFields.self)
+            // Only these columns tell two certificates of one CA apart.
+            let renewalPriority: Int = authorities.contains { $0.siblings?.isEmpty == false } ? 4 : 0
             connection.format.show(
                 authorities,
                 columns: [
@@ -33,50 +35,13 @@ extension AuthorityCommand {
                     .init("NEXT UPDATE") { $0.crl?[\.nextUpdate] }.shortened(to: .date).optional(priority: 1), .init("OVERDUE", \.crlOverdue, heading: onTerminal("IF OVERDUE")).optional(priority: 1),
                     .init("FETCHED FROM", \.crlURL, heading: "CRL URL").optional(), .init("LAST FETCH") { $0.crlFetch?.error.map(JSON.string) ?? $0.crlFetch?[\.succeededAt] }.shortened(to: .date).optional(),
                     .init("STATUS", \.status), .init("CRL", \.crlStatus), .init("ACCEPTED UNTIL", \.acceptedUntil).shortened(to: .date),
+                    .init("EXPIRES", \.expiresAt).shortened(to: .date).optional(priority: renewalPriority), .init("SERIAL") { $0.details[\.serial] }.optional(),
                 ])
             guard connection.format == .table else { return }
             let warnings: [String] = authorities.flatMap { authority in
                 (authority.problems ?? []).map { "WARNING: CA \"\(authority.name)\": \($0.detail)." }
             }
             for warning in Set(warnings).sorted() { Terminal.error(Table.printable(warning)) }
-        }
-    }
-
-    struct Add: Verb {
-        static let configuration = CommandConfiguration(
-            abstract: "Trust a CA, so that every member accepts the client certificates it issues.",
-            discussion: """
-                Example:
-                  credence authority add ca.crt --restricted --crl-url http://ca.example/crl
-                """)
-        @Argument(help: "CA certificate file.", completion: .file()) var file: String
-        @Option(help: "Display name. Default: the certificate's common name.") var name: String?
-        @Option(help: "Access type of the CA's clients: client, or metrics (can only read metrics).") var type = "client"
-        @Option(help: "Free-text description.") var description: String?
-        @Option(help: AuthorityCommand.overdueHelp) var crlOverdue = "refuse"
-        @OptionGroup var source: ListSource
-        @OptionGroup var conditions: TrustConditions
-        @OptionGroup var existing: IfNotExists
-        @OptionGroup var change: AuthorityChangeOptions
-        @OptionGroup var connection: ConnectionOptions
-
-        func perform() async throws(CommandFailure) {
-            let remote = try connection.remote()
-            var body = Body<NewAuthorityFields>()
-            (body.type, body.certificate, body.crlOverdue) = (type, try FileArgument.authority(file), crlOverdue)
-            body.name = name
-            body.description = description
-            (body.crlURL, body.crlRefreshSeconds) = (source.crlUrl, try source.refreshSeconds())
-            body.crlCA = try source.crlCA.map(FileArgument.certificateBundle)
-            (body.restricted, body.projects) = (conditions.restrictionOfNewItem, conditions.projectNames)
-            let exists = try await existing.skips("an entry for this CA", connection.format) { () async throws(CommandFailure) in
-                conditions.checking(existing: try await ExistingResources(remote: remote).entry(in: "authorities", pem: body.certificate))
-            }
-            if exists { return }
-            _ = change.report(try await remote.postLong(try await change.target("/1.0/authorities", waits: false, at: remote), body.object))
-            guard !change.dryRun, let fingerprint: String = TrustCommand.fingerprint(ofPEM: body.certificate) else { return }
-            let added = try? await remote.get("/1.0/authorities/\(fingerprint)", as: AuthorityFields.self)
-            CertificateText.confirm("Trusted the CA", name: added?.name, fingerprint: fingerprint)
         }
     }
 
@@ -152,26 +117,6 @@ extension AuthorityCommand {
             let remote = try connection.remote()
             let target = try await AuthorityArgument.target(fingerprint, remote) + (force ? "?force=true" : "")
             change.report(try await remote.delete(try await change.target(target, at: remote)))
-        }
-    }
-
-    struct ImportCRL: Verb {
-        static let configuration = CommandConfiguration(
-            commandName: "import-crl", abstract: "Import the CRL of a trusted CA. Every member enforces it.")
-        @Argument(help: "Name, fingerprint or fingerprint prefix of the CA.", completion: Completion.names("authorities")) var fingerprint: String
-        @Argument(help: "File with the complete CRL, its delta CRL or both, in DER, PEM or base64.", completion: .file()) var file: String
-        @Flag(help: "Accept a CRL that looks like a second partition, because its distribution point has moved.") var moved: Bool = false
-        @OptionGroup var change: AuthorityChangeOptions
-        @OptionGroup var connection: ConnectionOptions
-
-        static let bytesMax = 64 << 20
-
-        func perform() async throws(CommandFailure) {
-            let bytes = try FileArgument.read(file, bytesMax: Self.bytesMax)
-            let remote = try connection.remote()
-            let path: String = try await AuthorityArgument.listTarget(fingerprint, remote)
-            let target = try await change.target(moved ? path + "?moved=true" : path, at: remote)
-            connection.format.show(change.report(try await remote.put(target, bytes, contentType: "application/pkix-crl")))
         }
     }
 

@@ -94,7 +94,8 @@ extension TrustCommand {
             let remote = try connection.remote()
             var body = Body<NewCertificateFields>()
             body.entry.type = type
-            body.entry.certificate = try FileArgument.client(file)
+            let chain: [Certificate] = try FileArgument.clientAndIssuers(file)
+            body.entry.certificate = chain.first?.pem
             body.entry.name = name
             body.entry.description = description
             body.entry.restricted = conditions.restrictionOfNewItem
@@ -102,12 +103,14 @@ extension TrustCommand {
             let exists = try await existing.skips("an entry for this certificate", connection.format) {
                 () async throws(CommandFailure) in
                 let resources = ExistingResources(remote: remote)
-                return conditions.checking(existing: try await resources.entry(in: "certificates", pem: body.entry.certificate))
+                return conditions.checking(
+                    existing: try await resources.entry(in: "certificates", pem: body.entry.certificate))
             }
             if exists { return }
             _ = try await remote.post("/1.0/certificates", body.object)
             guard let added: String = TrustCommand.fingerprint(ofPEM: body.entry.certificate) else { return }
             await TrustCommand.confirm("Trusted the certificate", fingerprint: added, remote)
+            await UntrustedIssuerWarning.show(for: chain, at: remote)
         }
     }
 

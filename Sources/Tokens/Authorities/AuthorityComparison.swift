@@ -99,14 +99,16 @@ struct AuthorityComparison {
         }
         guard let retained = stillStored.first(where: { $0.retainedFor != nil }) else { return nil }
         let count: Int = countOf(after.state.serials(of: retained).groups, omittedBy: list)
-        return count > 0 ? .retainedRevocations(count: count, newList: list.contents) : nil
+        guard count > 0 else { return nil }
+        return retained.isLostByIssuer
+            ? .lostRevocations(count: count) : .retainedRevocations(count: count, newList: list.contents)
     }
 
     /// Rule 9.
     private var newLimits: [AuthorityEffect] {
         let known: [AuthorityLimit] = old?.limits ?? []
-        return new.limits.filter { limit in !known.contains { $0.detail == limit.detail } }.map(
-            AuthorityEffect.newLimit)
+        let added: [AuthorityLimit] = new.limits.filter { limit in !known.contains { $0.detail == limit.detail } }
+        return added.filter { !$0.concernsOnlyChanges || old?.acceptsClients == true }.map(AuthorityEffect.newLimit)
     }
 
     private func countOf(_ serials: [PackedSerials], omittedBy list: RevocationListRecord) -> Int {

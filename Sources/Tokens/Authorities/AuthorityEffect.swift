@@ -11,7 +11,19 @@ enum AuthorityEffect {
     case undoneRevocations(count: Int)
     /// The new CRL omits revocations of a CRL that is retained.
     case retainedRevocations(count: Int, newList: RevocationListContents)
+    /// The new CRL omits revocations that the CA lost when it was restored.
+    case lostRevocations(count: Int)
     case newLimit(AuthorityLimit)
+
+    /// True if it also occurs in a healthy setup, and so is no warning.
+    var isNote: Bool {
+        switch self {
+        case .acceptedAgain, .newLimit: true
+        case .hasRevokedNamesake, .problem, .fetchingStopped, .listDeleted, .lostAccess, .undoneRevocations,
+            .retainedRevocations, .lostRevocations:
+            false
+        }
+    }
 
     var problemKind: AuthorityProblem.Kind? {
         guard case .problem(let problem) = self else { return nil }
@@ -34,7 +46,10 @@ enum AuthorityEffect {
         case .retainedRevocations(let count, let newList):
             "its CRL has another scope than the previous one, and omits \(AuthorityWords.count(count, "revocation")). "
                 + "An omitted certificate stays revoked, unless it is among the \(AuthorityWords.scope(of: newList))."
-        case .newLimit(let limit): "\(limit.detail). \(limit.advice)"
+        case .lostRevocations(let count):
+            "the CA has lost \(AuthorityWords.count(count, "revocation")), which the cluster keeps. "
+                + "If the CA reuses such a serial number, the new certificate is rejected too."
+        case .newLimit(let limit): limit.advice.isEmpty ? "\(limit.detail)." : "\(limit.detail). \(limit.advice)"
         }
     }
 }

@@ -3,15 +3,18 @@ internal import HashTreeCollections
 internal import Notation
 internal import TrustStore
 
-/// A warning in the response to a change of a CA or a CRL.
+/// A warning or a note in the response to a change of a CA or a CRL.
 package struct AuthorityWarning: Sendable {
     package let text: String
     /// Nil unless it reports a problem in the CA's status.
     package let problem: AuthorityProblem.Kind?
+    /// True if it only describes the result, and needs no attention.
+    package let isNote: Bool
 
-    package init(_ text: String, problem: AuthorityProblem.Kind? = nil) {
+    package init(_ text: String, problem: AuthorityProblem.Kind? = nil, isNote: Bool = false) {
         self.text = text
         self.problem = problem
+        self.isNote = isNote
     }
 }
 
@@ -21,12 +24,14 @@ package struct AuthorityImpact {
     /// Finding the issuer of an entry costs a signature check, so a larger trust store is not compared.
     package static let comparedEntriesMax: Int = 5_000
     private static let namedEntriesMax: Int = 5
+    private static let acceptedAgain: String = "accepted again"
 
-    /// Whole sentences.
+    /// Whole sentences. They include the notes.
     package var warnings: [String] { allWarnings.map(\.text) }
-    package var allWarnings: [AuthorityWarning] { authorityWarnings + entryWarnings.map { AuthorityWarning($0) } }
+    package var allWarnings: [AuthorityWarning] { authorityWarnings + entryEffects }
+    var entryWarnings: [String] { entryEffects.map(\.text) }
     private var authorityWarnings: [AuthorityWarning] = []
-    private(set) var entryWarnings: [String] = []
+    private var entryEffects: [AuthorityWarning] = []
     /// The CAs that are still trusted, but whose clients are no longer accepted.
     private(set) var stopped: [AuthorityRecord] = []
 
@@ -34,9 +39,9 @@ package struct AuthorityImpact {
     private let after: TokenView
     private let now: Int64
 
-    /// - Parameter subject: The fingerprint of the CA that the request names. All of its problems are reported, and not
+    /// - Parameter subjects: The fingerprints of the CAs that the request names. All of their problems are reported, and not
     ///   only the new ones.
-    package init(from before: TokenView, to after: TokenView, at now: Int64, subject: String? = nil) {
+    package init(from before: TokenView, to after: TokenView, at now: Int64, subjects: [String] = []) {
         self.before = before
         self.after = after
         self.now = now
@@ -48,7 +53,7 @@ package struct AuthorityImpact {
             let oldRecord =
                 before.state.authorities[record.fingerprint] ?? before.authorities(ofIssuer: status.issuer).first
             let old = oldRecord.map { AuthorityStatus(of: $0, in: before, at: now) }
-            addChange(from: old, to: status, isSubject: record.fingerprint == subject)
+            addChange(from: old, to: status, isSubject: subjects.contains(record.fingerprint))
         }
         addEntries()
     }
@@ -58,10 +63,11 @@ package struct AuthorityImpact {
     }
 
     private mutating func add(
-        _ text: String, about record: AuthorityRecord, in view: TokenView, problem: AuthorityProblem.Kind? = nil
+        _ text: String, about record: AuthorityRecord, in view: TokenView, effect: AuthorityEffect? = nil
     ) {
         let label: String = AuthorityWords(in: view, at: now).label(of: record)
-        authorityWarnings.append(AuthorityWarning("CA \(label): \(text)", problem: problem))
+        authorityWarnings.append(
+            AuthorityWarning("CA \(label): \(text)", problem: effect?.problemKind, isNote: effect?.isNote ?? false))
     }
 
     // MARK: CAs
@@ -76,6 +82,12 @@ package struct AuthorityImpact {
         if let list: RevocationListRecord = old.list {
             let isForgotten: Bool = list.contents.count > 0 && after.retainedLists(ofIssuer: old.issuer).isEmpty
             text += isForgotten ? " Its CRL is deleted." : " Its CRL is no longer updated."
+        }
+        if let namesake: AuthorityRecord = after.keys.authorities.namesakes(ofIssuer: old.issuer).first.flatMap({
+            after.state.authorities[$0]
+        }) {
+            let label: String = AuthorityWords(in: after, at: now).label(of: namesake)
+            text += " CA \(label) has another key, so it takes over neither the clients nor a CRL."
         }
         add(text, about: old.record, in: before)
     }
@@ -99,18 +111,30 @@ package struct AuthorityImpact {
                 "the revocation of its removed certificate no longer applies. If the CA's key is compromised, run `\(command)`.",
                 about: heir, in: after)
         }
-        let oldSerial: [UInt8]? = before.keys.authorities.certificate(old.record.fingerprint)?.serial
-        let hasNewSerial: Bool = after.keys.authorities.certificate(heir.fingerprint)?.serial != oldSerial
-        guard old.standing == .works, hasNewSerial else { return }
-        add(
-            "if client certificates name the removed certificate's serial number in their authority key identifier, they are rejected. Check one with `credence trust explain FILE`.",
-            about: heir, in: after)
+        if let reference: IssuerReference = referenceEnded(byRemoving: old) {
+            add(
+                "clients that were issued under its removed certificate are rejected, because they name that certificate's \(reference.rawValue). If any remain, add it again.",
+                about: heir, in: after)
+        }
+    }
+
+    /// Nil if the clients of the removed certificate can use another one, or were rejected before.
+    private func referenceEnded(byRemoving old: AuthorityStatus) -> IssuerReference? {
+        guard let removed: Certificate = before.keys.authorities.certificate(old.record.fingerprint) else { return nil }
+        func references(in view: TokenView) -> [IssuerReference?] {
+            view.workingChains(ofIssuer: old.issuer, at: now).map {
+                before.reference(to: removed, excluding: $0.certificates[0])
+            }
+        }
+        let remaining: [IssuerReference?] = references(in: after)
+        guard references(in: before).contains(nil), !remaining.contains(nil) else { return nil }
+        return remaining.compactMap(\.self).first
     }
 
     private mutating func addChange(from old: AuthorityStatus?, to new: AuthorityStatus, isSubject: Bool) {
         let comparison = AuthorityComparison(old: old, new: new, before: before, after: after, isSubject: isSubject)
         if comparison.stopsClients { stopped.append(new.record) }
-        for effect in comparison.effects { add(effect.text, about: new.record, in: after, problem: effect.problemKind) }
+        for effect in comparison.effects { add(effect.text, about: new.record, in: after, effect: effect) }
     }
 
     // MARK: Trust store entries
@@ -124,9 +148,9 @@ package struct AuthorityImpact {
     private mutating func addEntries() {
         guard before.checksRevocationLists || after.checksRevocationLists else { return }
         guard let entries: [TrustedCertificateRecord] = Self.comparableEntries(in: after) else {
-            return entryWarnings.append(
+            let text: String =
                 "The trust store is too large to check here. `credence trust list` shows the status of each certificate."
-            )
+            return entryEffects.append(AuthorityWarning(text))
         }
         let words = AuthorityWords(in: after, at: now)
         var namesByOutcome: [String: [String]] = [:]
@@ -135,7 +159,7 @@ package struct AuthorityImpact {
             let outcome: String? =
                 switch (before.standing(of: old, at: now), after.standing(of: entry, at: now)) {
                 case (.works, .blocked): words.cause(ofRejecting: entry).map { "rejected, because \($0)" }
-                case (.blocked, .works): "accepted again"
+                case (.blocked, .works): Self.acceptedAgain
                 case (.blocked, .revoked): "now revoked in the cluster, and not only by a CRL"
                 default: nil
                 }
@@ -143,7 +167,8 @@ package struct AuthorityImpact {
         }
         for (outcome, names) in namesByOutcome.sorted(by: { $0.key < $1.key }) {
             let subject: String = names.count == 1 ? "entry \(Self.list(names)) is" : "entries \(Self.list(names)) are"
-            entryWarnings.append("The trust store \(subject) \(outcome).")
+            entryEffects.append(
+                AuthorityWarning("The trust store \(subject) \(outcome).", isNote: outcome == Self.acceptedAgain))
         }
     }
 

@@ -1,4 +1,5 @@
 internal import Crypto
+internal import Notation
 internal import TrustStore
 
 /// Says which clients of a CA are rejected or unchecked, although its other clients are accepted. The cluster cannot
@@ -8,6 +9,8 @@ package struct AuthorityLimit: Sendable, Equatable {
     package let detail: String
     /// Whole sentences.
     let advice: String
+    /// True if it is news only for a CA whose clients were accepted before.
+    var concernsOnlyChanges: Bool = false
 }
 
 extension TokenView {
@@ -16,8 +19,21 @@ extension TokenView {
         let chains: [AuthorityChain] = workingChains(ofIssuer: issuer, at: now)
         guard !chains.isEmpty else { return [] }
         let intermediates: AuthorityLimit? = limit(forIntermediatesOf: issuer, on: chains, at: now)
-        let partitions: AuthorityLimit? = limit(forPartitionsOf: issuer, on: chains, at: now)
-        return [intermediates, partitions, limit(forPoliciesOn: chains)].compactMap(\.self)
+        let scope: AuthorityLimit? = limit(forScopeOf: issuer, on: chains, at: now)
+        return [intermediates, scope, limit(forPoliciesOn: chains)].compactMap(\.self)
+            + limits(forRenewalsOf: issuer, at: now)
+    }
+
+    /// Shortly before these clients are rejected, a problem replaces the limit.
+    private func limits(forRenewalsOf issuer: String, at now: Int64) -> [AuthorityLimit] {
+        let words = AuthorityWords(in: self, at: now)
+        return dependentClients(ofIssuer: issuer, at: now).compactMap { clients in
+            if AuthorityReview.isSoon(clients.acceptedUntil, for: clients.certificate, at: now) { return nil }
+            return AuthorityLimit(
+                detail:
+                    "clients that were issued under \(words.certificate(clients.certificate.fingerprint)) name its \(clients.reference.rawValue), and are accepted only until \(RFC3339.text(clients.acceptedUntil))",
+                advice: "Keep that certificate until you have replaced theirs.")
+        }
     }
 
     /// The policy constraints of a trust anchor do not apply.
@@ -36,25 +52,25 @@ extension TokenView {
     {
         let links: [AuthoritySet.Link] = [.init(unlistedBy: ""), .init(unlistedBy: issuer, isSubordinate: true)]
         guard rejects(links, on: chains.filter { $0.allowsIntermediates(count: 1) }, at: now) else { return nil }
-        var advice: String = "In that case, add each of them with `credence authority add FILE`, and import its CRL."
-        if let commands: String = AuthorityWords(in: self, at: now).commandsToWarn(ofIssuer: issuer) {
-            advice += " Alternatively, run \(commands), which also accepts its clients while its CRL is overdue."
-        }
         return AuthorityLimit(
-            detail: "if it has intermediate CAs that you have not added, their clients are rejected for lack of a CRL",
-            advice: advice)
+            detail:
+                "its CRL does not cover the clients of intermediate CAs, so they are rejected unless you add their CA with its own CRL",
+            advice: "", concernsOnlyChanges: true)
     }
 
-    private func limit(forPartitionsOf issuer: String, on chains: [AuthorityChain], at now: Int64) -> AuthorityLimit? {
+    private func limit(forScopeOf issuer: String, on chains: [AuthorityChain], at now: Int64) -> AuthorityLimit? {
         let lists: [RevocationListContents] = activeLists(ofIssuer: issuer).map(\.contents).filter {
             now < $0.nextUpdateAt
         }
-        guard !lists.isEmpty, lists.allSatisfy({ !$0.points.isEmpty }) else { return nil }
+        let isForAuthoritiesOnly: Bool = lists.allSatisfy(\.isForAuthoritiesOnly)
+        guard !lists.isEmpty, isForAuthoritiesOnly || lists.allSatisfy({ !$0.points.isEmpty }) else { return nil }
         let scope: String = Set(lists.map(AuthorityWords.scope)).sorted().joined(separator: " and ")
+        let clients: String =
+            isForAuthoritiesOnly ? "clients that it issued itself" : "clients with another distribution point"
         let isRejected: Bool = rejects([.init(unlistedBy: issuer, points: [""])], on: chains, at: now)
         let outcome: String = isRejected ? "rejected, unless they have a trust store entry" : "not checked"
         return AuthorityLimit(
-            detail: "its CRL covers only \(scope), so clients with another distribution point are \(outcome)",
+            detail: "its CRL covers only \(scope), so \(clients) are \(outcome)",
             advice: "If it has such clients, configure the CA to publish one complete CRL.")
     }
 

@@ -21,8 +21,11 @@ struct AuthorityReview {
     let now: Int64
 
     var problems: [AuthorityProblem] {
-        var problems: [AuthorityProblem] = [rejection, defect, revocationByParent ?? revocationByRemovedParent, expiry]
-            .compactMap(\.self)
+        var problems: [AuthorityProblem] = [
+            rejection, defect, revocationByParent ?? revocationByRemovedParent, expiry, dependentClients,
+            listOfOtherKey,
+        ]
+        .compactMap(\.self)
         if let list, !problems.contains(where: { $0.kind == list.kind }) { problems.append(list) }
         if let fetch { problems.append(fetch) }
         if let problem: AuthorityProblem = delta ?? deltaWithoutBase { problems.append(problem) }
@@ -47,7 +50,7 @@ struct AuthorityReview {
             }
         return AuthorityProblem(
             kind: kind, detail: "its clients are rejected, because \(words.cause(of: obstacle))",
-            advice: words.advice(for: obstacle))
+            advice: words.advice(for: obstacle, below: status.record.fingerprint))
     }
 
     /// A defect of this certificate, if it is not what decides about the CA's clients.
@@ -59,7 +62,7 @@ struct AuthorityReview {
         guard let flaw: String = chains.first?.flaw, chains.allSatisfy({ $0.flaw != nil }) else { return nil }
         return AuthorityProblem(
             kind: .defective, detail: "this certificate admits no clients, because \(words.cause(of: .flawed(flaw)))",
-            advice: words.advice(for: .flawed(flaw)))
+            advice: words.advice(for: .flawed(flaw), below: status.record.fingerprint))
     }
 
     private var revocationByParent: AuthorityProblem? {
@@ -80,7 +83,8 @@ struct AuthorityReview {
         else { return nil }
         let isListed: Bool = view.state.revocationLists.values.contains { list in
             guard let parent: String = list.retainedFor, parent != status.issuer else { return false }
-            return certificate.namesAsIssuer(parent) && view.state.serials(of: list).contains(certificate.serial)
+            return certificate.namesAsIssuer(parent)
+                && view.state.serials(of: list).contains(SerialNumber.key(for: certificate.serial))
         }
         guard isListed, !certificate.isSelfSigned else { return nil }
         return AuthorityProblem(
@@ -118,21 +122,70 @@ struct AuthorityReview {
 
     /// A certificate that has been renewed is not reported, because the chain that lasts longest decides.
     private var expiry: AuthorityProblem? {
-        let chains: [AuthorityChain] = view.workingChains(ofIssuer: status.issuer, at: now)
-        let longest: AuthorityChain? = chains.max { $0.path.validity.upperBound < $1.path.validity.upperBound }
-        let expiring: [Certificate] = longest?.certificates.filter(expiresSoon) ?? []
+        let longest: AuthorityChain? = view.workingChains(ofIssuer: status.issuer, at: now).longest
+        let expiring: [Certificate] =
+            longest?.certificates.filter { Self.isSoon($0.notAfterAt, for: $0, at: now) } ?? []
         guard let first: Certificate = expiring.min(by: { $0.notAfterAt < $1.notAfterAt }) else { return nil }
+        let set: AuthoritySet = view.keys.authorities
+        let isRenewedParent: Bool =
+            first.issuerIdentity != status.issuer
+            && set.siblings(of: first.fingerprint).compactMap(set.certificate).contains {
+                $0.notAfterAt > first.notAfterAt
+            }
         return AuthorityProblem(
             kind: .expiring,
             detail:
                 "its clients will be rejected from \(RFC3339.text(first.notAfterAt)), when \(words.certificate(first.fingerprint)) expires",
-            advice: "Renew that certificate, and add the new one with `credence authority add FILE`.")
+            advice: isRenewedParent
+                ? "The renewal of that certificate does not apply to this CA. Have this CA's certificate issued again under it, and add the new one with \(words.commandToAdd(like: status.record.fingerprint))."
+                : "Renew that certificate, and add the new one with \(words.commandToAdd(like: first.fingerprint)).")
     }
 
-    private func expiresSoon(_ certificate: Certificate) -> Bool {
-        let share: Int64 = (certificate.notAfterAt - certificate.notBeforeAt) / Self.expiryDivisor
-        let period: Int64 = min(max(share, Self.expiryWarningSeconds.lowerBound), Self.expiryWarningSeconds.upperBound)
-        return certificate.notAfterAt - now < period
+    /// Whether it is time to warn about the end of a certificate's use.
+    static func isSoon(_ end: Int64, for certificate: Certificate, at now: Int64) -> Bool {
+        let share: Int64 = (certificate.notAfterAt - certificate.notBeforeAt) / expiryDivisor
+        let period: Int64 = min(max(share, expiryWarningSeconds.lowerBound), expiryWarningSeconds.upperBound)
+        return end - now < period
+    }
+
+    private var dependentClients: AuthorityProblem? {
+        let all: [DependentClients] = view.dependentClients(ofIssuer: status.issuer, at: now)
+        guard
+            let clients: DependentClients = all.first(where: { $0.certificate.fingerprint == status.record.fingerprint }
+            ),
+            Self.isSoon(clients.acceptedUntil, for: clients.certificate, at: now)
+        else { return nil }
+        let outcome: String =
+            clients.acceptedUntil > now
+            ? "will be rejected from \(RFC3339.text(clients.acceptedUntil))" : "are rejected"
+        return AuthorityProblem(
+            kind: .dependentClients,
+            detail:
+                "clients that were issued under this certificate \(outcome), because they name its \(clients.reference.rawValue) and cannot use the CA's renewed certificate",
+            advice: "Issue new certificates to those clients, and then run \(words.command("remove", status.record)).")
+    }
+
+    /// A CRL applies only to the certificates that its own key signed, which operators do not expect after a renewal.
+    private var listOfOtherKey: AuthorityProblem? {
+        guard status.listState == .none, status.acceptsClients else { return nil }
+        let namesakes: [AuthorityRecord] = view.keys.authorities.namesakes(ofIssuer: status.issuer).compactMap {
+            view.state.authorities[$0]
+        }
+        let checked: AuthorityRecord? = namesakes.first {
+            $0.listURL != nil || view.currentList(ofAuthority: $0.fingerprint) != nil
+        }
+        let hadList: Bool = view.state.revocationLists.values.contains { list in
+            list.retainedFor.map { AuthoritySet.areNamesakes($0, status.issuer) } ?? false
+        }
+        guard checked != nil || hadList else { return nil }
+        let other: String = checked.map { "CA \(words.label(of: $0))" } ?? "a removed CA"
+        return AuthorityProblem(
+            kind: .listOfOtherKey,
+            detail:
+                "it has no CRL, so its revoked clients are accepted; the CRL of \(other) does not apply, because that CA has the same subject but another key",
+            advice:
+                "Run \(words.command("edit", status.record, "--crl-url URL")) or \(words.command("import-crl", status.record, "FILE")), with a CRL that this key signed."
+        )
     }
 
     private var list: AuthorityProblem? {

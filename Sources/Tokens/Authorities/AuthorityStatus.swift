@@ -103,6 +103,10 @@ package struct AuthorityProblem: Sendable, Equatable {
         /// Its chain is defective. That is no failure, because a CA can be trusted only for its CRL.
         case defective
         case expiring
+        /// The clients that were issued under this certificate cannot use its renewal, and it ends soon or has ended.
+        case dependentClients = "dependent_clients"
+        /// It has no CRL, although a CA with the same name and another key has one.
+        case listOfOtherKey = "crl_of_other_key"
         case listMissing = "crl_missing"
         case listOverdue = "crl_overdue"
         case listDue = "crl_due"
@@ -117,7 +121,10 @@ package struct AuthorityProblem: Sendable, Equatable {
         package var isFailure: Bool { [.clientsRejected, .listMissing, .listOverdue].contains(self) }
 
         package var isAboutList: Bool {
-            [.listMissing, .listOverdue, .listDue, .fetchFailed, .deltaMissing, .listPartial, .listNarrowed].contains(
+            [
+                .listMissing, .listOverdue, .listDue, .fetchFailed, .deltaMissing, .listPartial, .listNarrowed,
+                .listOfOtherKey,
+            ].contains(
                 self)
         }
     }

@@ -28,9 +28,33 @@ package struct AuthorityWords {
         return "`\(words.joined(separator: " "))`"
     }
 
+    /// The command that adds a CA certificate with the settings of a trusted one, in backticks. Without them, the clients
+    /// of the new certificate could be administrators.
+    func commandToAdd(like fingerprint: String?) -> String {
+        guard let record: AuthorityRecord = fingerprint.flatMap({ view.state.authorities[$0] }) else {
+            return "`credence authority add FILE --restricted`"
+        }
+        var words: [String] = ["credence authority add FILE"]
+        if record.type != .client { words.append("--type \(record.type.rawValue)") }
+        if record.isRestricted {
+            words.append("--restricted")
+            // The option would split a name that has a comma.
+            words += record.projects.filter { !$0.contains(",") }.map {
+                "--project=\(ShellWord.quoted(PrintableText.of($0)))"
+            }
+        }
+        if record.overdue == .warn { words.append("--crl-overdue warn") }
+        return "`\(words.joined(separator: " "))`"
+    }
+
     /// Why a CRL rule rejects a trust store entry. Nil if none does.
     package func cause(ofRejecting entry: TrustedCertificateRecord) -> String? {
         view.listObstacle(ofEntry: entry, at: now).map(cause)
+    }
+
+    /// Why the CA's clients are rejected, if a current CRL of this CA or of one above it would change that.
+    package func causeOfMissingList(for status: AuthorityStatus) -> String? {
+        status.obstacle.flatMap { $0.reason == .crlOverdue ? cause(of: $0) : nil }
     }
 
     /// The cause, followed by the time and the author of a revocation.
@@ -86,7 +110,9 @@ package struct AuthorityWords {
     }
 
     /// What the operator can do, in whole sentences.
-    func advice(for obstacle: CertificateObstacle) -> String {
+    ///
+    /// - Parameter authority: The fingerprint of the trusted CA that would admit the clients.
+    func advice(for obstacle: CertificateObstacle, below authority: String? = nil) -> String {
         switch obstacle {
         case .revoked(let fingerprint):
             let id: String = view.revocation(ofCertificate: fingerprint)?.id ?? "ID"
@@ -99,18 +125,24 @@ package struct AuthorityWords {
                 return "Once every member runs version 0.7.0, that CA's other certificate admits its clients. "
                     + "If its key is compromised, run `credence revoke \(listed.prefix(12))` now."
             }
-            return "Add a new certificate for that CA with `credence authority add FILE`, or revoke and remove the CA."
+            return
+                "Add a new certificate for that CA with \(commandToAdd(like: fingerprint(of: link))), or revoke and remove the CA."
+        case .listMissing(let issuer) where view.authorities(ofIssuer: issuer).isEmpty:
+            // An intermediate CA that is not trusted itself has the policy of the CA that admits its clients.
+            let admitting: String? = authority.flatMap(view.keys.authorities.identity(of:))
+            return "Add that CA with \(commandToAdd(like: authority)), and pass its CRL with --crl."
+                + (admitting.map(adviceToAccept) ?? "")
         case .listOverdue(let issuer), .listMissing(let issuer):
             return adviceForList(ofIssuer: issuer) + adviceToAccept(clientsOf: issuer)
         case .notCovered(let issuer):
             return "Import a complete CRL." + adviceToAccept(clientsOf: issuer)
-        case .notValid:
-            return "Add its renewed certificate with `credence authority add FILE`, or remove the CA."
+        case .notValid(let fingerprint):
+            return "Add its renewed certificate with \(commandToAdd(like: fingerprint)), or remove the CA."
         case .flawed where !view.state.supports(.standardChains):
             return
                 "Upgrade every member to version 0.7.0, which accepts more CAs, or reissue the CA certificate according to RFC 5280."
         case .flawed:
-            return "Reissue the CA certificate according to RFC 5280, and add it with `credence authority add FILE`."
+            return "Reissue the CA certificate according to RFC 5280, and add it with \(commandToAdd(like: authority))."
         }
     }
 
@@ -119,9 +151,7 @@ package struct AuthorityWords {
         if let source: AuthorityRecord = source(ofIssuer: issuer) {
             return "Check that the CA publishes a current CRL at its URL, and run \(command("fetch-crl", source))."
         }
-        guard let record: AuthorityRecord = view.authorities(ofIssuer: issuer).first else {
-            return "Add that CA with `credence authority add FILE`, and import its CRL."
-        }
+        guard let record: AuthorityRecord = view.authorities(ofIssuer: issuer).first else { return "" }
         return "Import a current CRL with \(command("import-crl", record, "FILE"))."
     }
 
@@ -135,23 +165,20 @@ package struct AuthorityWords {
 
     /// The certificates to which a partial CRL applies.
     static func scope(of contents: RevocationListContents) -> String {
+        if contents.isForAuthoritiesOnly { return "CA certificates" }
         let kind: String = contents.isForUsersOnly ? "end-entity certificates" : "certificates"
         guard let point: String = contents.points.first else { return kind }
         return "\(kind) with the distribution point \(PrintableText.of(point))"
     }
 
-    static func count(_ count: Int, _ noun: String) -> String { count == 1 ? "1 \(noun)" : "\(count) \(noun)s" }
+    package static func count(_ count: Int, _ noun: String) -> String { count == 1 ? "1 \(noun)" : "\(count) \(noun)s" }
 
     /// Begins with a space, unless it is empty.
-    func adviceToAccept(clientsOf issuer: String) -> String {
-        commandsToWarn(ofIssuer: issuer).map { " To accept clients without it, run \($0)." } ?? ""
-    }
-
-    /// The commands that give a CA the policy `warn`. Nil if it has that policy.
-    func commandsToWarn(ofIssuer issuer: String) -> String? {
+    private func adviceToAccept(clientsOf issuer: String) -> String {
         let refusing: [AuthorityRecord] = view.authorities(ofIssuer: issuer).filter { $0.overdue == .refuse }
-        guard !refusing.isEmpty else { return nil }
-        return refusing.map { command("edit", $0, "--crl-overdue warn") }.joined(separator: " and ")
+        guard !refusing.isEmpty else { return "" }
+        let commands: [String] = refusing.map { command("edit", $0, "--crl-overdue warn") }
+        return " To accept clients without it, run \(commands.joined(separator: " and "))."
     }
 
     private func name(ofIssuer issuer: String) -> String {

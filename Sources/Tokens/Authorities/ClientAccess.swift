@@ -1,15 +1,19 @@
 internal import Notation
-internal import TrustStore
+package import TrustStore
 
 /// What a trusted CA certificate grants to its clients.
-struct ClientAccess: Sendable, Equatable, CustomStringConvertible {
+package struct ClientAccess: Sendable, Equatable, CustomStringConvertible {
     private let level: CertificateAccess
     private let limit: ProjectLimit
 
-    init(of record: AuthorityRecord) {
-        level = record.access
+    package init(type: TrustedCertificateType, isRestricted: Bool, projects: [String]) {
+        level = CertificateAccess(type: type, isRestricted: isRestricted)
         // A restriction has no effect on a client that can only read metrics.
-        limit = ProjectLimit(isRestricted: level == .restricted, projects: record.projects)
+        limit = ProjectLimit(isRestricted: level == .restricted, projects: projects)
+    }
+
+    package init(of record: AuthorityRecord) {
+        self.init(type: record.type, isRestricted: record.isRestricted, projects: record.projects)
     }
 
     private var projects: Set<String> { Set(limit.projects ?? []) }
@@ -18,10 +22,12 @@ struct ClientAccess: Sendable, Equatable, CustomStringConvertible {
         level == .administrator || (level == other.level && !limit.allowsLess(than: other.limit))
     }
 
-    static func == (left: ClientAccess, right: ClientAccess) -> Bool { left.includes(right) && right.includes(left) }
+    package static func == (left: ClientAccess, right: ClientAccess) -> Bool {
+        left.includes(right) && right.includes(left)
+    }
 
     /// A noun phrase.
-    var description: String {
+    package var description: String {
         switch level {
         case .administrator: return "administrator access"
         case .metrics: return "access to metrics only"

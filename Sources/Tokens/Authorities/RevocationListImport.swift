@@ -14,6 +14,19 @@ package struct RevocationListImport: Sendable {
         /// The same, but the import succeeds once the cluster can retain the current CRL.
         case needsUpgrade(scope: String, lostCount: Int)
         case severalPartitions
+        /// The CA has one CRL for CA certificates and one for end entities, and the cluster enforces the other one.
+        case otherKind(isForAuthorities: Bool)
+        /// The CRL is newer than the current one, but has a lower number.
+        case lowerNumber(String?, current: String?)
+        case tooManyEntries
+        case unsupportedByOlderMembers(Novelty)
+    }
+
+    /// What members before 0.8.0 do not support.
+    package enum Novelty: String, Sendable {
+        case authoritiesOnly = "a CRL that covers only CA certificates"
+        case longSerials = "a CRL with a serial number of more than 20 octets"
+        case restore = "the CRL of a restored CA"
     }
 
     package enum Source: Sendable {
@@ -21,6 +34,8 @@ package struct RevocationListImport: Sendable {
         case request
         /// A file that the operator has declared to be the successor of the CA's CRL.
         case movedList
+        /// Like `movedList`, from a CA that was restored from a backup. It may have lost revocations and CRL numbers.
+        case restoredAuthority
         /// The CA's stored URL. What the CA publishes there is the successor of its CRL.
         case storedURL
     }
@@ -41,14 +56,20 @@ package struct RevocationListImport: Sendable {
     package private(set) var deltaRefusal: DeltaRefusal?
     /// True if the file has other partitions or further revocations, which are left out.
     package private(set) var omitsPartition: Bool = false
+    /// True if the file has one CRL for CA certificates and one for end entities, of which one is left out.
+    package private(set) var omitsOtherKind: Bool = false
 
     /// - Parameter authority: The fingerprint of any trusted certificate of the CA.
     package init(
-        _ file: RevocationListFile, of authority: String, from source: Source, in view: TokenView, at now: Int64
+        _ wholeFile: RevocationListFile, of authority: String, from source: Source, in view: TokenView, at now: Int64
     )
         throws(Refusal)
     {
         let issuer: String = view.keys.authorities.identity(of: authority) ?? ""
+        let file: RevocationListFile = wholeFile.ofOneKind(for: authority, in: view)
+        try Self.checkIsSupported(file, from: source, in: view.state)
+        omitsOtherKind =
+            file.all.count < wholeFile.all.count && file.all.allSatisfy { $0.isForUsersOnly || $0.isForAuthoritiesOnly }
         let complete: RevocationList? = file.completeList(for: authority, in: view, at: now)
         let bases: [CombinedRevocationList] = Self.bases(for: complete, of: issuer, in: view)
         let results = file.deltas.map { Self.apply($0, to: bases, in: view.state) }
@@ -63,6 +84,8 @@ package struct RevocationListImport: Sendable {
         contents = combined.contents
         if view.state.supports(.sharedRevocationLists) { chooseHolder(among: issuer, in: view) }
         active = view.state.revocationList(ofAuthority: holder)
+        contents.followsRestore = source == .restoredAuthority
+        try checkSuccession(from: source, of: issuer, in: view)
         if let complete { try checkPartitions(of: file, beside: complete, in: view.state, at: now) }
         // An import decides between two CRLs whose serial numbers a fetch has merged.
         let endsTie: Bool = source != .storedURL && contents.delta == nil && active?.contents.count != contents.count
@@ -74,7 +97,41 @@ package struct RevocationListImport: Sendable {
             serials = serials.union(view.state.serials(of: active).groups)
         }
         contents.count = Int64(serials.serialCount)
+        guard contents.count <= StateLimits.revokedSerialsMax else { throw .tooManyEntries }
         if try mustRetainActiveList(from: source, in: view.state) { retainedFor = issuer }
+        superseded += listsRevokedAgain(by: issuer, in: view)
+    }
+
+    private static func checkIsSupported(_ file: RevocationListFile, from source: Source, in state: TrustState)
+        throws(Refusal)
+    {
+        if file.all.contains(where: \.isForAuthoritiesOnly), !state.supports(.authorityRevocationLists) {
+            throw .unsupportedByOlderMembers(.authoritiesOnly)
+        }
+        let hasLongSerials: Bool = file.all.contains { $0.serials.hasLongSerials || $0.removedSerials.hasLongSerials }
+        if hasLongSerials, !state.supports(.longSerials) { throw .unsupportedByOlderMembers(.longSerials) }
+        if source == .restoredAuthority, !state.supports(.restoredAuthorities) {
+            throw .unsupportedByOlderMembers(.restore)
+        }
+    }
+
+    /// Rejects a CRL that may replace the active one only if the operator says so.
+    private func checkSuccession(from source: Source, of issuer: String, in view: TokenView) throws(Refusal) {
+        guard let active, source != .restoredAuthority else { return }
+        let stopsClients: Bool = contents.isForAuthoritiesOnly && !active.contents.isForAuthoritiesOnly
+        let stopsAuthorities: Bool = contents.isForUsersOnly && view.admitsOnlyAuthorities(issuer: issuer)
+        if stopsClients || stopsAuthorities, source != .movedList { throw .otherKind(isForAuthorities: stopsClients) }
+
+        let isNewer: Bool = contents.thisUpdateAt > active.contents.latestUpdateAt && contents.covers(active.contents)
+        if isNewer, !contents.mayFollow(active.contents), !active.isInherited {
+            throw .lowerNumber(contents.number, current: active.contents.number)
+        }
+    }
+
+    /// The lost revocations that the CA has repeated. From then on, it can also end them.
+    private func listsRevokedAgain(by issuer: String, in view: TokenView) -> [String] {
+        let lost: [RevocationListRecord] = view.retainedLists(ofIssuer: issuer).filter(\.isLostByIssuer)
+        return lost.filter { view.state.serials(of: $0).groups.subtracting(serials).isEmpty }.map(\.id).sorted()
     }
 
     /// The log entries that follow `BeginRevocationList`.
@@ -155,14 +212,16 @@ package struct RevocationListImport: Sendable {
         let newer: RevocationListRecord? = covered.first { !contents.supersedes($0.contents) }
         let previous: RevocationListRecord? = covered.first { contents.mayFollow($0.contents) }
         holder = (newer ?? previous)?.authority ?? holder
-        let others = (covered + view.retainedLists(ofIssuer: issuer)).filter { $0.authority != holder }
+        let others = (covered + view.retainedLists(ofIssuer: issuer)).filter {
+            $0.authority != holder && !$0.isLostByIssuer
+        }
         superseded = others.filter { contents.supersedes($0.contents) }.map(\.id).sorted()
     }
 
     /// A CA may narrow or move its CRL, and drop expired certificates at the same time. The cluster cannot tell those from
     /// the certificates of another partition, so it keeps them revoked.
     private func mustRetainActiveList(from source: Source, in state: TrustState) throws(Refusal) -> Bool {
-        guard let active, !contents.covers(active.contents) else { return false }
+        guard let active, !contents.covers(active.contents) || contents.followsRestore else { return false }
         let lostCount: Int = state.serials(of: active).groups.subtracting(serials).serialCount
         guard lostCount > 0 else { return false }
         let scope: String = AuthorityWords.scope(of: contents)
@@ -171,47 +230,5 @@ package struct RevocationListImport: Sendable {
         }
         guard state.supports(.partialRevocationLists) else { throw .needsUpgrade(scope: scope, lostCount: lostCount) }
         return true
-    }
-}
-
-extension RevocationListImport.Refusal: CustomStringConvertible {
-    package var description: String {
-        switch self {
-        case .delta(let refusal): refusal.description
-        case .severalPartitions:
-            "the file has several partitions of the CA's CRL, which are not supported; configure the CA to publish one complete CRL"
-        case .otherPartition(let scope, let lostCount):
-            Self.loss(of: lostCount, outside: scope)
-                + "Partitioned CRLs are not supported, so configure the CA to publish one complete CRL. "
-                + "If the CA has only moved its CRL, import the file once with moved=true (credence authority import-crl --moved). "
-                + "You can then set its new URL"
-        case .needsUpgrade(let scope, let lostCount):
-            Self.loss(of: lostCount, outside: scope)
-                + "Use a complete CRL, or upgrade every member to version 0.7.0, which keeps those revocations"
-        }
-    }
-
-    private static func loss(of count: Int, outside scope: String) -> String {
-        "this CRL covers only \(scope), and would undo \(AuthorityWords.count(count, "revocation")) of the current CRL. "
-    }
-}
-
-extension RevocationList {
-    package var contents: RevocationListContents {
-        RevocationListContents(
-            number: number, thisUpdateAt: thisUpdateAt, nextUpdateAt: nextUpdateAt, hash: hash,
-            count: Int64(serials.count), isForUsersOnly: isForUsersOnly, points: points)
-    }
-
-    /// The metadata that a cluster stores at its feature level.
-    package func contents(in state: TrustState) -> RevocationListContents {
-        var stored: RevocationListContents = contents
-        guard state.supports(.deltaRevocationLists), let deltaPoints else { return stored }
-        // Locations beyond the limits are no reason to reject the complete CRL.
-        let fitting: [String] = deltaPoints.filter {
-            (1...RevocationListContents.pointBytesMax).contains($0.utf8.count)
-        }
-        stored.deltaPoints = Array(fitting.prefix(RevocationListContents.pointsMax))
-        return stored
     }
 }

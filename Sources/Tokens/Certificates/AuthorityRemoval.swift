@@ -27,6 +27,7 @@ package struct AuthorityRemoval: Sendable {
     package var liftedRejection: String?
     /// The CA's name and key. Nil below `Feature.sharedRevocationLists`.
     var identity: String?
+    var hasUncheckedNamesake: Bool = false
 
     /// All steps of a renewal that revokes the old certificate take place within this time.
     static let renewalSecondsMax: Int64 = 3_600
@@ -43,6 +44,7 @@ package struct AuthorityRemoval: Sendable {
         if let identity {
             change.identity = identity
             change.heir = heir
+            change.hasUncheckedNamesake = hasUncheckedNamesake
         }
         return change
     }
@@ -62,6 +64,10 @@ extension TokenView {
         } else if let heir: String = removal.heir {
             removal.losesList = !siblingsHaveList(of: fingerprint)
             removal.urlTransfer = urlTransfer(from: fingerprint, to: heir)
+        }
+        if state.supports(.renewalEvidence) {
+            let namesakes: [String] = authorities.namesakes(ofIssuer: removed.issuerIdentity)
+            removal.hasUncheckedNamesake = namesakes.contains { currentList(ofAuthority: $0) == nil }
         }
         if revocation(ofCertificate: fingerprint) != nil {
             // Members at feature level 1 cannot store a revoked CA name.

@@ -14,7 +14,10 @@ package final class AuthoritySet: Sendable {
     struct Link: Sendable, Equatable {
         /// `Certificate.issuerIdentity` of the issuer.
         let issuer: String
+        /// In the form of `SerialNumber.key`.
         let serial: [UInt8]
+        /// Unlike `isSubordinate`, this includes the issuer's own certificates.
+        let isAuthority: Bool
         /// Of a CA below its issuer, of which a list for users' certificates says nothing.
         let isSubordinate: Bool
         /// Where the certificate says that its issuer's list is.
@@ -31,8 +34,9 @@ package final class AuthoritySet: Sendable {
 
         init(_ certificate: Certificate, issuer: String) {
             self.issuer = issuer
-            serial = certificate.serial
-            isSubordinate = certificate.isAuthority && certificate.issuerIdentity != issuer
+            serial = SerialNumber.key(for: certificate.serial)
+            isAuthority = certificate.isAuthority
+            isSubordinate = isAuthority && certificate.issuerIdentity != issuer
             points = certificate.revocationListPoints
         }
 
@@ -40,6 +44,7 @@ package final class AuthoritySet: Sendable {
         init(unlistedBy issuer: String, isSubordinate: Bool = false, points: [String] = []) {
             self.issuer = issuer
             serial = []
+            isAuthority = isSubordinate
             self.isSubordinate = isSubordinate
             self.points = points
         }
@@ -165,6 +170,20 @@ package final class AuthoritySet: Sendable {
         let chains: [AuthorityChain] = AuthorityChain.all(ofIssuer: identity, in: self)
         chainsByIdentity.withLock { $0[identity] = chains }
         return chains
+    }
+
+    /// The certificates of other trusted CAs that this CA has signed.
+    func subordinates(ofIssuer identity: String) -> [Certificate] {
+        authorities.values.filter { ($0.link ?? $0.revokingLink)?.issuer == identity }.map(\.certificate)
+    }
+
+    /// The trusted certificates with the name of this CA and another key.
+    func namesakes(ofIssuer identity: String) -> [String] {
+        authorities.filter { Self.areNamesakes($0.value.identity, identity) }.keys.sorted()
+    }
+
+    static func areNamesakes(_ identity: String, _ other: String) -> Bool {
+        identity != other && identity.prefix { $0 != ":" } == other.prefix { $0 != ":" }
     }
 
     /// Whether any CA has several trusted certificates.

@@ -56,12 +56,13 @@ struct CertificateWalk {
         let span = "valid from \(RFC3339.text(certificate.notBeforeAt)) until \(RFC3339.text(certificate.notAfterAt))"
         if certificate.isValid(at: now) { return add(.validity, .pass, span) }
         let isEarly = now < certificate.notBeforeAt
+        let renewal: String =
+            view.hasEntry(for: certificate)
+            ? "issue a new certificate and replace the old one: credence trust edit \(certificate.fingerprint.prefix(12)) --certificate FILE"
+            : "get a new certificate from \(issuer)"
         add(
             .validity, .fail, "\(span); the current time is \(RFC3339.text(now))",
-            hint: isEarly
-                ? "the issuer's clock was ahead, or the cluster's clock is behind"
-                : "issue a new certificate and replace the old one: credence trust edit \(certificate.fingerprint.prefix(12)) --certificate FILE"
-        )
+            hint: isEarly ? "the issuer's clock was ahead, or the cluster's clock is behind" : renewal)
     }
 
     private mutating func checkOverlap(endingAt end: Int64) {
@@ -90,15 +91,20 @@ struct CertificateWalk {
         add(.crl, failing: obstacle)
     }
 
-    /// Says so if the issuer's CRL is overdue or does not cover the certificate.
+    /// The check passes only if a CRL of the issuer covers the certificate.
     ///
     /// - Parameter link: From the certificate to its issuer.
     private mutating func passLists(at link: AuthoritySet.Link?) {
+        guard let link else { return add(.crl, .skipped, "not checked, because no trusted CA issued the certificate") }
+        let words = AuthorityWords(in: view, at: now)
         let detail: String = "not listed in any of the cluster's CRLs"
-        guard let link, let gap: CertificateObstacle = view.gap(at: link, at: now),
-            gap != .listMissing(issuer: link.issuer)
-        else { return add(.crl, .pass, detail) }
-        add(.crl, .pass, "\(detail), but \(AuthorityWords(in: view, at: now).cause(of: gap))")
+        switch view.gap(at: link, at: now) {
+        case nil: add(.crl, .pass, detail)
+        case .listMissing?: add(.crl, .skipped, "not checked, because the cluster has no CRL of \(issuer)")
+        case .listOverdue(let issuer)?:
+            add(.crl, .pass, "\(detail), but \(words.cause(of: .listOverdue(issuer: issuer)))")
+        case let gap?: add(.crl, .skipped, "not checked, because \(words.cause(of: gap))")
+        }
     }
 
     /// - Parameter authority: The fingerprint of the trusted CA that would admit the client.
@@ -106,14 +112,7 @@ struct CertificateWalk {
         _ check: CertificateExplanation.Check, failing obstacle: CertificateObstacle, below authority: String? = nil
     ) {
         let words = AuthorityWords(in: view, at: now)
-        var hint: String = words.advice(for: obstacle)
-        // An intermediate CA that is not trusted itself has the policy of the CA that admits its clients.
-        if case .listMissing(let issuer) = obstacle, view.authorities(ofIssuer: issuer).isEmpty,
-            let admitting: String = authority.flatMap(view.keys.authorities.identity(of:))
-        {
-            hint += words.adviceToAccept(clientsOf: admitting)
-        }
-        add(check, .fail, words.detailedCause(of: obstacle), hint: hint)
+        add(check, .fail, words.detailedCause(of: obstacle), hint: words.advice(for: obstacle, below: authority))
     }
 
     /// The verifier's paths for a client that sends these intermediates. Nil if none of them counts.
@@ -158,7 +157,7 @@ struct CertificateWalk {
             add(
                 .validity, .fail,
                 "the CA certificate at depth \(depth) of the chain is not valid at \(RFC3339.text(now))",
-                hint: "renew that CA certificate and add it with `credence authority add`")
+                hint: "renew that CA certificate, and add it as `credence doctor` suggests")
             skip([.revocation, .crl])
         case .isAuthority?:
             // `openssl req -x509` creates a self-signed CA certificate by default.
@@ -190,8 +189,10 @@ struct CertificateWalk {
         guard let link: AuthoritySet.Link = view.keys.authorities.link(of: certificate), link.onlyRevokes else {
             return nil
         }
+        let command: String = AuthorityWords(in: view, at: now).commandToAdd(
+            like: view.keys.authorities.fingerprints(ofIssuer: link.issuer).first)
         return "\(issuer) is trusted, but the authority key identifier names another certificate of that CA; "
-            + "add that one with `credence authority add FILE`, or issue a new client certificate"
+            + "add that one with \(command), or issue a new client certificate"
     }
 
     /// Most proxies forward only the client's own certificate, so the routes for proxies read no intermediates.
@@ -223,6 +224,10 @@ struct CertificateWalk {
                 checkRevocation()
             } else if let obstacle, obstacle.reason == .certificateRevoked {
                 add(.revocation, failing: obstacle)
+                // A CRL is reported under this check for a trust store entry too.
+                if case .listed = obstacle {
+                    return add(.crl, .fail, AuthorityWords(in: view, at: now).cause(of: obstacle))
+                }
             } else {
                 add(
                     .revocation, .fail,

@@ -124,6 +124,7 @@ extension RuleWords {
         let obstacle: CertificateObstacle? = entry.flatMap { view.listObstacle(ofEntry: $0, at: walk.now) }
         let cause: String = obstacle.map(words.detailedCause) ?? reason.rawValue
         walk.fail(
-            .revocation, reason, "certificate \(fingerprint) is rejected: \(cause)", hint: obstacle.map(words.advice))
+            .revocation, reason, "certificate \(fingerprint) is rejected: \(cause)",
+            hint: obstacle.map { words.advice(for: $0) })
     }
 }

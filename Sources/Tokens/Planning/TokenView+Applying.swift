@@ -1,10 +1,10 @@
 internal import HashTreeCollections
 internal import Raft
-internal import TrustStore
+package import TrustStore
 
 extension TokenView {
-    /// The view after these revocations and removals. It ignores a change that the state rejects.
-    func applying(_ changes: [any Change], at now: Int64) -> TokenView {
+    /// The view after these revocations, removals or new CAs. It ignores a change that the state rejects.
+    package func applying(_ changes: [any Change], at now: Int64) -> TokenView {
         var next: TrustState = state.forRehearsal
         for (position, change) in changes.enumerated() {
             let proposal = Proposal(

@@ -67,7 +67,7 @@ extension Resolver {
             guard let list: RevocationListRecord = view.state.revocationList(ofAuthority: authority.fingerprint) else {
                 return false
             }
-            return serials.contains(where: view.state.serials(of: list).contains)
+            return serials.map(SerialNumber.key).contains(where: view.state.serials(of: list).contains)
         }
         let labels: [String] = listing.map(AuthorityWords(in: view, at: now).label(of:)).sorted()
         return labels.prefix(Self.suggestionsMax).map(SerialFinding.listed)

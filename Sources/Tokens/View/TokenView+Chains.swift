@@ -38,7 +38,13 @@ extension TokenView {
     private func obstacle(on chain: AuthorityChain, at now: Int64) -> CertificateObstacle? {
         if let invalid = validityObstacle(in: chain.certificates, at: now) { return invalid }
         if let flaw: String = chain.flaw { return .flawed(flaw) }
-        return obstacle(on: chain.path, at: now)
+        let found: CertificateObstacle? = obstacle(on: chain.path, at: now)
+        guard case .notCovered(let issuer)? = found, issuer == chain.path.links[0].issuer,
+            admitsOnlyAuthorities(issuer: issuer)
+        else { return found }
+        // Such a CA is expected to have no clients of its own, so it is judged as the issuer of a CA.
+        let links: [AuthoritySet.Link] = [.init(unlistedBy: issuer, isSubordinate: true)] + chain.path.links.dropFirst()
+        return listObstacle(on: links, admittedBy: chain.path.authority, at: now)
     }
 
     private func validityObstacle(in certificates: [Certificate], at now: Int64) -> CertificateObstacle? {

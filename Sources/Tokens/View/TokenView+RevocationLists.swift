@@ -7,6 +7,7 @@ extension RevocationListContents {
     /// several has to name them.
     fileprivate func isAbout(_ link: AuthoritySet.Link) -> Bool {
         if isForUsersOnly, link.isSubordinate { return false }
+        if isForAuthoritiesOnly, !link.isAuthority { return false }
         return overlaps(points: link.points)
     }
 
@@ -43,8 +44,17 @@ extension TokenView {
         keys.authorities.identity(of: fingerprint).flatMap(currentList(ofIssuer:))
     }
 
+    /// Whether the CA serves only as the issuer of other trusted CAs, because its CRL covers no client.
+    func admitsOnlyAuthorities(issuer: String) -> Bool {
+        let lists: [RevocationListRecord] = activeLists(ofIssuer: issuer)
+        guard !lists.isEmpty, lists.allSatisfy(\.contents.isForAuthoritiesOnly) else { return false }
+        return !keys.authorities.subordinates(ofIssuer: issuer).isEmpty
+    }
+
     /// The parsed certificate of a trusted CA.
     package func certificate(ofAuthority fingerprint: String) -> Certificate? { keys.authorities.certificate(fingerprint) }
+
+    package var authorityCertificates: [Certificate] { state.authorities.keys.sorted().compactMap(keys.authorities.certificate) }
 
     func isListed(_ link: AuthoritySet.Link) -> Bool { list(revoking: link) != nil }
 
@@ -59,7 +69,7 @@ extension TokenView {
 
     /// A retained CRL yields to a later CRL that covers the certificate, so that the CA can still end a hold.
     private func isOverruled(_ list: RevocationListRecord, about link: AuthoritySet.Link) -> Bool {
-        guard list.retainedFor != nil else { return false }
+        guard list.retainedFor != nil, !list.isLostByIssuer else { return false }
         return activeLists(ofIssuer: link.issuer).contains { $0.contents.canRelease(link) && $0.contents.isAsRecent(as: list.contents) }
     }
 

@@ -8,6 +8,8 @@ package struct BeginRevocationList: AppliedChange {
     /// The fingerprint of the CA.
     package var authority = ""
     package var contents = RevocationListContents()
+    /// The CA's name and key, if the CRL is staged for a certificate that is not trusted yet.
+    package var stagedFor: String?
 
     init() {}
 
@@ -19,13 +21,19 @@ package struct BeginRevocationList: AppliedChange {
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("authority", &authority, .fingerprint, shown: true)
         visit("contents", &contents)
+        visit("staged_for", &stagedFor, .text, since: Feature.stagedRevocationLists.level)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("authorities", authority) }
 
     /// A CA has at most one upload in progress. A new upload replaces an abandoned one.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        _ = try step.authority(authority)
+        let isStaged: Bool = stagedFor != nil && step.state.authorities[authority] == nil
+        if isStaged {
+            step.makeRoomForStagedList()
+        } else {
+            _ = try step.authority(authority)
+        }
         try step.checkIsNotOlder(contents, thanListOf: authority)
         step.forgetLists { $0.authority == authority && !$0.isInForce }
         guard step.makeRoom(forSerials: contents.count) else {
@@ -34,8 +42,9 @@ package struct BeginRevocationList: AppliedChange {
                 "the lists held, and those on their way, may have \(StateLimits.revokedSerialsTotalMax) serial numbers together"
             )
         }
-        let record = RevocationListRecord(
+        var record = RevocationListRecord(
             index: step.index, authority: authority, contents: contents, changedAt: step.now, createdBy: step.author)
+        if isStaged { record.retainedFor = stagedFor }
         step.put(record)
         return step.done(record.id)
     }

@@ -86,6 +86,7 @@ package struct NewAuthority: AppliedChange {
             AuthorityRecord(
                 authority: self, createdAt: step.now, createdBy: step.author, trace: step.trace, version: step.index,
                 requiresList: step.requiresList(self)))
+        step.activateStagedLists(ofAuthority: fingerprint)
         return step.done(fingerprint)
     }
 }

@@ -15,6 +15,9 @@ package struct RemoveAuthority: AppliedChange, ConditionalChange {
     package var identity: String?
     /// The fingerprint of another certificate with the same name and key. It takes over the CRL and its URL.
     package var heir: String?
+    /// True if a CA with the same name and another key has no CRL. Even an empty CRL is then retained, so that the
+    /// doctor keeps reporting that CA.
+    package var hasUncheckedNamesake: Bool = false
     /// For the audit log.
     private var displayName: String?
 
@@ -31,6 +34,7 @@ package struct RemoveAuthority: AppliedChange, ConditionalChange {
         visit("expected_version", &expectedVersion, since: Self.conditionLevel)
         visit("identity", &identity, .text, since: Feature.sharedRevocationLists.level)
         visit("heir", &heir, .fingerprint, since: Feature.sharedRevocationLists.level)
+        visit("unchecked_namesake", &hasUncheckedNamesake, absent: false, since: Feature.renewalEvidence.level)
         visit("display_name", &displayName, shown: "name", since: Feature.certificateLabels.level)
     }
 
@@ -55,7 +59,7 @@ package struct RemoveAuthority: AppliedChange, ConditionalChange {
             moveList(to: successor.fingerprint, in: &step)
         }
         if let identity, let list = step.state.revocationList(ofAuthority: fingerprint) {
-            step.retain(list, for: identity)
+            step.retain(list, for: identity, evenIfEmpty: hasUncheckedNamesake)
         }
         step.forgetLists { $0.authority == fingerprint }
         step.remove(AuthorityRecord.self, fingerprint)

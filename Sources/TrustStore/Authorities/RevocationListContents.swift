@@ -12,6 +12,8 @@ package struct RevocationListContents: Sendable, Equatable, Record {
     package var count: Int64 = 0
     /// True if the CRL covers only end-entity certificates and not subordinate CAs.
     package var isForUsersOnly = false
+    /// True if the CRL covers only CA certificates.
+    package var isForAuthoritiesOnly: Bool = false
     /// The URLs of the CRL's distribution points. The CRL does not cover a certificate that names only other
     /// distribution points, because its issuer then maintains several CRLs.
     package var points: [String] = []
@@ -20,6 +22,10 @@ package struct RevocationListContents: Sendable, Equatable, Record {
     package var delta: RevocationListDelta?
     /// True if its file had another partition, whose revocations are not enforced.
     package var omitsPartition: Bool = false
+    /// True if its authority key identifier has the serial number of the CA's certificate.
+    package var namesIssuerSerial: Bool = false
+    /// True if the operator has declared that the CA was restored from a backup before it signed this CRL.
+    package var followsRestore: Bool = false
 
     package static let pointsMax = 16
     package static let pointBytesMax = 1_024
@@ -52,6 +58,9 @@ package struct RevocationListContents: Sendable, Equatable, Record {
         visit("delta_points", &deltaPoints, since: Feature.deltaRevocationLists.level)
         visit("delta", &delta, since: Feature.deltaRevocationLists.level)
         visit("omits_partition", &omitsPartition, absent: false, since: Feature.partialRevocationLists.level)
+        visit("authorities_only", &isForAuthoritiesOnly, absent: false, since: Feature.authorityRevocationLists.level)
+        visit("names_issuer_serial", &namesIssuerSerial, absent: false, since: Feature.renewalEvidence.level)
+        visit("follows_restore", &followsRestore, absent: false, since: Feature.restoredAuthorities.level)
     }
 
     func checkWhole() throws(CommandRefusal) {
@@ -79,6 +88,7 @@ package struct RevocationListContents: Sendable, Equatable, Record {
     /// Whether this CRL applies to every certificate to which `other` applies (RFC 5280 §5.2.5).
     package func covers(_ other: RevocationListContents) -> Bool {
         if isForUsersOnly, !other.isForUsersOnly { return false }
+        if isForAuthoritiesOnly, !other.isForAuthoritiesOnly { return false }
         if points.isEmpty { return true }
         return !other.points.isEmpty && other.points.allSatisfy(points.contains)
     }

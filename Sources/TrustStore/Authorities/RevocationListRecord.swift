@@ -7,7 +7,8 @@ package import Raft
 package struct RevocationListRecord: Sendable, Equatable {
     /// The index of the log entry that began the upload. It identifies the CRL.
     package var index = LogIndex.zero
-    /// The fingerprint of one certificate of the CA that signed the CRL. Empty for a retained CRL.
+    /// The fingerprint of one certificate of the CA that signed the CRL. Empty for a retained CRL, unless it is
+    /// staged: it then becomes the active CRL when that certificate is added.
     package var authority = ""
     package var contents = RevocationListContents()
     /// True for the CA's active CRL, and false while the upload is in progress.
@@ -19,13 +20,16 @@ package struct RevocationListRecord: Sendable, Equatable {
     /// it. A retained CRL keeps its certificates revoked. It is never overdue, and does not count as the CA's CRL.
     package var retainedFor: String?
     /// True if it was stored under another certificate of its CA, which has been removed.
-    var isInherited: Bool = false
+    package var isInherited: Bool = false
     /// The ID of the earlier CRL whose stored serial numbers this one has taken over and amended.
     var amends: String?
     /// When a CRL with this scope replaced one that it does not cover.
     package var narrowedAt: Int64?
+    /// True for retained revocations that the CA lost when it was restored. A later CRL does not undo them by omission.
+    package var isLostByIssuer: Bool = false
 
     package var id: String { Self.id(index) }
+    var isStaged: Bool { retainedFor != nil && !authority.isEmpty }
     var serialsID: String { amends ?? id }
 
     package static func id(_ index: LogIndex) -> String { Hex.digits(index.rawValue) }
@@ -47,6 +51,7 @@ extension RevocationListRecord: TableRow {
         visit("is_inherited", &isInherited, absent: false)
         visit("amends", &amends)
         visit("narrowed_at", &narrowedAt)
+        visit("is_lost_by_issuer", &isLostByIssuer, absent: false)
     }
 }
 

@@ -11,9 +11,9 @@ extension Step {
     }
 
     /// Keeps a CRL's revocations under the name and key of its CA. If too many CRLs are retained, the oldest is deleted.
-    mutating func retain(_ list: RevocationListRecord, for identity: String) {
-        guard list.contents.count > 0 else { return }
-        let earlier: [RevocationListRecord] = retainedLists
+    mutating func retain(_ list: RevocationListRecord, for identity: String, evenIfEmpty: Bool = false) {
+        guard list.contents.count > 0 || evenIfEmpty else { return }
+        let earlier: [RevocationListRecord] = retainedLists.filter { !$0.isStaged }
         if earlier.count >= StateLimits.retainedRevocationListsMax { forgetLists { $0.id == earlier[0].id } }
         var retained: RevocationListRecord = list
         retained.authority = ""
@@ -29,8 +29,22 @@ extension Step {
         for chunk in RevocationListParts.whole(omitted, asList: list.id) { put(chunk) }
         var remainder: RevocationListRecord = list
         remainder.amends = nil
+        remainder.isLostByIssuer = successor.contents.followsRestore
         remainder.contents.count = Int64(omitted.serialCount)
         retain(remainder, for: identity)
+    }
+
+    /// An interrupted request leaves its CRLs staged. If there are too many of them, the oldest is deleted.
+    mutating func makeRoomForStagedList() {
+        let staged: [RevocationListRecord] = retainedLists.filter(\.isStaged)
+        if staged.count >= StateLimits.authoritiesMax { forgetLists { $0.id == staged[0].id } }
+    }
+
+    mutating func activateStagedLists(ofAuthority fingerprint: String) {
+        for var list in retainedLists where list.authority == fingerprint {
+            list.retainedFor = nil
+            put(list)
+        }
     }
 
     /// Deletes retained CRLs until this many serial numbers fit. Returns false if that is not enough.
@@ -55,6 +69,7 @@ extension Step {
         if contents.mayFollow(active.contents) { return }
         // A CA may restart its numbering with a new certificate.
         if active.isInherited, contents.supersedes(active.contents) { return }
+        if contents.followsRestore, contents.latestUpdateAt > active.contents.latestUpdateAt { return }
         throw CommandRefusal(
             .revocationListOlder,
             "the CRL is older than the one held: number \(contents.number ?? "none") (hexadecimal) and thisUpdate \(contents.thisUpdateAt), "

@@ -82,6 +82,19 @@ struct AuthorityCluster {
         return apply(entries.commit) == nil ? nil : plan
     }
 
+    /// Stores a CRL for a CA that `addition` will add.
+    mutating func stage(_ list: [UInt8], for addition: NewAuthority) throws {
+        let certificate = try Certificate(der: addition.certificate)
+        let plan = try RevocationListImport(
+            RevocationListFile(list, issuer: certificate), of: certificate.fingerprint, from: .request,
+            in: view.applying([addition], at: now), at: now)
+        var begin = BeginRevocationList(authority: plan.holder, contents: plan.contents)
+        begin.stagedFor = certificate.issuerIdentity
+        guard plan.isNeeded, let id = apply(begin) else { return }
+        let entries = plan.entries(asList: id, in: view.state)
+        for change in entries.parts + [entries.commit] { apply(change) }
+    }
+
     mutating func noteFetch(of certificate: Certificate, error: String?, deltaError: String? = nil) {
         guard view.state.supports(.revocationListFetchFailures),
             let record = view.state.authorities[certificate.fingerprint],

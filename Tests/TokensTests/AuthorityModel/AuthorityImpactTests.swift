@@ -88,15 +88,21 @@ struct AuthorityImpactTests {
         #expect(warnings { $0.trust(new, as: "new") }.contains("`credence authority edit new --crl-overdue warn`"))
     }
 
-    @Test("a root's CRL names both ways to admit the clients of an intermediate that was not added")
+    @Test(
+        "a root's first CRL only notes that intermediates need one too, and a rejected client's hint names both remedies"
+    )
     mutating func unknownIntermediate() throws {
         let top = try authority(root)
         let list = try root.list(number: 1, validity: validity)
         cluster.trust(top, as: "root")
-        let text = try warnings { try $0.importList(list, of: top) }
+        let before = cluster.view
+        try cluster.importList(list, of: top)
+        let effects = AuthorityImpact(from: before, to: cluster.view, at: cluster.now).allWarnings
+        #expect(effects.map(\.isNote) == [true])
+        #expect(effects.allSatisfy { $0.text.contains("intermediate CAs") && !$0.text.contains("--crl-overdue") })
         let hint = try listStep(for: client(of: issuing), sent: [authority(issuing, serial: 2)])?.hint ?? ""
         for command in ["`credence authority add FILE`", "`credence authority edit root --crl-overdue warn`"] {
-            #expect(text.contains(command) && hint.contains(command))
+            #expect(hint.contains(command))
         }
         #expect(cluster.status(of: top)?.limits.count == 1)
         cluster.apply(ChangeAuthority(fingerprint: top.fingerprint, overdue: .warn))

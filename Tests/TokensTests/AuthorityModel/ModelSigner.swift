@@ -3,10 +3,15 @@ import Notation
 
 /// A key with a name, which encodes its own certificates and CRLs. Ed25519 makes them the same in every run of a seed.
 struct ModelSigner {
-    let name: String
+    var name: String
     let key: PrivateKey
-    /// Set if the authority key identifier names the serial number of a self-signed certificate.
+    /// Set if the authority key identifier names the serial number of the CA's certificate.
     var namedSerial: UInt8?
+    /// The issuer of that certificate, unless it is self-signed.
+    var namedIssuer: String?
+    /// Tools derive different key identifiers from one key.
+    var keyIDLength = 20
+    var writesAuthorityKeyID = true
 
     init(_ name: String, seed: UInt64 = 0) throws {
         self.name = name
@@ -33,10 +38,16 @@ struct ModelSigner {
         return try Certificate(der: signed(content))
     }
 
+    /// The tags of onlyContainsUserCerts and onlyContainsCACerts.
+    enum Kind: UInt8 {
+        case users = 0x81
+        case authorities = 0x82
+    }
+
     /// - Parameter base: Makes it a delta CRL for the CRL with this number.
     func list(
         number: Int, validity: ClosedRange<Int64>, revoked: Set<Int> = [], onHold: Set<Int> = [], partition: Int? = nil,
-        base: Int? = nil, removed: Set<Int> = [], deltaURLs: [String] = [], url: String? = nil
+        base: Int? = nil, removed: Set<Int> = [], deltaURLs: [String] = [], url: String? = nil, only kind: Kind? = nil
     )
         throws -> [UInt8]
     {
@@ -48,6 +59,7 @@ struct ModelSigner {
         var extensions = authorityKeyID + field(20, integer(number))
         if let partition { extensions += field(28, point(partition), isCritical: true) }
         if let url { extensions += field(28, point(at: url), isCritical: true) }
+        if let kind { extensions += field(28, sequence(element(kind.rawValue, [0xFF])), isCritical: true) }
         if let base { extensions += field(27, integer(base), isCritical: true) }
         if !deltaURLs.isEmpty { extensions += field(46, sequence(deltaURLs.flatMap(point(at:)))) }
         return try signed(
@@ -56,13 +68,17 @@ struct ModelSigner {
                 entries.isEmpty ? [] : sequence(entries), element(0xA0, sequence(extensions))))
     }
 
-    private var keyID: [UInt8] { Array(key.publicKey.spki.suffix(20)) }
+    private var keyID: [UInt8] { Array(key.publicKey.spki.suffix(keyIDLength)) }
     private var authorityKeyID: [UInt8] {
-        let certificate = namedSerial.map { element(0xA1, element(0xA4, distinguishedName)) + element(0x82, [$0]) }
+        guard writesAuthorityKeyID else { return [] }
+        let issuer = Self.distinguishedName(namedIssuer ?? name)
+        let certificate = namedSerial.map { element(0xA1, element(0xA4, issuer)) + element(0x82, [$0]) }
         return field(35, sequence(element(0x80, keyID), certificate ?? []))
     }
 
-    private var distinguishedName: [UInt8] {
+    private var distinguishedName: [UInt8] { Self.distinguishedName(name) }
+
+    private static func distinguishedName(_ name: String) -> [UInt8] {
         sequence(element(0x31, sequence(element(0x06, [0x55, 4, 3]), element(0x0C, Array(name.utf8)))))
     }
 
@@ -84,8 +100,10 @@ private func element(_ tag: UInt8, _ content: [UInt8]) -> [UInt8] {
 
 private func sequence(_ parts: [UInt8]...) -> [UInt8] { element(0x30, parts.reduce([], +)) }
 
+/// A negative value stands for a number of 21 octets.
 private func integer(_ value: Int) -> [UInt8] {
-    element(0x02, value < 0x80 ? [UInt8(value)] : [UInt8(value >> 8), UInt8(value & 0xFF)])
+    if value < 0 { return element(0x02, [0] + Array(repeating: 0x80, count: 19) + [UInt8(-value)]) }
+    return element(0x02, value < 0x80 ? [UInt8(value)] : [UInt8(value >> 8), UInt8(value & 0xFF)])
 }
 
 private func time(_ seconds: Int64) -> [UInt8] {

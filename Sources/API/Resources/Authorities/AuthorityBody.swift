@@ -7,8 +7,7 @@ import TrustStore
 extension Body<NewAuthorityFields> {
     /// A CA certificate in its validity with a good key. One that is no CA's could vouch for nobody, and its user meant
     /// something else.
-    func parsed(at now: Int64) throws(Problem) -> Certificate {
-        let parsed = try PastedCertificate.parse(self.certificate) { (file) throws(CertificateFile.Flaw) in try file.authority() }
+    func checked(_ parsed: Certificate, at now: Int64) throws(Problem) -> Certificate {
         _ = try CertificateFitness.checked(parsed, at: now)
         guard parsed.isAuthority else {
             throw .badRequest("this is not a CA certificate (it needs basicConstraints CA:TRUE and keyUsage keyCertSign); to trust a client certificate, use POST /1.0/certificates")

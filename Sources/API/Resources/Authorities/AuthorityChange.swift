@@ -12,17 +12,22 @@ struct AuthorityChange {
         summary: "Set to true to get the response and its warnings without changing anything.")
 
     let exchange: Exchange
-    /// The fingerprint of the CA certificate that the request names.
-    let fingerprint: String
+    /// The fingerprints of the CA certificates that the request names.
+    var subjects: [String]
     private var fetch: FirstRevocationListFetch?
     /// The result of an import or a fetch that the request asked for.
     var imported: FetchedRevocationList?
+    /// What the request reports in addition to its impact.
+    var remarks: [AuthorityWarning] = []
+
+    /// Proxies limit the size of a response's headers.
+    private static let noteBytesMax: Int = 2_000
 
     /// Runs `work` on the cluster, or for a dry run on a copy of its state.
     static func perform(
-        on fingerprint: String, _ exchange: Exchange, _ work: (inout AuthorityChange) async throws -> Answer
+        on fingerprints: String..., exchange: Exchange, _ work: (inout AuthorityChange) async throws -> Answer
     ) async throws -> Answer {
-        var change = AuthorityChange(exchange: exchange, fingerprint: fingerprint)
+        var change = AuthorityChange(exchange: exchange, subjects: fingerprints)
         // `POST /1.0/rehearsals` reports the impact of all its steps together.
         guard Rehearsal.current == nil else { return try await work(&change) }
         let isDryRun: Bool = try isDryRun(exchange)
@@ -45,14 +50,14 @@ struct AuthorityChange {
     /// Commits a CA's settings.
     ///
     /// - Parameter setsURL: Whether they include a CRL URL or the CAs of its server. The URL is then tried immediately.
-    mutating func commit(_ settings: any Change, setsURL: Bool) async throws(Problem) {
-        if setsURL { try await beginFetch(for: settings) }
+    mutating func commit(_ settings: any Change, of fingerprint: String, setsURL: Bool) async throws(Problem) {
+        if setsURL { try await beginFetch(for: settings, of: fingerprint) }
         _ = try await exchange.propose(settings)
         await fetch?.finish()
     }
 
     /// Fetches nothing if the settings will be rejected.
-    private mutating func beginFetch(for settings: any Change) async throws(Problem) {
+    private mutating func beginFetch(for settings: any Change, of fingerprint: String) async throws(Problem) {
         let trial = Rehearsal(startingFrom: exchange.newestView)
         guard (try? trial.apply(settings, by: .system, at: exchange.member.time.roughSeconds)) != nil,
             let record: AuthorityRecord = trial.view.state.authorities[fingerprint], record.listURL != nil
@@ -73,24 +78,26 @@ struct AuthorityChange {
     /// The change is committed by now, so a busy member must not report a failure.
     private func warnings(from before: TokenView, to after: TokenView) async -> [AuthorityWarning] {
         let now: Int64 = exchange.member.time.roughSeconds
-        let impact: [AuthorityWarning]? = try? await exchange.offLoop { [fingerprint] in
-            AuthorityImpact(from: before, to: after, at: now, subject: fingerprint).allWarnings
+        let impact: [AuthorityWarning]? = try? await exchange.offLoop { [subjects] in
+            AuthorityImpact(from: before, to: after, at: now, subjects: subjects).allWarnings
         }
         var texts: [String] = []
         if impact == nil {
             texts.append("This member is too busy to check whom the change affects. Run `credence doctor`.")
         }
-        let isFailureInStatus: Bool = after.state.authorities[fingerprint]?.fetchFailure != nil
+        let isFailureInStatus: Bool = subjects.contains { after.state.authorities[$0]?.fetchFailure != nil }
         if let error = fetch?.error, !isFailureInStatus { texts.append("The CRL cannot be fetched: \(error).") }
         if let result: FetchedRevocationList = imported ?? fetch?.result { texts += result.warnings }
-        return (impact ?? []) + texts.map { AuthorityWarning($0) }
+        return (impact ?? []) + texts.map { AuthorityWarning($0) } + remarks
     }
 
-    private func adding(_ warnings: [AuthorityWarning], to original: Answer) -> Answer {
+    private func adding(_ effects: [AuthorityWarning], to original: Answer) -> Answer {
         var answer: Answer = original
         if fetch?.error == nil, let list = fetch?.result.list {
             answer = answer.noting(Notice.fetchedList(entries: list.contents.count))
         }
+        if let notes: String = Self.notice(of: effects.filter(\.isNote)) { answer = answer.noting(notes) }
+        let warnings: [AuthorityWarning] = effects.filter { !$0.isNote }
         guard !warnings.isEmpty, case .sync(let metadata) = answer.body else { return answer }
         // Only the creation of a CA has no result of its own.
         let creation = Body<AuthorityWarningFields> { $0.warning = warnings.map(\.text).joined(separator: " ") }
@@ -101,6 +108,18 @@ struct AuthorityChange {
         for field in impact.object.members { result[field.name] = field.value }
         answer.body = .sync(.object(result))
         return answer
+    }
+
+    private static func notice(of notes: [AuthorityWarning]) -> String? {
+        var texts: [String] = []
+        for note in notes {
+            let byteCount: Int = texts.reduce(note.text.utf8.count) { $0 + $1.utf8.count }
+            guard byteCount <= noteBytesMax else {
+                return (texts + ["`credence doctor` shows further limits."]).joined(separator: " ")
+            }
+            texts.append(note.text)
+        }
+        return texts.joined(separator: " ").unlessEmpty
     }
 }
 

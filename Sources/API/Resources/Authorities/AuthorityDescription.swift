@@ -22,7 +22,9 @@ struct AuthorityDescription {
     var list: RevocationListRecord? { status.list }
     var url: String { "/1.0/authorities/\(record.fingerprint)" }
 
-    var json: JSON {
+    var json: JSON { body.json }
+
+    var body: Body<AuthorityFields> {
         Body<AuthorityFields> {
             $0.fingerprint = record.fingerprint
             $0.certificate = PEM.encode(label: "CERTIFICATE", record.certificate)
@@ -46,7 +48,7 @@ struct AuthorityDescription {
             $0.problems = status.problems.map(\.body)
             $0.crlCA = record.listServerAuthorities?.map { PEM.encode(label: "CERTIFICATE", $0) }.joined()
             if let certificate { $0.details = Body(describing: certificate) }
-        }.json
+        }
     }
 
     /// This member's own attempts, unless another member has had a different result since.
@@ -91,6 +93,14 @@ extension RevocationListAttempt {
 }
 
 extension RevocationListRecord {
+    /// For a list with the CRLs of several CAs.
+    func body(of authority: AuthorityRecord) -> Body<CRLFields> {
+        var labeled: Body<CRLFields> = body
+        labeled.authority = authority.fingerprint
+        labeled.issuer = authority.name
+        return labeled
+    }
+
     var body: Body<CRLFields> {
         Body {
             $0.number = contents.number

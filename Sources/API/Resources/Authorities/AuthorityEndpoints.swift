@@ -29,19 +29,21 @@ enum AuthorityEndpoints {
             return Answer.sync(lookup.describe(authority).json).with(.eTag, VersionCondition.tag(authority.version))
         },
         .post("/1.0/authorities", creation, reading: NewAuthorityFields.self) { (exchange, body) async throws in
-            let new: NewAuthority = try body.change(adding: body.parsed(at: exchange.member.time.roughSeconds))
-            return try await AuthorityChange.perform(on: new.fingerprint, exchange) { change in
-                try await change.commit(new, setsURL: new.listURL != nil)
+            let chain: [Certificate] = try PastedCertificate.authorityChain(body.certificate)
+            guard chain.count == 1, body.crls == nil, body.crlURLs == nil else { return try await AuthorityChainRequest(chain, body, exchange).answer() }
+            let new: NewAuthority = try body.change(adding: body.checked(chain[0], at: exchange.member.time.roughSeconds))
+            return try await AuthorityChange.perform(on: new.fingerprint, exchange: exchange) { change in
+                try await change.commit(new, of: new.fingerprint, setsURL: new.listURL != nil)
                 return Answer.created(.null, location: "/1.0/authorities/\(new.fingerprint)").notingAccess(ofAuthority: new.fingerprint, exchange)
             }
-        },
+        }.acceptingLongBodies(NewAuthorityFields.bytesMax),
         .patch("/1.0/authorities/{fingerprint}", change, reading: AuthorityChangeFields.self) {
             (exchange, body) async throws in
             let lookup = AuthorityLookup(exchange: exchange)
             let authority = try lookup.authorityOfPath()
             let settings = try VersionCondition(exchange, version: authority.version).applied(to: body.change(of: authority))
-            return try await AuthorityChange.perform(on: authority.fingerprint, exchange) { change in
-                try await change.commit(settings, setsURL: body.crlURL?.unlessEmpty != nil || body.crlCA != nil)
+            return try await AuthorityChange.perform(on: authority.fingerprint, exchange: exchange) { change in
+                try await change.commit(settings, of: authority.fingerprint, setsURL: body.crlURL?.unlessEmpty != nil || body.crlCA != nil)
                 let view: TokenView = exchange.newestView.tokens
                 let updated: AuthorityDescription? = view.state.authorities[authority.fingerprint].map { lookup.describe($0, in: view) }
                 let isStillFetched: Bool = body.crlURL == "" && updated?.status.source != nil
@@ -52,7 +54,7 @@ enum AuthorityEndpoints {
         },
         .delete("/1.0/authorities/{fingerprint}", removal) { (exchange) async throws in
             let authority = try AuthorityLookup(exchange: exchange).authorityOfPath()
-            return try await AuthorityChange.perform(on: authority.fingerprint, exchange) { _ in
+            return try await AuthorityChange.perform(on: authority.fingerprint, exchange: exchange) { _ in
                 try await AuthorityRemover(exchange: exchange).remove(authority, isForced: try exchange.query.value("force") == "true")
             }
         },
@@ -64,7 +66,7 @@ enum AuthorityEndpoints {
             let lookup = AuthorityLookup(exchange: exchange)
             let authority = try lookup.authorityOfPath()
             let source: AuthorityRecord = lookup.describe(authority).status.source ?? authority
-            return try await AuthorityChange.perform(on: authority.fingerprint, exchange) { change in
+            return try await AuthorityChange.perform(on: authority.fingerprint, exchange: exchange) { change in
                 let fetched = try await exchange.member.fetchRevocationList(of: source.fingerprint, into: exchange.destination, by: exchange.actor)
                 change.imported = fetched
                 var list = fetched.list?.body
@@ -78,21 +80,19 @@ enum AuthorityEndpoints {
         exceptions: [.paging: "The cluster's own CRL has no ID, and each CA has only one."])) { (exchange) throws(Problem) in
             .sync(lists(exchange))
         },
+        .waiting(.put, "/1.0/crls", bundleImport) { (exchange) async throws in
+            try await RevocationListUpload(exchange: exchange).importBundle()
+        }.acceptingLongBodies(RevocationList.derBytesMax),
     ]
 
     static func lists(_ exchange: Exchange) -> JSON {
         let own = exchange.state.clusterList.map { [$0.json] } ?? []
-        return .array(own + AuthorityLookup(exchange: exchange).authorities.compactMap { authority in
-            var list = authority.list?.body
-            list?.authority = authority.record.fingerprint
-            list?.issuer = authority.record.name
-            return list?.json
-        })
+        return .array(own + AuthorityLookup(exchange: exchange).authorities.compactMap { $0.list?.body(of: $0.record).json })
     }
 
     private static let creation = EndpointDocument(
-        id: "createAuthority", tag: .authorities, access: .admin, canBeRehearsed: true, result: .nullable(AuthorityWarningFields.schema),
-        summary: "Trust a client CA. Any client that presents a certificate issued by it is trusted",
+        id: "createAuthority", tag: .authorities, access: .admin, canBeRehearsed: true, result: .nullable(.either([AuthorityWarningFields.schema, AuthorityChainFields.schema])),
+        summary: "Trust a client CA, or a chain of CAs with their CRLs. Any client that presents a certificate issued by it is trusted. A request with a chain, crls or crl_urls can be repeated, and then adds what is missing",
         query: [AuthorityChange.dryRun], statuses: [201],
         exceptions: [.effect: "It takes no access away."])
 
@@ -114,57 +114,12 @@ enum AuthorityEndpoints {
     private static let listImport = EndpointDocument(
         id: "importCRL", tag: .authorities, access: .admin, result: .nullable(CRLFields.schema),
         summary: "Import the CA's complete CRL, its delta CRL or both, in DER, PEM or base64. It is committed before the response, and every member enforces it within max_staleness",
-        query: [AuthorityChange.dryRun, RevocationListUpload.moved], body: [], bodyType: .crl,
+        query: RevocationListUpload.parameters, body: [], bodyType: .crl,
         exceptions: [.ifMatch: "The number and the dates of a CRL decide whether it replaces the current one."])
-}
 
-/// Imports the CRL in the body of a request.
-private struct RevocationListUpload {
-    static let moved: EndpointDocument.Parameter = EndpointDocument.Parameter(
-        name: "moved", schema: .values(["true", "false"]),
-        summary: "Set to true to accept a CRL that looks like a second partition, because its distribution point has moved.")
-
-    let exchange: Exchange
-
-    func importRevocationList() async throws -> Answer {
-        let authority = try AuthorityLookup(exchange: exchange).authorityOfPath()
-        try requireListContentType()
-        let hasMoved: Bool = exchange.query.isGiven(Self.moved.name, as: "true")
-        let file = try await parsedFile(of: authority)
-        return try await AuthorityChange.perform(on: authority.fingerprint, exchange) { change in
-            do {
-                change.imported = try await exchange.member.importRevocationList(file, of: authority.fingerprint, hasMoved: hasMoved, into: exchange.destination, by: exchange.actor)
-            } catch RevocationListFetchError.notCommitted(let error) {
-                throw error
-            } catch RevocationListFetchError.refused(let refusal) {
-                throw Self.problem(refusal)
-            }
-            return .sync(change.imported?.list?.body.json ?? .null)
-        }
-    }
-
-    private static func problem(_ refusal: RevocationListRefusal) -> Problem { .badRequest("the CRL was rejected: \(refusal)") }
-
-    private func requireListContentType() throws(Problem) {
-        guard let type = exchange.request.head.value(of: .contentType) else { return }
-        let essence = type.prefix { $0 != ";" }.trimmingSpaces.lowercased()
-        let known = ["application/pkix-crl", "application/x-pem-file", "application/octet-stream"]
-        guard known.contains(essence) else {
-            throw Problem(.unsupportedMediaType, "the body must be a CRL, with one of these content types: " + known.joined(separator: ", "))
-        }
-    }
-
-    /// Off the loop: a long list takes a while to read.
-    private func parsedFile(of authority: AuthorityRecord) async throws(Problem) -> RevocationListFile {
-        let (bytes, now) = (exchange.request.body, exchange.member.time.roughSeconds)
-        do {
-            let file = try await exchange.workspace.loop.runLong { try RevocationListFile(bytes, of: authority) }
-            try file.check(at: now)
-            return file
-        } catch let refusal as RevocationListRefusal {
-            throw Self.problem(refusal)
-        } catch {
-            throw .unavailable(.busy, "this member is parsing too many uploads; try again")
-        }
-    }
+    private static let bundleImport = EndpointDocument(
+        id: "importCRLs", tag: .authorities, access: .admin, result: ImportedCRLsFields.schema,
+        summary: "Import CRLs in DER, PEM or base64, each for the trusted CA that signed it. If one is rejected, the request imports the others and then fails",
+        query: RevocationListUpload.parameters, body: [], bodyType: .crl,
+        exceptions: [.ifMatch: "The number and the dates of a CRL decide whether it replaces the current one."])
 }

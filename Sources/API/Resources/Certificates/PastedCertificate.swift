@@ -7,9 +7,22 @@ enum PastedCertificate {
     static func parse(
         _ text: String, _ choose: (CertificateFile) throws(CertificateFile.Flaw) -> Certificate
     ) throws(Problem) -> Certificate {
+        try checked(choose) { () throws(CertificateFile.Flaw) in try CertificateFile(sent: text) }
+    }
+
+    /// Each CA follows its issuers.
+    static func authorityChain(_ text: String) throws(Problem) -> [Certificate] {
+        func choose(_ file: CertificateFile) throws(CertificateFile.Flaw) -> [Certificate] { try file.authorityChain() }
+        return try checked(choose) { () throws(CertificateFile.Flaw) in try CertificateFile(sentChain: text) }
+    }
+
+    private static func checked<Choice>(
+        _ choose: (CertificateFile) throws(CertificateFile.Flaw) -> Choice,
+        from read: () throws(CertificateFile.Flaw) -> CertificateFile
+    ) throws(Problem) -> Choice {
         let file: CertificateFile
         do throws(CertificateFile.Flaw) {
-            file = try CertificateFile(sent: text)
+            file = try read()
         } catch .holdsOther(_, hasPrivateKey: true) {
             throw keyRefusal
         } catch {

@@ -1,0 +1,133 @@
+import Bodies
+import Cluster
+import Crypto
+import HashTreeCollections
+import Intake
+import JOSE
+import Tokens
+import TrustStore
+
+/// Trusts a chain of CAs together with their CRLs. Sources/Tokens/Authorities/DESIGN.md explains the order of the steps.
+struct AuthorityChainRequest {
+    private let exchange: Exchange
+    private let body: Body<NewAuthorityFields>
+    /// Each CA follows its issuers.
+    private let chain: [Certificate]
+    /// The settings of each CA, without a CRL URL.
+    private var requested: [NewAuthority] = []
+    private let notes: [AuthorityWarning]
+
+    init(_ certificates: [Certificate], _ body: Body<NewAuthorityFields>, _ exchange: Exchange) throws(Problem) {
+        self.exchange = exchange
+        self.body = body
+        let now: Int64 = exchange.member.time.roughSeconds
+        // Some CAs hand out their earlier certificates too.
+        let outdated: [Certificate] = certificates.filter { old in
+            old.notAfterAt < now && certificates.contains { $0.issuerName == old.issuerName && $0.isValid(at: now) }
+        }
+        chain = certificates.filter { !outdated.contains($0) }
+        notes = outdated.map {
+            AuthorityWarning("The expired CA certificate \(CertificateFile.name($0)) was skipped.", isNote: true)
+        }
+
+        guard body.name?.unlessEmpty == nil || chain.count(where: isIssuing) == 1 else {
+            throw .badRequest(
+                "the chain has several issuing CAs, so one name is not enough; omit the name, and rename them afterwards"
+            )
+        }
+        for certificate in chain { requested.append(try settings(of: certificate, at: now)) }
+    }
+
+    /// Whether the chain has no CA below this one.
+    private func isIssuing(_ certificate: Certificate) -> Bool {
+        !chain.contains { $0.issuerIdentity != certificate.issuerIdentity && $0.isSigned(by: certificate) }
+    }
+
+    private func settings(of certificate: Certificate, at now: Int64) throws(Problem) -> NewAuthority {
+        do throws(Problem) {
+            _ = try body.checked(certificate, at: now)
+        } catch {
+            throw .badRequest("\(CertificateFile.name(certificate)): \(error.message)")
+        }
+        var own: Body<NewAuthorityFields> = body
+        own.crlURL = nil
+        if !isIssuing(certificate) { own.name = nil }
+        return try own.change(adding: certificate)
+    }
+
+    func answer() async throws -> Answer {
+        try await AuthorityChange.perform(exchange: exchange) { change in
+            change.subjects = chain.map(\.fingerprint)
+            change.remarks = notes + (try checkTrustedCertificates())
+            let additions: [NewAuthority] = requested.filter {
+                exchange.newestView.state.authorities[$0.fingerprint] == nil
+            }
+            var lists = try ChainRevocationLists(for: chain, adding: additions, body, exchange)
+            try await lists.read()
+
+            try await rehearse(lists)
+            change.remarks += try await lists.commit()
+            await lists.noteFetches()
+            return result
+        }
+    }
+
+    /// The request changes no CA that is trusted already. A root may have other settings, because it serves other CAs too.
+    private func checkTrustedCertificates() throws(Problem) -> [AuthorityWarning] {
+        let words = AuthorityWords(in: exchange.newestView.tokens, at: exchange.member.time.roughSeconds)
+        var warnings: [AuthorityWarning] = []
+        for (certificate, settings) in zip(chain, requested) {
+            guard let record: AuthorityRecord = exchange.newestView.state.authorities[certificate.fingerprint] else {
+                continue
+            }
+            let access = ClientAccess(of: record)
+            let wanted = ClientAccess(
+                type: settings.type, isRestricted: settings.isRestricted, projects: settings.projects)
+            if access == wanted, record.overdue == settings.overdue { continue }
+
+            let fact: String =
+                "CA \(words.label(of: record)) is already trusted with \(access) and --crl-overdue \(record.overdue.rawValue)"
+            guard !isIssuing(certificate) else {
+                throw .conflict(
+                    "\(fact), so nothing was changed. Pass the same settings, or first change them with \(words.command("edit", record))"
+                )
+            }
+            let staysAdministrator: Bool = record.access == .administrator && access != wanted
+            warnings.append(AuthorityWarning("\(fact), and keeps those settings.", isNote: !staysAdministrator))
+        }
+        return warnings
+    }
+
+    /// Throws if any step would fail, or if clients would be rejected for lack of a CRL.
+    private func rehearse(_ lists: ChainRevocationLists) async throws {
+        let before: TokenView = exchange.newestView.tokens
+        let trial = Rehearsal(startingFrom: exchange.newestView)
+        _ = try await Rehearsal.$current.withValue(trial) { try await lists.commit() }
+
+        let after: TokenView = trial.view.tokens
+        let now: Int64 = exchange.member.time.roughSeconds
+        let words = AuthorityWords(in: after, at: now)
+        let others: [String] = before.state.authorities.values.filter {
+            AuthorityStatus(of: $0, in: before, at: now).acceptsClients
+        }.map(\.fingerprint)
+        for fingerprint in chain.filter(isIssuing).map(\.fingerprint) + others.sorted() {
+            guard let record: AuthorityRecord = after.state.authorities[fingerprint],
+                let cause: String = words.causeOfMissingList(for: AuthorityStatus(of: record, in: after, at: now))
+            else { continue }
+            throw Problem.badRequest(
+                "nothing was changed, because the clients of CA \(words.label(of: record)) would be rejected: \(cause). "
+                    + "Pass a current CRL of each CA (credence authority add --crl). If the root publishes none, add only the certificate of the issuing CA"
+            )
+        }
+    }
+
+    private var result: Answer {
+        let view: TokenView = exchange.newestView.tokens
+        let lookup = AuthorityLookup(exchange: exchange)
+        let records: [AuthorityRecord] = chain.compactMap { view.state.authorities[$0.fingerprint] }
+        let result = Body<AuthorityChainFields> { $0.authorities = records.map { lookup.describe($0, in: view).body } }
+        let issuing: String = chain.last?.fingerprint ?? ""
+        return Answer.created(result.json, location: "/1.0/authorities/\(issuing)").notingAccess(
+            ofAuthority: issuing, exchange)
+    }
+}

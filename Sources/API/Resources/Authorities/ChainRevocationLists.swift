@@ -1,0 +1,134 @@
+import Bodies
+import Cluster
+import Crypto
+import HTTPTypes
+import HashTreeCollections
+import Tokens
+import TrustStore
+
+/// Finds the CA of each CRL and URL in an `AuthorityChainRequest`, and commits them together with the new CAs.
+struct ChainRevocationLists {
+    private let exchange: Exchange
+    private let body: Body<NewAuthorityFields>
+    private let chain: [Certificate]
+    private var additions: [NewAuthority]
+    /// The new CRL URLs of CAs that are trusted already.
+    private var edits: [ChangeAuthority] = []
+    private var bundle: RevocationListBundle = RevocationListBundle()
+    /// By the name and key of the CA.
+    private var fetches: [String: (url: String, fetch: FirstRevocationListFetch)] = [:]
+    private var notes: [AuthorityWarning] = []
+    /// The state with the new CAs, but without their CRLs.
+    private let planned: MemberView
+
+    init(
+        for chain: [Certificate], adding additions: [NewAuthority], _ body: Body<NewAuthorityFields>,
+        _ exchange: Exchange
+    ) throws {
+        self.exchange = exchange
+        self.body = body
+        self.chain = chain
+        self.additions = additions
+        let trial = Rehearsal(startingFrom: exchange.newestView)
+        for addition in additions {
+            _ = try trial.apply(addition, by: exchange.actor, at: exchange.member.time.roughSeconds)
+        }
+        planned = trial.view
+    }
+
+    /// Verifies the files, and downloads the URLs. This changes nothing.
+    mutating func read() async throws {
+        let files: [String] = body.crls ?? []
+        let urls: Set<String> = Set((body.crlURLs ?? []) + [body.crlURL?.unlessEmpty].compactMap(\.self))
+        let needsStaging: Bool = !additions.isEmpty && !(files.isEmpty && urls.isEmpty)
+        guard !needsStaging || planned.state.supports(.stagedRevocationLists) else {
+            throw Problem.conflict(
+                "CAs can be added together with their CRLs only after every member has been upgraded to version 0.8.0; until then, add each CA with its crl_url (credence authority add --crl-url)"
+            )
+        }
+
+        let trusted: [Certificate] = planned.tokens.authorityCertificates.filter { !chain.contains($0) }
+        for text in files {
+            let found: RevocationListBundle = try await exchange.listBundle(Array(text.utf8), issuers: chain + trusted)
+            if let failure: String = found.failures().first { throw Problem.badRequest(failure) }
+            for part in found.parts { bundle.add(part.file.all, of: part.issuer) }
+            notes += found.notes
+        }
+
+        // A URL is downloaded once for each candidate, so only the CAs of the chain and their issuers are tried.
+        let parents: [Certificate] = trusted.filter { parent in chain.contains { $0.isSigned(by: parent) } }
+        var seen: Set<String> = []
+        let candidates: [Certificate] = (chain.reversed() + parents).filter { seen.insert($0.issuerIdentity).inserted }
+        for url in urls.sorted() { try await fetch(url, forAny: candidates) }
+    }
+
+    /// One URL may serve the CRLs of several CAs.
+    private mutating func fetch(_ url: String, forAny candidates: [Certificate]) async throws {
+        for candidate in candidates {
+            let edit: ChangeAuthority = try edit(of: candidate, setting: url)
+            let trial = Rehearsal(startingFrom: planned)
+            _ = try trial.apply(edit, by: exchange.actor, at: exchange.member.time.roughSeconds)
+            guard let record: AuthorityRecord = trial.view.state.authorities[candidate.fingerprint] else { continue }
+
+            let fetch = await FirstRevocationListFetch(for: record, into: exchange.destination, by: exchange.member)
+            switch fetch.error {
+            case nil: try keep(fetch, of: candidate, edit, url: url)
+            case .refused(.unfit(.wrongIssuer))?, .refused(.unfit(.badSignature))?: continue
+            case let error?:
+                throw Problem.badRequest("nothing was changed, because the CRL cannot be fetched from \(url): \(error)")
+            }
+        }
+        guard fetches.values.contains(where: { $0.url == url }) else {
+            throw Problem.badRequest("nothing was changed, because no CA in the chain signed the CRL at \(url)")
+        }
+    }
+
+    private func edit(of certificate: Certificate, setting url: String) throws(Problem) -> ChangeAuthority {
+        var edit = ChangeAuthority(
+            fingerprint: certificate.fingerprint, listURL: url, listRefreshSeconds: body.crlRefreshSeconds)
+        edit.listServerAuthorities = try body.serverAuthorities(\.crlCA)
+        return edit
+    }
+
+    private mutating func keep(
+        _ fetch: FirstRevocationListFetch, of certificate: Certificate, _ edit: ChangeAuthority, url: String
+    ) throws(Problem) {
+        if let other: String = fetches[certificate.issuerIdentity]?.url {
+            throw .badRequest(
+                "nothing was changed, because one CA signed the CRLs at \(other) and at \(url), and a CA can have only one CRL URL"
+            )
+        }
+        fetches[certificate.issuerIdentity] = (url, fetch)
+        bundle.add(fetch.file.all, of: certificate)
+        if let position: Int = additions.firstIndex(where: { $0.fingerprint == certificate.fingerprint }) {
+            additions[position].listURL = url
+        } else {
+            edits.append(edit)
+        }
+    }
+
+    /// Stores the CRLs before any CA is added. Returns what the imports have left out.
+    func commit() async throws(Problem) -> [AuthorityWarning] {
+        let words = AuthorityWords(in: planned.tokens, at: exchange.member.time.roughSeconds)
+        var warnings: [AuthorityWarning] = notes
+        for part in bundle.parts {
+            guard let record: AuthorityRecord = planned.state.authorities[part.issuer.fingerprint] else { continue }
+            let label: String = "CA \(words.label(of: record))"
+            do throws(Problem) {
+                let result: FetchedRevocationList = try await exchange.importList(
+                    part.file, of: record.fingerprint, from: .request, additions: additions)
+                warnings += result.warnings.map { AuthorityWarning("\(label): \($0)") }
+            } catch {
+                guard error.status == .badRequest else { throw error }
+                throw .badRequest("\(label): \(error.message)")
+            }
+        }
+        try await exchange.propose(inOrder: additions + edits)
+        return warnings
+    }
+
+    /// Records the result of each download, after its URL is committed.
+    func noteFetches() async {
+        for (_, fetch) in fetches.values { await fetch.note() }
+    }
+}

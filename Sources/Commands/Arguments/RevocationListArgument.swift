@@ -1,0 +1,30 @@
+import Crypto
+import Intake
+
+/// Reads the CRL files that a command names.
+enum RevocationListArgument {
+    static let bytesMax: Int = RevocationList.derBytesMax
+
+    static func isURL(_ text: String) -> Bool { text.contains("://") }
+
+    /// The body of an import. A single file is sent as it is, because PEM would add a third to its size.
+    static func body(of paths: [String]) throws(CommandFailure) -> [UInt8] {
+        if paths.count == 1 { return try FileArgument.read(paths[0], bytesMax: bytesMax) }
+        return Array(try paths.map(pem).joined().utf8)
+    }
+
+    /// Only the CRLs of the file, so that a private key in it is not sent.
+    static func pem(_ path: String) throws(CommandFailure) -> String {
+        try pem(in: try FileArgument.read(path, bytesMax: bytesMax), from: path)
+    }
+
+    static func pem(in bytes: [UInt8], from path: String) throws(CommandFailure) -> String {
+        do throws(RevocationListError) {
+            let lists: [[UInt8]] = try RevocationListFile.encodings(in: RevocationListEncoding.derOrPEM(bytes))
+            guard lists.allSatisfy(RevocationListFile.isList) else { throw .malformed }
+            return lists.map { PEM.encode(label: "X509 CRL", $0) }.joined()
+        } catch {
+            throw .refused("\(path): \(error)")
+        }
+    }
+}

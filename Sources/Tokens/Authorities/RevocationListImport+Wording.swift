@@ -1,0 +1,32 @@
+internal import TrustStore
+
+extension RevocationListImport.Refusal: CustomStringConvertible {
+    package var description: String {
+        switch self {
+        case .delta(let refusal): refusal.description
+        case .severalPartitions:
+            "the file has several partitions of the CA's CRL, which are not supported; configure the CA to publish one complete CRL"
+        case .otherPartition(let scope, let lostCount):
+            Self.loss(of: lostCount, outside: scope)
+                + "Partitioned CRLs are not supported, so configure the CA to publish one complete CRL. "
+                + "If the CA has only moved its CRL, import the file once with moved=true (credence authority import-crl --moved). "
+                + "You can then set its new URL"
+        case .otherKind(let isForAuthorities):
+            "a CA can have only one CRL, and this CA's CRL covers \(isForAuthorities ? "client" : "CA") certificates, which this one does not. "
+                + "Configure the CA to publish one complete CRL, or replace the CRL with moved=true (credence authority import-crl --moved)"
+        case .lowerNumber(let number, let current):
+            "the CRL is older than the current one by its number, \(number ?? "none") instead of \(current ?? "none") (hexadecimal), but newer by its time. "
+                + "If the CA was restored from a backup, import the file once with restored=true (credence authority import-crl --restored), which keeps every revocation"
+        case .tooManyEntries: "together with its delta CRL, it has more than \(StateLimits.revokedSerialsMax) entries"
+        case .unsupportedByOlderMembers(let novelty):
+            "\(novelty.rawValue) is accepted only after every member has been upgraded to version 0.8.0"
+        case .needsUpgrade(let scope, let lostCount):
+            Self.loss(of: lostCount, outside: scope)
+                + "Use a complete CRL, or upgrade every member to version 0.7.0, which keeps those revocations"
+        }
+    }
+
+    private static func loss(of count: Int, outside scope: String) -> String {
+        "this CRL covers only \(scope), and would undo \(AuthorityWords.count(count, "revocation")) of the current CRL. "
+    }
+}

@@ -1,0 +1,91 @@
+import Crypto
+import Testing
+import TrustStore
+
+@testable import Tokens
+
+@Suite("What an operator is told about a renewed CA")
+struct RenewedAuthorityTests {
+    private var pki: TwoTiers
+    private let later = TwoTiers.start...TwoTiers.start + 4_000 * TwoTiers.day
+
+    init() throws {
+        pki = try TwoTiers()
+        pki.cluster.trust(pki.rootCertificate, as: "old")
+    }
+
+    @Test("a renewal that every client can use reports nothing")
+    mutating func plain() throws {
+        let new = try pki.root.issue(to: pki.root, serial: 3, validity: later, isAuthority: true)
+        let old = pki.rootCertificate
+        try pki.cluster.importList(pki.root.list(number: 1, validity: TwoTiers.validity), of: old)
+        #expect(pki.effects { $0.trust(new, as: "new") }.isEmpty)
+        #expect(pki.effects { $0.remove(old) }.isEmpty)
+    }
+
+    @Test(
+        "clients that name the old certificate get a note, then a warning, and the removal warns",
+        arguments: [IssuerReference.serialNumber, .keyIdentifier])
+    mutating func dependentClients(reference: IssuerReference) throws {
+        var previous = pki.root
+        var renewed = pki.root
+        if reference == .serialNumber { previous.namedSerial = 1 } else { renewed.keyIDLength = 16 }
+        let old = pki.rootCertificate
+        try pki.cluster.importList(previous.list(number: 1, validity: later), of: old)
+        let new = try renewed.issue(to: renewed, serial: 3, validity: later, isAuthority: true)
+
+        let notes = pki.effects { $0.trust(new, as: "new") }
+        #expect(notes.map(\.isNote) == [true] && notes[0].text.contains(reference.rawValue))
+        #expect(pki.problems(of: old) == [])
+        pki.cluster.history.now = TwoTiers.validity.upperBound - TwoTiers.day
+        #expect([old, new].map(pki.problems) == [[.dependentClients], []])
+        #expect(try pki.refusal(of: 9, from: previous) == nil)
+
+        let warnings = pki.effects { $0.remove(old) }
+        #expect(warnings.map(\.isNote) == [false] && warnings[0].text.contains(reference.rawValue))
+        #expect(try pki.refusal(of: 9, from: previous) == .unknownCertificate)
+    }
+
+    @Test("a new key is reported until it has a CRL of its own, even after the old CA is removed")
+    mutating func newKey() throws {
+        let rekeyed = try ModelSigner("root", seed: 1)
+        let new = try rekeyed.issue(to: rekeyed, serial: 3, validity: later, isAuthority: true)
+        let old = pki.rootCertificate
+        try pki.cluster.importList(pki.root.list(number: 1, validity: TwoTiers.validity), of: old)
+        #expect(pki.effects { $0.trust(new, as: "new") }.map(\.problem) == [.listOfOtherKey])
+        #expect(pki.effects { $0.remove(old) }.contains { $0.text.contains("CA \"new\" has another key") })
+        #expect(pki.problems(of: new) == [.listOfOtherKey])
+        try pki.cluster.importList(rekeyed.list(number: 1, validity: TwoTiers.validity), of: new)
+        #expect(pki.problems(of: new) == [])
+    }
+
+    @Test("the advice to renew a CA repeats its restrictions")
+    mutating func advice() throws {
+        pki.cluster.apply(
+            ChangeAuthority(
+                fingerprint: pki.rootCertificate.fingerprint, isRestricted: true, projects: ["shop&co"], overdue: .warn)
+        )
+        pki.cluster.history.now = TwoTiers.validity.upperBound - TwoTiers.day
+        let advice = pki.cluster.status(of: pki.rootCertificate)?.problems.first?.advice ?? ""
+        #expect(advice.contains("`credence authority add FILE --restricted --project='shop&co' --crl-overdue warn`"))
+    }
+
+    @Test("an explanation passes the CRL check only if it was made, and suggests no edit of a missing entry")
+    mutating func explanation() throws {
+        let client = try pki.root.issue(
+            to: ModelSigner("ann"), serial: 9, validity: TwoTiers.start...TwoTiers.start + 9, isAuthority: false)
+        func step(_ check: CertificateExplanation.Check, in cluster: AuthorityCluster) -> CertificateExplanation.Step? {
+            CertificateExplainer.explain(client, sent: [], in: cluster.view, now: cluster.now).steps.first {
+                $0.check == check
+            }
+        }
+        #expect(step(.crl, in: pki.cluster)?.outcome == .skipped)
+        try pki.cluster.importList(pki.root.list(number: 1, validity: TwoTiers.validity), of: pki.rootCertificate)
+        #expect(step(.crl, in: pki.cluster)?.outcome == .pass)
+        try pki.cluster.importList(
+            pki.root.list(number: 2, validity: TwoTiers.validity, revoked: [9]), of: pki.rootCertificate)
+        #expect(step(.crl, in: pki.cluster)?.outcome == .fail)
+        pki.cluster.history.now += 60
+        #expect(step(.validity, in: pki.cluster)?.hint == "get a new certificate from \"root\"")
+    }
+}

@@ -1,0 +1,97 @@
+import Crypto
+import HashTreeCollections
+import Testing
+import TrustStore
+
+@testable import Tokens
+
+@Suite("CRLs for CAs only, with long serial numbers, and of a restored CA")
+struct UnusualRevocationListTests {
+    private var pki: TwoTiers
+
+    init() throws {
+        pki = try TwoTiers()
+        pki.cluster.trust(pki.rootCertificate, as: "root")
+        pki.cluster.trust(pki.issuingCertificate, as: "issuing")
+        try pki.cluster.importList(
+            pki.root.list(number: 1, validity: TwoTiers.validity, only: .authorities), of: pki.rootCertificate)
+        try importIssuing(5, after: 0, [7, 8])
+    }
+
+    @discardableResult private mutating func importIssuing(
+        _ number: Int, after seconds: Int64, _ revoked: Set<Int>, from source: RevocationListImport.Source = .request
+    ) throws -> Bool {
+        let list = try pki.issuing.list(number: number, validity: TwoTiers.signed(after: seconds), revoked: revoked)
+        return try pki.cluster.importFile([list], of: pki.issuingCertificate, from: source) != nil
+    }
+
+    private func revoked() throws -> [Int] { try [7, 8, 9].filter { try pki.refusal(of: $0) == .certificateRevoked } }
+
+    @Test("a root's CRL for CAs is healthy, revokes an issuing CA, and vouches for no client of the root")
+    mutating func authoritiesOnly() throws {
+        #expect([pki.rootCertificate, pki.issuingCertificate].map(pki.problems) == [[], []])
+        #expect(try pki.refusal(of: 9) == nil)
+        #expect(try pki.refusal(of: 9, from: pki.root) == .crlOverdue)
+        #expect(
+            pki.cluster.status(of: pki.rootCertificate)?.limits.contains {
+                $0.detail.contains("that it issued itself are rejected")
+            } == true)
+        try pki.cluster.importList(
+            pki.root.list(number: 2, validity: TwoTiers.validity, revoked: [2], only: .authorities),
+            of: pki.rootCertificate)
+        #expect(try pki.refusal(of: 9) == .certificateRevoked)
+    }
+
+    @Test("a CRL for one kind of certificates replaces that for the other kind only on request")
+    mutating func otherKind() throws {
+        let forUsers = try pki.root.list(number: 2, validity: TwoTiers.validity, only: .users)
+        let forAuthorities = try pki.root.list(number: 3, validity: TwoTiers.validity, only: .authorities)
+        #expect(try pki.cluster.importFile([forUsers], of: pki.rootCertificate, from: .storedURL) == nil)
+        #expect(try pki.cluster.importFile([forUsers], of: pki.rootCertificate, from: .movedList) != nil)
+        #expect(try pki.cluster.importFile([forAuthorities], of: pki.rootCertificate) == nil)
+        let both = try pki.cluster.importFile([forUsers, forAuthorities], of: pki.rootCertificate)
+        #expect(both?.contents.isForUsersOnly == true && both?.omitsOtherKind == true)
+    }
+
+    @Test("a serial number of 21 octets is revoked, and its neighbor is not")
+    mutating func longSerial() throws {
+        #expect(try importIssuing(6, after: 1, [-1]))
+        #expect(try pki.refusal(of: -1) == .certificateRevoked)
+        #expect(try pki.refusal(of: -2) == nil)
+    }
+
+    @Test("older members get none of these CRLs")
+    func mixedCluster() throws {
+        var old = try TwoTiers(featureLevel: 7)
+        old.cluster.trust(old.rootCertificate, as: "root")
+        let forAuthorities = try old.root.list(number: 1, validity: TwoTiers.validity, only: .authorities)
+        let forUsers = try old.root.list(number: 1, validity: TwoTiers.validity, only: .users)
+        #expect(try !old.cluster.importList(forAuthorities, of: old.rootCertificate))
+        #expect(
+            try !old.cluster.importList(
+                old.root.list(number: 1, validity: TwoTiers.validity, revoked: [-1]), of: old.rootCertificate))
+        #expect(try old.cluster.importFile([forUsers], of: old.rootCertificate, from: .restoredAuthority) == nil)
+        #expect(
+            try old.cluster.importFile([forUsers, forAuthorities], of: old.rootCertificate)?.contents.isForUsersOnly
+                == true)
+    }
+
+    @Test("a restored CA continues with lower numbers, and its lost revocations last until it repeats them")
+    mutating func restored() throws {
+        #expect(try !importIssuing(2, after: 10, [7], from: .storedURL))
+        #expect(try importIssuing(2, after: 10, [7], from: .restoredAuthority))
+        #expect(try importIssuing(3, after: 20, [9], from: .storedURL))
+        #expect(try revoked() == [8, 9])
+        #expect(try !importIssuing(5, after: 0, [7, 8]), "the CRL from before the restore is older")
+
+        #expect(try importIssuing(4, after: 30, [8, 9]))
+        #expect(try importIssuing(5, after: 40, [9]))
+        #expect(try revoked() == [9])
+    }
+
+    @Test("an old file is no CRL of a restored CA")
+    mutating func replay() throws {
+        #expect(try !importIssuing(2, after: -10, [], from: .restoredAuthority))
+        #expect(try revoked() == [7, 8])
+    }
+}
