@@ -6,6 +6,32 @@ import samples
 from flow import flow
 
 
+@flow("a chain is added with its CRLs, and without a name")
+def chain_with_lists(desk, cluster):
+    root = cluster.folder / "holding"
+    root_pem = samples.certificate(cluster, "holding", is_ca=True)
+    issuing = cluster.folder / "branch"
+    files = ("-keyout", f"{issuing}.key", "-out", f"{issuing}.crt")
+    samples.openssl(
+        "req", "-x509", *samples.NEW_KEY, *files, "-subj", "/CN=branch", "-CA", f"{root}.crt", "-CAkey", f"{root}.key"
+    )
+    chain = issuing.with_suffix(".crt").read_text() + root_pem
+    lists = samples.empty_crl(cluster, "branch") + samples.empty_crl(cluster, "holding")
+
+    page = desk.admin("authorities")
+    page.open_dialog("Add CA")
+    page.submit("Add CA", {"CA certificate": chain, "Projects": "orders", "CRL files": lists})
+    page.sees("CRL with 0 revocations")
+    page.press("Done")
+    first = cluster.members[0]
+    for name in ("branch", "holding"):
+        added = json.loads(first.command("authority", "show", name, "--format", "json"))
+        assert (added["projects"], added["crl_status"], added["problems"]) == (["orders"], "current", []), added
+    desk.go(page, "settings")
+    first.command("authority", "remove", "branch", "--force")
+    first.command("authority", "remove", "holding")
+
+
 @flow("a CA without its CRL is shown as blocked, and so is its certificate")
 def blocked_authority(desk, cluster):
     first = cluster.members[0]

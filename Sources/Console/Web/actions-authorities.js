@@ -1,6 +1,6 @@
 // The dialogs that manage trusted client CAs and their certificate revocation lists (CRLs).
 
-import { path, post, remove, request } from './api.js';
+import { path, remove, request } from './api.js';
 import { withCommands } from './certificate-status.js';
 import { accessBody, accessChangeOptions, accessChanges, accessFields, accessOptions, accessWarning, typeField } from './client-access.js';
 import { closeDialog, openDialog, presentResult, returnTo } from './dialog.js';
@@ -10,16 +10,31 @@ import { forceField, pemField } from './fields.js';
 import { durationText, optional, seconds } from './input.js';
 import { extractDer } from './pem.js';
 import { cleared, cli } from './shell.js';
-import { notice } from './widgets.js';
+import { count, shortId } from './text.js';
+import { facts, notice, tags } from './widgets.js';
+
+/** Adds the member's note to the result of a request with `withHeaders`. A header is read as Latin-1, but the note is in UTF-8. */
+async function withNote(pending) {
+  const { result, headers } = await pending;
+  const bytes = Uint8Array.from(headers.get('Credence-Notice') ?? '', character => character.charCodeAt(0));
+  return { ...result, note: new TextDecoder().decode(bytes) };
+}
 
 /** Shows whom the change affects. */
 function presentImpact(result) {
-  if (!result?.warnings?.length) return closeDialog();
-  presentResult('The change was made', notice('warn', 'Effects on clients', result.warnings.map(text => h('p', withCommands(text)))));
+  const { warnings = [], note, authorities } = result ?? {};
+  if (!warnings.length && !note && !authorities) return closeDialog();
+  presentResult('The change was made', [
+    authorities && facts(Object.fromEntries(authorities.map(authority => [`${authority.name} (${shortId(authority.fingerprint)})`, describeTrust(authority)]))),
+    warnings.length > 0 && notice('warn', 'Effects on clients', warnings.map(text => h('p', withCommands(text)))),
+    note && h('p', withCommands(note)),
+  ]);
 }
 
+const describeTrust = authority => h('span.tags', accessBadge(authority), authority.restricted && tags(authority.projects),
+  authority.crl ? `CRL with ${count(authority.crl.entries, 'revocation', 'revocations')}` : 'No CRL');
+
 const crlFields = (authority = {}) => [
-  { name: 'crlUrl', label: 'CRL URL', value: authority.crl_url, hint: 'Optional. The leader fetches the CRL from this HTTP or HTTPS URL.' },
   {
     name: 'crlOverdue', label: 'When the CRL is overdue or missing', value: authority.crl_overdue,
     options: [['refuse', 'Reject the CA’s certificates'], ['warn', 'Accept them and warn']],
@@ -32,24 +47,49 @@ const crlFields = (authority = {}) => [
 
 const authorityWarning = type => accessWarning('Every client with a certificate from this CA will be a cluster administrator.', type);
 
+const urlsOf = ({ crlUrl }) => crlUrl.split('\n').map(line => line.trim()).filter(Boolean);
+/** One URL without a file is saved even if its server is down, but only for a single CA. */
+const hasOnlyOneUrl = values => !values.crls && urlsOf(values).length <= 1;
+
+function crlOptions(values) {
+  if (hasOnlyOneUrl(values)) return { 'crl-url': values.crlUrl };
+  return { crl: [values.crls && 'CRL_FILE', ...urlsOf(values)] };
+}
+
+function crlBody(values) {
+  if (hasOnlyOneUrl(values)) return { crl_url: optional(values.crlUrl) };
+  return { crls: values.crls ? [values.crls] : [], crl_urls: urlsOf(values) };
+}
+
 export const addAuthority = () => openDialog({
   title: 'Add a trusted CA',
   description: 'Every member will accept all client certificates that this CA issues.',
   fields: [
-    { name: 'name', label: 'Name', required: true },
-    pemField('certificate', { name: 'certificate', label: 'CA certificate', required: true }),
-    typeField, ...accessFields(), ...crlFields(),
+    pemField('certificate', {
+      name: 'certificate', label: 'CA certificate', required: true,
+      hint: 'One certificate or a chain. Paste PEM, or choose a PEM, DER or PKCS #7 file. Private keys are never sent.',
+    }),
+    { name: 'name', label: 'Name', hint: 'Optional. The default is the common name. In a chain, it names the issuing CA.' },
+    typeField, ...accessFields(),
+    pemField('crl', { name: 'crls', label: 'CRL files', hint: 'Optional. In a chain, each CA needs a CRL file or a CRL URL if any has one.' }),
+    { name: 'crlUrl', label: 'CRL URL', type: 'textarea', hint: 'Optional, with one HTTP or HTTPS URL on each line. The leader fetches the CRLs from there.' },
+    ...crlFields(),
   ],
   warning: authorityWarning(),
   command: values => cli('authority add', {
-    name: values.name, type: values.type, ...accessOptions(values), 'crl-url': values.crlUrl, 'crl-overdue': values.crlOverdue,
+    name: values.name, type: values.type, ...accessOptions(values), ...crlOptions(values), 'crl-overdue': values.crlOverdue,
     'crl-ca': values.crlCa && 'SERVER_CA_FILE',
   }, 'FILE'),
   button: 'Add CA',
-  submit: (values, key) => post('/authorities', {
-    name: values.name, certificate: values.certificate, type: values.type, ...accessBody(values),
-    crl_url: optional(values.crlUrl), crl_ca: optional(values.crlCa), crl_overdue: values.crlOverdue,
-  }, key),
+  submit: async (values, key) => {
+    const body = {
+      name: optional(values.name), certificate: values.certificate, type: values.type, ...accessBody(values),
+      ...crlBody(values), crl_ca: optional(values.crlCa), crl_overdue: values.crlOverdue,
+    };
+    const result = await withNote(request('/authorities', { method: 'POST', body, key, withHeaders: true }));
+    // Without a CRL, a note only repeats the dialog's warning about administrators.
+    return result.authorities || values.crlUrl ? result : { warnings: result.warnings };
+  },
   then: presentImpact,
 });
 
@@ -59,7 +99,9 @@ export const editAuthority = ({ fingerprint }) => openEditDialog(path`/authoriti
   fields: [
     { name: 'name', label: 'Name', value: authority.name, required: true },
     { name: 'description', label: 'Description', value: authority.description },
-    ...accessFields(authority), ...crlFields(authority),
+    ...accessFields(authority),
+    { name: 'crlUrl', label: 'CRL URL', value: authority.crl_url, hint: 'Optional. The leader fetches the CRL from this HTTP or HTTPS URL.' },
+    ...crlFields(authority),
     { name: 'crlRefresh', label: 'CRL refresh interval', value: durationText(authority.crl_refresh_seconds), required: true },
   ],
   warning: authorityWarning(authority.type),
@@ -68,11 +110,14 @@ export const editAuthority = ({ fingerprint }) => openEditDialog(path`/authoriti
     'crl-url': cleared(changed.crlUrl), 'crl-overdue': changed.crlOverdue, 'crl-refresh': changed.crlRefresh,
     'crl-ca': changed.crlCa ? 'FILE' : cleared(changed.crlCa),
   }, authority.fingerprint),
-  submit: (_, key, changed) => save({
-    name: changed.name, description: changed.description, ...accessChanges(changed),
-    crl_url: changed.crlUrl, crl_ca: changed.crlCa,
-    crl_overdue: changed.crlOverdue, crl_refresh_seconds: seconds(changed.crlRefresh),
-  }, key),
+  submit: (_, key, changed) => {
+    const body = {
+      name: changed.name, description: changed.description, ...accessChanges(changed),
+      crl_url: changed.crlUrl, crl_ca: changed.crlCa,
+      crl_overdue: changed.crlOverdue, crl_refresh_seconds: seconds(changed.crlRefresh),
+    };
+    return changed.crlUrl || changed.crlOverdue ? withNote(save(body, key, { withHeaders: true })) : save(body, key);
+  },
   then: presentImpact,
 }));
 
@@ -89,7 +134,7 @@ export const importCrl = ({ fingerprint, name }) => openDialog({
   fields: [pemField('crl', { name: 'crl', label: 'CRL', required: true })],
   command: () => cli('authority import-crl', {}, fingerprint, 'FILE'),
   button: 'Import',
-  submit: ({ crl }, key) => request(path`/authorities/${fingerprint}/crl`, { method: 'PUT', file: crlFile(crl), key }),
+  submit: ({ crl }, key) => withNote(request(path`/authorities/${fingerprint}/crl`, { method: 'PUT', file: crlFile(crl), key, withHeaders: true })),
   then: presentImpact,
 });
 
@@ -99,7 +144,7 @@ export const fetchCrl = ({ fingerprint, name, crl_url: url }) => openDialog({
   description: `The CRL is downloaded from ${url} and takes effect on every member.`,
   command: () => cli('authority fetch-crl', {}, fingerprint),
   button: 'Fetch',
-  submit: (_, key) => post(path`/authorities/${fingerprint}/crl/fetch`, {}, key),
+  submit: (_, key) => withNote(request(path`/authorities/${fingerprint}/crl/fetch`, { method: 'POST', body: {}, key, withHeaders: true })),
   then: presentImpact,
 });
 

@@ -16,7 +16,7 @@ export function statusBadge({ status, problems = [] }) {
   if (!status) {
     return none('Unknown');
   }
-  if (status === 'active' && problems.some(problem => problem.kind === 'expiring')) {
+  if (status === 'active' && problems.some(problem => ['expiring', 'dependent_clients'].includes(problem.kind))) {
     return badge('warn', 'Expiring');
   }
   return badge(tones[status] ?? 'neutral', capitalize(status));
@@ -24,6 +24,9 @@ export function statusBadge({ status, problems = [] }) {
 
 /** @param {{ crl_status?: string, problems?: Problem[] }} authority */
 export function crlBadge({ crl_status: status, problems = [] }) {
+  if (problems.some(problem => problem.kind === 'crl_of_other_key')) {
+    return badge('warn', 'None for this key');
+  }
   if (!status || status === 'none') {
     return none(status ? 'None' : 'Unknown');
   }

@@ -31,8 +31,8 @@ async function readPem(file, kind) {
 export function labelWithFilePicker({ id, label, kind, button = 'Choose file', onRead, onError }) {
   /** @param {{ target: HTMLInputElement }} event */
   const onchange = ({ target }) => {
-    const file = target.files?.[0];
-    if (file) readPem(file, kind).then(onRead, onError);
+    const files = [...target.files ?? []];
+    if (files.length) Promise.all(files.map(file => readPem(file, kind))).then(texts => onRead(texts.join('')), onError);
     // Otherwise, choosing the same file again would not fire an event.
     target.value = '';
   };
@@ -42,5 +42,5 @@ export function labelWithFilePicker({ id, label, kind, button = 'Choose file', o
   return h('div.field-header',
     h('label', { for: id }, label),
     h('button.small', { type: 'button', 'aria-label': `${button} for ${label}`, onclick }, button),
-    h('input', { id: `${id}-file`, type: 'file', hidden: true, onchange, oninput }));
+    h('input', { id: `${id}-file`, type: 'file', multiple: kind === 'crl', hidden: true, onchange, oninput }));
 }
