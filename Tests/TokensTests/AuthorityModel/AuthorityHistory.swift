@@ -37,6 +37,7 @@ struct AuthorityHistory {
     private let signers: [ModelSigner]
     private let usesPartitions: Bool
     private let usesDeltas: Bool
+    private let tools: [AuthorityOracle.Tool]
     private var published: [AuthorityOracle.List] = []
     private var random: SplitMix64
 
@@ -44,19 +45,29 @@ struct AuthorityHistory {
         random = SplitMix64(seed: seed)
         usesPartitions = seed % 4 == 1
         usesDeltas = seed % 2 == 0
-        oracle = AuthorityOracle(isUpgraded: seed % 3 != 0, now: Self.start)
-        cluster = try AuthorityCluster(now: Self.start, featureLevel: oracle.isUpgraded ? 7 : 6)
-        signers = try (0..<AuthorityOracle.authorityCount).map { try ModelSigner("ca\($0)", seed: seed) }
+        tools = seed % 5 >= 3 ? AuthorityOracle.Tool.allCases + [.namingSerials] : [.plain]
+        let hasNewKey = seed % 5 == 2
+        oracle = AuthorityOracle(isUpgraded: seed % 3 != 0 || seed % 5 >= 2, now: Self.start)
+        if hasNewKey { oracle.namesakes = [2: 3, 3: 2] }
+        cluster = try AuthorityCluster(now: Self.start, featureLevel: oracle.isUpgraded ? Self.level(for: seed) : 6)
+        var signers = try (0..<AuthorityOracle.authorityCount).map { try ModelSigner("ca\($0)", seed: seed) }
+        if hasNewKey { signers[3].name = signers[2].name }
+        self.signers = signers
         clientKey = try ModelSigner("client")
         for authority in signers.indices {
             let isRoot = authority < AuthorityOracle.rootCount
             let position = try certify(authority, by: isRoot ? authority : 0)
             if chance(75) { trust(position) }
-            probes.append(try encode(clientKey, by: authority, until: Self.start + 8_000 * Self.day).certificate)
+            var anonymous = signers[authority]
+            anonymous.writesAuthorityKeyID = tools.count == 1
+            probes.append(try encode(clientKey, by: anonymous, until: Self.start + 8_000 * Self.day).certificate)
             for _ in 0..<3 { try addClient(of: authority, sending: isRoot ? nil : position) }
             enter(oracle.clients.count - 1)
         }
     }
+
+    /// Some of the seeds without new keys and other tools keep the level of 0.7.0.
+    private static func level(for seed: UInt64) -> Int64 { seed % 5 == 0 ? 7 : 8 }
 
     mutating func step() throws -> Announcement {
         lastFetch = nil
@@ -96,11 +107,29 @@ struct AuthorityHistory {
 
     // MARK: The CAs
 
-    private mutating func encode(_ subject: ModelSigner, by issuer: Int, until end: Int64, partition: Int? = nil) throws
+    private func signer(of authority: Int, using tool: AuthorityOracle.Tool, serial: Int, issuer: Int) -> ModelSigner {
+        var signer = signers[authority]
+        if tool == .otherKeyID { signer.keyIDLength = 16 }
+        if tool == .namingSerials { signer.namedSerial = UInt8(serial) }
+        signer.namedIssuer = signers[issuer].name
+        return signer
+    }
+
+    private func signer(under position: Int) -> ModelSigner {
+        let facts = oracle.certificates[position]
+        return signer(of: facts.subject, using: facts.tool, serial: facts.serial, issuer: facts.issuer)
+    }
+
+    /// The position of the certificate under which a CA signs now.
+    private func newest(of authority: Int) -> Int { oracle.certificates.lastIndex { $0.subject == authority } ?? 0 }
+
+    private mutating func encode(
+        _ subject: ModelSigner, by issuer: ModelSigner, until end: Int64, partition: Int? = nil
+    ) throws
         -> (serial: Int, certificate: Certificate)
     {
         let serial = encoded.count + 1
-        encoded[serial] = try signers[issuer].issue(
+        encoded[serial] = try issuer.issue(
             to: subject, serial: serial, validity: oracle.now...end, isAuthority: subject.name != clientKey.name,
             partition: partition)
         return (serial, certificate(serial))
@@ -109,17 +138,26 @@ struct AuthorityHistory {
     /// Issues, renews or cross-signs a CA certificate, and returns its position.
     private mutating func certify(_ subject: Int, by issuer: Int) throws -> Int {
         let end = oracle.now + pick([2, 10, 40, 400, 400]) * Self.day + pick(0..<20) * 3_600
-        let serial = try encode(signers[subject], by: issuer, until: end).serial
-        oracle.certificates.append(.init(serial: serial, subject: subject, issuer: issuer, expiresAt: end))
-        log.append("ca\(issuer) issues ca\(subject)-\(serial) until \(end - Self.start)")
+        let tool = pick(tools)
+        let own = signer(of: subject, using: tool, serial: encoded.count + 1, issuer: issuer)
+        let parent = subject == issuer ? oracle.certificates.count : newest(of: issuer)
+        let serial = try encode(own, by: subject == issuer ? own : signer(under: parent), until: end).serial
+        oracle.certificates.append(
+            .init(serial: serial, subject: subject, issuer: issuer, expiresAt: end, tool: tool, issuedUnder: parent))
+        log.append(
+            "\(oracle.certificates[parent].name) issues ca\(subject)-\(serial) until \(end - Self.start) with the tool \(tool)"
+        )
         return oracle.certificates.count - 1
     }
 
     private mutating func addClient(of issuer: Int, sending sent: Int?) throws {
         let end = oracle.now + pick([20, 3_000, 3_000, 3_000]) * Self.day
         let partition = usesPartitions ? pick([1, 2]) : nil
-        let serial = try encode(clientKey, by: issuer, until: end, partition: partition).serial
-        oracle.clients.append(.init(serial: serial, issuer: issuer, expiresAt: end, partition: partition, sent: sent))
+        let parent = newest(of: issuer)
+        let serial = try encode(clientKey, by: signer(under: parent), until: end, partition: partition).serial
+        oracle.clients.append(
+            .init(serial: serial, issuer: issuer, expiresAt: end, issuedUnder: parent, partition: partition, sent: sent)
+        )
     }
 
     /// The CA may revoke a certificate, put one on hold or release a hold. It then signs a CRL.
@@ -139,6 +177,7 @@ struct AuthorityHistory {
             validity: oracle.now...oracle.now + pick([4, 24, 168, 4_320]) * 3_600,
             partition: partition, revoked: oracle.revoked.intersection(covered),
             onHold: oracle.onHold.intersection(covered).subtracting(oracle.revoked))
+        list.issuedUnder = newest(of: issuer)
         let bases = published.filter { $0.issuer == issuer && $0.base == nil }.suffix(2)
         if usesDeltas, !bases.isEmpty, chance(70) { list.base = pick(bases).number }
         published.append(list)
@@ -152,7 +191,7 @@ struct AuthorityHistory {
             let since = published[base - 1..<list.number].filter { $0.issuer == list.issuer }
             changed = Set(since.flatMap { $0.listed.symmetricDifference(list.listed) })
         }
-        return try signers[list.issuer].list(
+        return try signer(under: list.issuedUnder).list(
             number: list.number, validity: list.validity, revoked: list.revoked.intersection(changed),
             onHold: list.onHold.intersection(changed), partition: list.partition, base: list.base,
             removed: changed.subtracting(list.listed),
@@ -193,6 +232,12 @@ struct AuthorityHistory {
         }
         oracle.certificates[position].isTrusted = false
         guard oracle.trusted(facts.subject).isEmpty else { return }
+        oracle.knowledge[facts.subject].outlivedNamesakeList = false
+        if let other = oracle.namesakes[facts.subject], oracle.knowledge[facts.subject].lastList != nil,
+            !oracle.trusted(other).isEmpty
+        {
+            oracle.knowledge[other].outlivedNamesakeList = oracle.knowledge[other].lastList == nil
+        }
         // Members of earlier releases cannot retain the revocations of a CA that is no longer trusted.
         if !oracle.isUpgraded { oracle.knowledge[facts.subject] = .init() }
         oracle.knowledge[facts.subject].lastList = nil

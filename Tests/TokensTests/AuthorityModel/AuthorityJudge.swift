@@ -75,7 +75,9 @@ struct AuthorityJudge {
         }
         require(
             isAccepted || !oracle.mustAccept(client), rule: 2, "\(client) has a sound chain, but is rejected by \(way)")
-        if !isAccepted, accepted.contains(attempt), oracle.isValid(client), !dependsOnOwnIntermediate(client, way) {
+        if !isAccepted, accepted.contains(attempt), oracle.isValid(client), !dependsOnOwnIntermediate(client, way),
+            !oracle.hasHiddenDependence(client)
+        {
             counts["stopped", default: 0] += 1
             require(
                 isAnnounced(client, way, in: announcement), rule: 2,
@@ -101,7 +103,8 @@ struct AuthorityJudge {
         switch announcement {
         case .warnings(let warnings):
             // A warning about some of a CA's clients counts only for those.
-            var unrelated = ["serial number"]
+            var unrelated: [String] = []
+            if oracle.certificates[client.issuedUnder].tool != .namingSerials { unrelated.append("serial number") }
             if way != .tls || client.sent == nil { unrelated.append("intermediate CAs") }
             if client.partition == nil { unrelated.append("another distribution point") }
             let relevant = warnings.filter { text in
@@ -223,6 +226,12 @@ struct AuthorityJudge {
             require(
                 status.problems.contains { $0.kind == .listMissing }, rule: 3,
                 "\(facts.name) lacks a CRL, but passes the doctor")
+        }
+        if isAccepted, oracle.lacksListOfNamesake(facts.subject) {
+            counts["new keys", default: 0] += 1
+            require(
+                status.problems.contains { $0.kind.isAboutList }, rule: 1,
+                "\(facts.name) has a new key and no CRL, but passes the doctor")
         }
         if let delta = known.lastDelta {
             counts["deltas", default: 0] += 1

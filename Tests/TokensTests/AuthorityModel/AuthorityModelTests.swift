@@ -14,10 +14,11 @@ struct AuthorityModelTests {
             #expect(counts[situation, default: 0] > 3 * seeds.count, "too few clients were \(situation)")
         }
         #expect(counts["deltas", default: 0] > seeds.count, "too few CAs had a delta CRL")
+        #expect(counts["new keys", default: 0] > 0, "no CA had a new key without a CRL")
     }
 
     @Test("revocations last, lockouts are announced, and every display agrees with the verdict", .slow)
-    func someSeeds() throws { try run(0..<12) }
+    func someSeeds() throws { try run(0..<15) }
 
     @Test("the three rules hold for 500 seeds", .long, arguments: [0, 125, 250, 375] as [UInt64])
     func manySeeds(first: UInt64) throws { try run(first..<first + 125) }

@@ -2,11 +2,23 @@
 ///
 /// CAs are numbered, and serial numbers are unique among all of them.
 struct AuthorityOracle {
+    /// The software that created a CA certificate. It also signs whatever is issued under that certificate.
+    enum Tool: CaseIterable {
+        case plain
+        /// Its authority key identifiers name the serial number of the CA certificate, as those of easy-rsa do.
+        case namingSerials
+        /// It derives another key identifier from the same key.
+        case otherKeyID
+    }
+
     struct AuthorityCertificate {
         let serial: Int
         let subject: Int
         let issuer: Int
         let expiresAt: Int64
+        let tool: Tool
+        /// The position of the certificate that its authority key identifier names.
+        let issuedUnder: Int
         var isTrusted = false
         var refuses = true
         var isRevokedByOperator = false
@@ -18,6 +30,7 @@ struct AuthorityOracle {
         let serial: Int
         let issuer: Int
         let expiresAt: Int64
+        let issuedUnder: Int
         var partition: Int?
         /// The position of the CA certificate that it sends over TLS.
         var sent: Int?
@@ -39,6 +52,8 @@ struct AuthorityOracle {
         let onHold: Set<Int>
         /// Set for a delta CRL: the number of its base.
         var base: Int?
+        /// The position of the CA certificate that its authority key identifier names.
+        var issuedUnder = 0
 
         var listed: Set<Int> { revoked.union(onHold) }
     }
@@ -57,6 +72,8 @@ struct AuthorityOracle {
         /// The serial numbers that may be rejected. Only a complete CRL at feature level 7 clears them.
         var suspected: Set<Int> = []
         var highestNumber = 0
+        /// It was trusted without a CRL when a CA with its name, another key and a CRL was removed.
+        var outlivedNamesakeList = false
     }
 
     static let rootCount = 2
@@ -70,6 +87,29 @@ struct AuthorityOracle {
     var onHold: Set<Int> = []
     var isUpgraded: Bool
     var now: Int64
+    /// Pairs of CAs with one name. The second is the first with a new key.
+    var namesakes: [Int: Int] = [:]
+
+    /// Whether something that was issued under one CA certificate can be verified with another one of that CA.
+    func canUse(_ candidate: AuthorityCertificate, issuedUnder position: Int) -> Bool {
+        let named = certificates[position]
+        if named.tool == .namingSerials { return candidate.serial == named.serial }
+        return (candidate.tool == .otherKeyID) == (named.tool == .otherKeyID)
+    }
+
+    /// Whether the client names a serial number, although nothing that the cluster has from its CA does.
+    func hasHiddenDependence(_ client: Client) -> Bool {
+        let named = certificates[client.issuedUnder]
+        let evidence = [named.issuedUnder, knowledge[client.issuer].lastList?.issuedUnder].compactMap(\.self)
+        return named.tool == .namingSerials && !evidence.contains { certificates[$0].tool == .namingSerials }
+    }
+
+    /// Whether the operator may think that a CRL applies to this CA, because it did before the CA got a new key.
+    func lacksListOfNamesake(_ authority: Int) -> Bool {
+        let known = knowledge[authority]
+        guard let other = namesakes[authority], known.lastList == nil, !known.hadURL else { return false }
+        return known.outlivedNamesakeList || knowledge[other].lastList != nil || knowledge[other].hadURL
+    }
 
     func trusted(_ authority: Int) -> [AuthorityCertificate] {
         certificates.filter { $0.isTrusted && $0.subject == authority }
@@ -138,7 +178,7 @@ struct AuthorityOracle {
     /// Whether the client has a chain of valid, trusted CAs, of which either all or none have a CRL.
     func mustAccept(_ client: Client) -> Bool {
         guard isUpgraded, isValid(client) else { return false }
-        return soundChains(from: client.issuer, below: []).contains { chain in
+        return soundChains(under: client.issuedUnder, below: []).contains { chain in
             let known = chain.map { knowledge[$0] }
             if known.allSatisfy({ $0.lastList == nil && !$0.hadURL }) { return true }
             return known.allSatisfy { known in
@@ -148,13 +188,15 @@ struct AuthorityOracle {
         }
     }
 
-    private func soundChains(from authority: Int, below: [Int]) -> [[Int]] {
+    private func soundChains(under position: Int, below: [Int]) -> [[Int]] {
+        let authority = certificates[position].subject
         let candidates = trusted(authority)
         if below.contains(authority) || candidates.contains(where: \.isRevokedByOperator) { return [] }
         let sound = candidates.filter { now < $0.expiresAt && !knowledge[$0.issuer].suspected.contains($0.serial) }
-        return sound.flatMap { certificate in
+        return sound.filter { canUse($0, issuedUnder: position) }.flatMap { certificate in
             let isAnchor = certificate.issuer == authority || trusted(certificate.issuer).isEmpty
-            return isAnchor ? [below + [authority]] : soundChains(from: certificate.issuer, below: below + [authority])
+            return isAnchor
+                ? [below + [authority]] : soundChains(under: certificate.issuedUnder, below: below + [authority])
         }
     }
 }
