@@ -43,12 +43,15 @@ Entries = dict[Identity, x509.ReasonFlags]
 
 
 class GeneratedCA:
-    def __init__(self, directory: Path, name: str) -> None:
+    def __init__(self, directory: Path, name: str, parent: "GeneratedCA | None" = None, parent_crl: str = "") -> None:
         self.directory = directory
         self.subject = common_name(name)
         self.key = ec.generate_private_key(ec.SECP256R1())
         self.key_identifier = x509.AuthorityKeyIdentifier.from_issuer_public_key(self.key.public_key())
-        self.file = self._certify(name, self.key, x509.BasicConstraints(ca=True, path_length=None), CA_KEY_USAGE)
+        extensions: list[x509.ExtensionType] = [x509.BasicConstraints(ca=True, path_length=None), CA_KEY_USAGE]
+        if parent_crl:
+            extensions.append(x509.CRLDistributionPoints(distribution_points(parent_crl)))
+        self.file = (parent or self)._certify(name, self.key, *extensions)
 
     def client(self, name: str, *extensions: x509.ExtensionType) -> Identity:
         return self._issue(name, x509.ExtendedKeyUsage([ExtendedKeyUsageOID.CLIENT_AUTH]), *extensions)

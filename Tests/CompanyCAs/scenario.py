@@ -29,6 +29,7 @@ class Scenario(unittest.TestCase):
     def setUp(self) -> None:
         self.name = self.id().rpartition(".test_")[2][:60]
         self.directory = Path(tempfile.mkdtemp(dir=Path.home()))
+        self.warnings: list[str] = []
 
     def run(self, result: unittest.TestResult | None = None) -> unittest.TestResult | None:
         try:
@@ -40,8 +41,8 @@ class Scenario(unittest.TestCase):
 
     def tearDown(self) -> None:
         # This precedes the cleanups, so that the leader never fetches from a port that has been released.
-        for name in self.authorities(self.cluster.leader):
-            self.authority("remove", name)
+        for record in self.authorities(self.cluster.leader).values():
+            self.authority("remove", "--force", record["fingerprint"])
 
     def web_server(self, identity: Identity | None = None) -> WebServer:
         server = WebServer(identity)
@@ -54,19 +55,35 @@ class Scenario(unittest.TestCase):
         return file
 
     def authority(self, *arguments: str | Path, exit_code: int = 0) -> str:
-        """Runs `credence authority` on a follower, and returns its messages."""
+        return self.credence("authority", *arguments, exit_code=exit_code)
+
+    def credence(self, *arguments: str | Path, exit_code: int = 0) -> str:
+        """Runs a command on a follower, and returns its messages."""
+        done = self.run_on_follower(*arguments)
+        self.assertEqual(done.returncode, exit_code, f"{arguments[:2]}: {done.stderr!r}")
+        self.warnings += [line for line in done.stderr.splitlines() if line.startswith("WARNING")]
+        # The name of the test must not satisfy a check of the message.
+        return done.stderr.replace(self.name, "NAME")
+
+    def run_on_follower(self, *arguments: str | Path) -> subprocess.CompletedProcess[str]:
         leader = self.cluster.leader
         follower = next(member for member in self.cluster.members if member is not leader)
-        done = subprocess.run(
-            [self.cluster.binary, "authority", *arguments, "--address", f"unix:{follower.socket_path}"],
+        return subprocess.run(
+            [self.cluster.binary, *arguments, "--address", f"unix:{follower.socket_path}"],
             stdin=subprocess.DEVNULL,
             capture_output=True,
             text=True,
             timeout=SECONDS_TO_WAIT,
         )
-        self.assertEqual(done.returncode, exit_code, f"authority {arguments[0]}: {done.stderr!r}")
-        # The name of the test must not satisfy a check of the message.
-        return done.stderr.replace(self.name, "NAME")
+
+    def expect_no_warning(self) -> None:
+        """No command has printed one, and the doctor has none about a CA."""
+        self.authority("list")
+        self.assertEqual(self.warnings, [])
+        findings = self.run_on_follower("doctor", "--format", "csv").stdout.splitlines()
+        about_cas = [line for line in findings if line.startswith(('"trusted CA ', '"CRL of '))]
+        self.assertTrue(about_cas, findings)
+        self.assertEqual([line for line in about_cas if ",warning," in line or ",failure," in line], [])
 
     def trust(self, certificate: Path, *options: str | Path, exit_code: int = 0) -> str:
         return self.authority("add", certificate, "--name", self.name, "--restricted", *options, exit_code=exit_code)
@@ -124,6 +141,13 @@ class Scenario(unittest.TestCase):
             self.assertTrue(record["accepts_clients"], f"{member.name}: {record['problems']}")
             for client in clients:
                 self.assertEqual(self.connect(member, client), status, f"{client.certificate.stem} on {member.name}")
+
+    def get(self, member: Member, path: str, headers: dict[str, str]) -> http.client.HTTPResponse:
+        context = ssl.create_default_context(cadata=self.cluster_ca)
+        connection = http.client.HTTPSConnection("127.0.0.1", member.port, context=context, timeout=SECONDS_TO_WAIT)
+        with closing(connection):
+            connection.request("GET", path, headers=headers)
+            return connection.getresponse()
 
     def connect(self, member: Member, client: Identity) -> int:
         """Returns the status of a request with mTLS. It retries 503, which means that the member cannot decide yet."""

@@ -72,6 +72,46 @@ class EasyRSA(RealCA):
         self.import_crl(self.crl())
         self.expect_revoked(laptop)
         self.expect_accepted(phone)
+        self.expect_no_warning()
+
+    def test_two_tiers_take_one_command(self) -> None:
+        self.easyrsa("--pki-dir=root", "init-pki")
+        self.easyrsa("--pki-dir=root", "--req-cn=Root", "build-ca", "nopass")
+        self.easyrsa("init-pki")
+        self.easyrsa("--req-cn=Issuing", "build-ca", "nopass", "subca")
+        self.easyrsa("--pki-dir=root", "import-req", "pki/reqs/ca.req", "issuing")
+        self.easyrsa("--pki-dir=root", "sign-req", "ca", "issuing")
+        shutil.copy(self.directory / "root/issued/issuing.crt", self.directory / "pki/ca.crt")
+        laptop = self.issue("laptop")
+        phone = self.issue("phone")
+        self.easyrsa("revoke", "laptop")
+        self.easyrsa("--pki-dir=root", "gen-crl")
+        self.call("openssl", "crl2pkcs7", "-nocrl", "-certfile=pki/ca.crt", "-certfile=root/ca.crt", "-out=chain.p7b")
+
+        lists = (self.directory / "root/crl.pem", self.write("issuing.crl", self.crl()))
+        for _ in range(2):
+            self.trust(self.directory / "chain.p7b", "--crl", lists[0], "--crl", lists[1])
+        self.expect_revoked(laptop)
+        self.expect_accepted(phone)
+
+        self.easyrsa("revoke", "phone")
+        self.write("issuing.crl", self.crl())
+        self.authority("import-crl", *lists)
+        self.expect_revoked(laptop, phone)
+        self.expect_no_warning()
+
+    def test_renewal_names_the_clients_that_need_the_old_certificate(self) -> None:
+        self.easyrsa("init-pki")
+        self.easyrsa("build-ca", "nopass")
+        laptop = self.issue("laptop")
+        self.trust(self.directory / "pki/ca.crt", "--crl", self.write("first.crl", self.crl()))
+        renewal = ("-key=pki/private/ca.key", "-subj=/CN=Easy-RSA CA", "-days=5000", "-out=new.crt")
+        self.call("openssl", "req", "-x509", *renewal, "-addext=keyUsage=keyCertSign,cRLSign")
+        self.assertIn("name its serial number", self.authority("add", self.directory / "new.crt", "--restricted"))
+        self.expect_accepted(laptop)
+        self.expect_no_warning()
+        self.assertIn("are rejected", self.authority("remove", self.name))
+        self.assertEqual(self.connect(self.cluster.leader, laptop), 403)
 
 
 class CFSSL(RealCA):
@@ -113,6 +153,7 @@ class CFSSL(RealCA):
         self.import_crl(self.crl_from_command(self.laptop))
         self.expect_revoked(self.laptop)
         self.expect_accepted(self.phone)
+        self.expect_no_warning()
 
     def test_api_response_is_imported_and_fetched(self) -> None:
         [port] = free_ports(1)
@@ -125,6 +166,7 @@ class CFSSL(RealCA):
         self.edit("--crl-url", self.web_server().publish("/crl", response, {"Content-Type": "application/json"}))
         self.expect_revoked(self.laptop)
         self.expect_accepted(self.phone)
+        self.expect_no_warning()
 
 
 class Vault(RealCA):
@@ -174,6 +216,7 @@ class Vault(RealCA):
         self.wait_for_revocation(self.laptop)
         self.expect_revoked(self.laptop)
         self.expect_accepted(self.phone)
+        self.expect_no_warning()
 
     def test_delta_revokes_with_automatic_rebuilds(self) -> None:
         self.vault_write("pki/config/crl", "auto_rebuild=true", "enable_delta=true", "delta_rebuild_interval=1m")
@@ -187,5 +230,6 @@ class Vault(RealCA):
         self.fetch_crl()
         self.expect_revoked(self.laptop)
         self.expect_accepted(self.phone)
+        self.expect_no_warning()
         self.expect_status("current")
         self.assertIsNotNone(self.record()["crl"]["delta"])

@@ -1,0 +1,127 @@
+"""Trusts a root and an issuing CA with one command, and makes the ordinary mistakes."""
+
+import json
+from datetime import timedelta
+from pathlib import Path
+from urllib.parse import quote
+
+from cryptography import x509
+from generated import REVOKED, GeneratedCA, Identity, as_pem
+from scenario import Scenario
+
+PRINCIPAL_NAME = x509.ObjectIdentifier("1.3.6.1.4.1.311.20.2.3")
+
+
+class Chains(Scenario):
+    def setUp(self) -> None:
+        super().setUp()
+        self.web = self.web_server()
+        # The cluster keeps the revocations of a removed CA, and would report the next one of that name.
+        self.root = GeneratedCA(self.directory, f"Root {self.directory.name}")
+        self.root_url = self.web.publish("/root.crl", self.root.crl(1, {}))
+        self.issuing = GeneratedCA(self.directory, f"Issuing {self.directory.name}", self.root, self.root_url)
+        self.laptop = self.issuing.client("laptop")
+        self.phone = self.issuing.client("phone")
+        self.chain = self.join("chain.pem", self.issuing.file, self.root.file)
+        self.root_crl = self.write("root.crl", self.root.crl(1, {}))
+        self.issuing_crl = self.write("issuing.crl", self.issuing.crl(1, {self.laptop: REVOKED}))
+
+    def join(self, name: str, *files: Path) -> Path:
+        return self.write(name, b"".join(file.read_bytes() for file in files))
+
+    def trust_with_files(self) -> str:
+        return self.trust(self.chain, "--crl", self.root_crl, "--crl", self.issuing_crl)
+
+    def expect_nothing_trusted(self, message: str, *options: str | Path) -> None:
+        self.assertIn(message, self.trust(self.chain, *options, exit_code=1))
+        self.assertEqual(self.authorities(self.cluster.leader), {})
+
+    def test_urls_find_their_cas(self) -> None:
+        url = self.web.publish("/issuing.crl", self.issuing_crl.read_bytes())
+        said = self.trust(self.chain, "--project", "orders", "--crl", url, "--crl", self.root_url)
+        self.assertEqual(said.count('restricted access to the project "orders"'), 2)
+        self.assertIn(f"with 1 revocation. The leader fetches it from {url}", said)
+        self.assertEqual({ca["crl_url"] for ca in self.authorities(self.cluster.leader).values()}, {url, self.root_url})
+        self.expect_revoked(self.laptop)
+        self.expect_accepted(self.phone)
+        self.expect_no_warning()
+
+    def test_a_url_in_a_certificate_is_named_and_fetched_only_on_request(self) -> None:
+        self.assertIn(f"--crl {self.root_url}", self.trust_with_files())
+        self.assertEqual({ca["crl_url"] for ca in self.authorities(self.cluster.leader).values()}, {None})
+        said = self.trust(self.chain, "--crl", self.issuing_crl, "--crl", self.root_url)
+        self.assertIn(f"The leader fetches it from {self.root_url}", said)
+
+    def test_mistakes_change_nothing(self) -> None:
+        stranger = self.write("stranger.crl", GeneratedCA(self.directory, "Stranger").crl(1, {}))
+        self.expect_nothing_trusted("has no CRL", "--crl", self.issuing_crl)
+        self.expect_nothing_trusted("has no CRL", "--crl-url", self.root_url)
+        self.expect_nothing_trusted('"Stranger"', "--crl", stranger)
+        self.expect_nothing_trusted("contains no CRL", "--crl", self.phone.key)
+        self.expect_nothing_trusted("404", "--crl", self.issuing_crl, "--crl", self.root_url + "x")
+        said = self.trust(self.chain, "--crl", self.root_crl, "--crl", self.issuing_crl, "--dry-run")
+        self.assertIn("Would trust", said)
+        self.assertEqual(self.authorities(self.cluster.leader), {})
+
+    def test_a_repetition_finishes_the_chain_but_changes_no_setting(self) -> None:
+        self.authority("add", self.root.file, "--restricted")
+        self.trust_with_files()
+        self.expect_revoked(self.laptop)
+        self.expect_accepted(self.phone)
+        self.assertIn("already trusted", self.trust(self.chain, "--project", "orders", exit_code=1))
+        self.assertEqual(self.record()["projects"], [])
+
+    def test_a_bundle_needs_no_name_and_a_name_reports_the_rest(self) -> None:
+        self.trust_with_files()
+        newer = as_pem(self.issuing.crl(2, {self.laptop: REVOKED, self.phone: REVOKED}))
+        bundle = self.write("bundle.crl", newer + as_pem(self.root.crl(2, {})))
+        said = self.authority("import-crl", f"Root {self.directory.name}", bundle)
+        self.assertIn('WARNING: The CRL of CA "NAME" in the file was skipped', said)
+        self.expect_accepted(self.phone)
+
+        # The root's overdue CRL must not hold up the revocation.
+        overdue = self.write("overdue.crl", self.root.crl(3, {}, lifetime=timedelta(0)))
+        said = self.authority("import-crl", overdue, self.write("newer.crl", newer), exit_code=1)
+        self.assertIn('Only the CRL of CA "NAME" was imported', said)
+        self.expect_revoked(self.phone)
+
+    def test_a_project_restricts_each_new_credential(self) -> None:
+        def is_restricted(noun: str, name: str) -> bool:
+            return json.loads(self.run_on_follower(noun, "show", name, "--format", "json").stdout)["restricted"]
+
+        self.authority("add", self.issuing.file, "--name", "plain", "--project", "orders")
+        self.authority("add", self.root.file, "--name", "open", "--project", "orders", "--no-restricted")
+        self.credence("trust", "add-certificate", self.phone.certificate, "--project", "orders")
+        self.credence("trust", "issue", "--name", "till", "--out", self.directory / "till", "--project", "orders")
+        self.credence("trust", "add", "kiosk", "--project", "orders")
+        self.assertEqual([is_restricted("authority", name) for name in ("plain", "open")], [True, False])
+        self.assertEqual([is_restricted("trust", name) for name in ("phone", "till")], [True, True])
+        [token] = json.loads(self.run_on_follower("trust", "list-tokens", "--format", "json").stdout)
+        self.assertTrue(token["metadata"]["request"]["restricted"])
+        self.assertEqual(self.warnings, [])
+        self.assertIn("no effect", self.authority("add", self.root.file, "--project", "orders", "--if-not-exists"))
+
+    def test_an_entry_below_an_untrusted_intermediate_gets_a_warning(self) -> None:
+        self.trust(self.root.file, "--crl", self.root_crl)
+        full_chain = self.join("full.pem", self.laptop.certificate, self.issuing.file)
+        self.assertIn("stays accepted", self.credence("trust", "add-certificate", full_chain, "--restricted"))
+
+    def test_a_proxy_gets_the_user_principal_name_only_on_request(self) -> None:
+        def ask(client: Identity, query: str) -> tuple[int, str | None]:
+            headers = {"Cert": quote(client.certificate.read_text())}
+            response = self.get(self.cluster.leader, f"/auth/certificate/cert?consistency=linearizable{query}", headers)
+            return response.status, response.getheader("X-Auth-Name")
+
+        def card(name: str, *principals: bytes) -> Identity:
+            names = [x509.OtherName(PRINCIPAL_NAME, b"\x0c" + bytes([len(text)]) + text) for text in principals]
+            return self.issuing.client(name, x509.SubjectAlternativeName(names))
+
+        self.trust(self.issuing.file)
+        john = card("john", b"jsmith2@corp.example")
+        self.assertEqual(ask(john, ""), (200, "john"))
+        self.assertEqual(ask(john, "&name=upn"), (200, "jsmith2@corp.example"))
+        self.assertEqual(ask(john, "&name=email"), (400, None))
+        entry = card("entry", b"admin@corp.example")
+        self.credence("trust", "add-certificate", entry.certificate, "--restricted")
+        for client in (self.phone, entry, card("two", b"a@corp", b"b@corp"), card("trick", b"admin@corp\0x")):
+            self.assertEqual(ask(client, "&name=upn"), (403, None), client.certificate.stem)
