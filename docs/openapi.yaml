@@ -16344,27 +16344,6 @@ components:
             type: string
           description: "For each warning, the kind of the CA's problem that it reports, or other. Absent after an import or a fetch of a CRL."
       description: "A trusted client CA."
-    AuthorityChain:
-      type: object
-      required:
-        - authorities
-      properties:
-        authorities:
-          type: array
-          items:
-            "$ref": "#/components/schemas/Authority"
-          description: "Each CA follows its issuer."
-        warnings:
-          type: array
-          items:
-            type: string
-          description: "After a change to a trusted CA or a CRL: whom it affects."
-        warning_kinds:
-          type: array
-          items:
-            type: string
-          description: "For each warning, the kind of the CA's problem that it reports, or other. Absent after an import or a fetch of a CRL."
-      description: "The result of a request with several CAs, or with crls or crl_urls."
     AuthorityProblem:
       type: object
       required:
@@ -16436,7 +16415,12 @@ components:
       properties:
         warning:
           type: string
-          description: "All warnings in one string."
+          description: "All warnings in one string. It is empty only beside authorities."
+        authorities:
+          type: array
+          items:
+            "$ref": "#/components/schemas/Authority"
+          description: "For a request with several CAs, or with crls or crl_urls. Each CA follows its issuer."
         warnings:
           type: array
           items:
@@ -16447,7 +16431,7 @@ components:
           items:
             type: string
           description: "For each warning, the kind of the CA's problem that it reports, or other. Absent after an import or a fetch of a CRL."
-      description: "A problem with a CA that was added anyway."
+      description: "A problem with a CA that was added anyway, or the CAs of a chain."
     AuthorizationServerMetadata:
       type: object
       required:
@@ -17269,11 +17253,7 @@ components:
         metadata:
           anyOf:
             -
-              anyOf:
-                -
-                  "$ref": "#/components/schemas/AuthorityWarning"
-                -
-                  "$ref": "#/components/schemas/AuthorityChain"
+              "$ref": "#/components/schemas/AuthorityWarning"
             -
               type: "null"
       description: "An envelope whose metadata field holds the result."

@@ -77,6 +77,10 @@ static inline STACK_OF(X509) *cossl_pkcs7_certificates(const PKCS7 *file) {
     return PKCS7_type_is_signed((PKCS7 *)file) && file->d.sign != NULL ? file->d.sign->cert : NULL;
 }
 
+static inline int cossl_pkcs7_crl_count(const PKCS7 *file) {
+    return PKCS7_type_is_signed((PKCS7 *)file) && file->d.sign != NULL ? sk_X509_CRL_num(file->d.sign->crl) : 0;
+}
+
 static inline int cossl_revoked_count(const STACK_OF(X509_REVOKED) *entries) {
     return entries == NULL ? 0 : sk_X509_REVOKED_num(entries);
 }

@@ -18,6 +18,14 @@ package enum PKCS7 {
         }
         return certificates
     }
+
+    package static func hasRevocationList(_ der: [UInt8]) -> Bool {
+        guard der.count <= derBytesMax,
+            let file = unsafe derDecoding(der.span, { unsafe d2i_PKCS7(nil, $0, $1) }, free: { unsafe PKCS7_free($0) })
+        else { return false }
+        defer { unsafe PKCS7_free(file) }
+        return unsafe cossl_pkcs7_crl_count(file) > 0
+    }
 }
 
 extension Certificate {

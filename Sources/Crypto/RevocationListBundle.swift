@@ -42,6 +42,12 @@ package struct RevocationListBundle: Sendable {
         parts[position].file.add(lists)
     }
 
+    package func withoutRemainders(named name: String?) -> RevocationListBundle {
+        var bundle: RevocationListBundle = self
+        bundle.remainders.removeAll { $0.issuerName == name }
+        return bundle
+    }
+
     /// Throws the error of the CA that fits best.
     private mutating func add(_ der: [UInt8], ofAny issuers: [Certificate]) throws(RevocationListError) {
         var cause: RevocationListError = .wrongIssuer

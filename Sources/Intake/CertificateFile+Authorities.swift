@@ -4,6 +4,21 @@ extension CertificateFile {
     /// The most CA certificates that are trusted together.
     package static let chainCountMax: Int = PEM.blocksMax
 
+    /// The forms in which a file of certificates can also have a CRL.
+    package enum EmbeddedList: Sendable {
+        case pem, pkcs7PEM, pkcs7DER
+    }
+
+    package static func embeddedList(in bytes: [UInt8]) -> EmbeddedList? {
+        switch EncodedFile(bytes) {
+        case .blocks(let blocks)?:
+            if blocks.contains(where: { $0.label == "X509 CRL" }) { return .pem }
+            return blocks.contains { PKCS7.hasRevocationList($0.bytes) } ? .pkcs7PEM : nil
+        case .der(let der)?: return PKCS7.hasRevocationList(der) ? .pkcs7DER : nil
+        case nil: return nil
+        }
+    }
+
     /// Returns the CA certificates, each after its issuers, or the leaf certificate if the file has no CA.
     ///
     /// The CAs must belong to one PKI, so that a bundle such as the system's is not trusted by mistake.

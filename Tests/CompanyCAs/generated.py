@@ -115,5 +115,9 @@ def issuing_point(url: str, *, only_clients: bool = False, indirect: bool = Fals
     )
 
 
+def only_cas() -> x509.IssuingDistributionPoint:
+    return x509.IssuingDistributionPoint(None, None, False, True, None, False, False)
+
+
 def as_pem(crl: bytes) -> bytes:
     return x509.load_der_x509_crl(crl).public_bytes(Encoding.PEM)

@@ -1,12 +1,13 @@
 """Trusts a root and an issuing CA with one command, and makes the ordinary mistakes."""
 
 import json
+import subprocess
 from datetime import timedelta
 from pathlib import Path
 from urllib.parse import quote
 
 from cryptography import x509
-from generated import REVOKED, GeneratedCA, Identity, as_pem
+from generated import REVOKED, GeneratedCA, Identity, as_pem, issuing_point, only_cas
 from scenario import Scenario
 
 PRINCIPAL_NAME = x509.ObjectIdentifier("1.3.6.1.4.1.311.20.2.3")
@@ -62,6 +63,41 @@ class Chains(Scenario):
         said = self.trust(self.chain, "--crl", self.root_crl, "--crl", self.issuing_crl, "--dry-run")
         self.assertIn("Would trust", said)
         self.assertEqual(self.authorities(self.cluster.leader), {})
+
+    def test_crls_that_miss_the_ca_change_nothing(self) -> None:
+        both = self.write("both.crl", as_pem(self.root_crl.read_bytes()) + as_pem(self.issuing_crl.read_bytes()))
+        self.assertIn("pass the whole chain", self.trust(self.issuing.file, "--crl", both, exit_code=1))
+        self.authority("add", self.root.file, "--restricted")
+        other = GeneratedCA(self.directory, "Other")
+        self.assertIn("signed none of the CRLs", self.trust(other.file, "--crl", self.root_crl, exit_code=1))
+        self.assertEqual([ca["crl"] for ca in self.authorities(self.cluster.leader).values()], [None])
+
+    def test_a_root_with_two_crls_uses_the_one_for_cas(self) -> None:
+        for_clients = self.root.crl(7, {}, issuing_point(self.root_url, only_clients=True))
+        both = self.write("both.crl", as_pem(self.root.crl(1, {}, only_cas())) + as_pem(for_clients))
+        self.trust(self.chain, "--crl", both, "--crl", self.issuing_crl)
+        self.expect_revoked(self.laptop)
+        self.expect_accepted(self.phone)
+        self.expect_no_warning()
+
+    def test_an_overdue_crl_for_cas_does_not_block_the_complete_one(self) -> None:
+        overdue = as_pem(self.issuing.crl(2, {}, only_cas(), lifetime=timedelta(0)))
+        url = self.web.publish("/both.crl", as_pem(self.issuing_crl.read_bytes()) + overdue)
+        self.trust(self.issuing.file, "--crl-url", url)
+        self.expect_revoked(self.laptop)
+        self.expect_accepted(self.phone)
+
+    def test_restored_says_when_it_cannot_apply(self) -> None:
+        self.trust_with_files()
+        said = self.authority("import-crl", "--restored", self.issuing_crl, self.root_crl, exit_code=1)
+        self.assertIn("several CAs", said)
+        self.assertIn("was active already", self.authority("import-crl", "--restored", self.issuing_crl))
+
+    def test_a_crl_inside_the_chain_file_is_reported(self) -> None:
+        bundle = self.directory / "chain.p7b"
+        inputs = ("-inform", "DER", "-in", self.issuing_crl, "-certfile", self.chain)
+        subprocess.run(["openssl", "crl2pkcs7", *inputs, "-out", bundle], check=True)
+        self.assertIn("was not imported; run `openssl pkcs7", self.trust(bundle))
 
     def test_a_repetition_finishes_the_chain_but_changes_no_setting(self) -> None:
         self.authority("add", self.root.file, "--restricted")

@@ -101,8 +101,11 @@ struct CertificateAuth {
         var name: String = record.name
         if source == .principalName {
             // A client with a trust store entry may have signed its own certificate.
-            guard verdict.authority != nil, certificate.principalNames.count == 1 else {
-                throw refusal(denial, certificate, "it needs exactly one user principal name from a trusted CA")
+            guard verdict.authority != nil else {
+                throw refusal(denial, certificate, "it has a trust store entry, so its user principal name is not used")
+            }
+            guard certificate.principalNames.count == 1 else {
+                throw refusal(denial, certificate, "it needs exactly one user principal name")
             }
             name = certificate.principalNames[0]
         }

@@ -14,7 +14,7 @@ package struct FetchedRevocationList: Sendable {
     var deltaError: String?
     var skipped: [RevocationListError] = []
     var omitsPartition: Bool = false
-    var omitsOtherKind: Bool = false
+    var omission: RevocationListImport.Omission?
     var awaitsUpgrade: Bool = false
 
     init(list: RevocationListRecord?, isNew: Bool) {
@@ -25,11 +25,7 @@ package struct FetchedRevocationList: Sendable {
     /// What was left out, in whole sentences.
     package var warnings: [String] {
         var warnings: [String] = skipped.map { "A CRL in the file was skipped: \($0)." }
-        if omitsOtherKind {
-            let kind: String = list?.contents.isForAuthoritiesOnly == true ? "end-entity" : "CA"
-            warnings.append(
-                "A CRL in the file was skipped: it covers only \(kind) certificates, and a CA can have only one CRL.")
-        }
+        if let omission { warnings.append("A CRL in the file was skipped: \(omission).") }
         let isOmissionInStatus: Bool = list?.contents.omitsPartition ?? false
         if omitsPartition, !isOmissionInStatus {
             let problem: AuthorityProblem = .omittedPartition

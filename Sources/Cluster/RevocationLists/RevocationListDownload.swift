@@ -3,6 +3,7 @@ import EventLoop
 import HTTP
 import HTTPTypes
 import Synchronization
+import Tokens
 import TrustStore
 
 /// The last downloads for one CA. With them, an unchanged file is neither transferred nor parsed again.
@@ -53,7 +54,10 @@ struct RevocationListDownload: Sendable {
             let file: RevocationListFile = try entry.file.get()
             if kind == .complete, file.completeLists.isEmpty { throw .notComplete }
             if kind != .complete, file.deltas.isEmpty { throw .notDelta }
-            try file.check(at: now())
+            // Only the import knows which kind of CRL the CA needs, and checks that one again.
+            if (try? file.ofOneKind(preferringAuthorities: true).check(at: now())) == nil {
+                try file.ofOneKind(preferringAuthorities: false).check(at: now())
+            }
             return file
         } catch {
             let isOCSP: Bool = error == .unfit(.malformed) && Self.isUsualForOCSP(url)

@@ -48,7 +48,7 @@ struct RevocationListImporter: Sendable {
     /// The complete CRL that an import of this file would choose.
     func completeList(in file: RevocationListFile, of authority: String) async -> RevocationList? {
         await offLoop { [now] view in
-            file.ofOneKind(for: authority, in: view).completeList(for: authority, in: view, at: now)
+            file.usableLists(for: authority, in: view).completeList(for: authority, in: view, at: now)
         }
     }
 
@@ -57,6 +57,9 @@ struct RevocationListImporter: Sendable {
         async throws(RevocationListFetchError) -> RevocationListImport
     {
         do throws(ProposeError) { try await destination.catchUp() } catch { throw .notCommitted(error) }
+        do throws(RevocationListRefusal) { try file.usableLists(for: authority, in: view).check(at: now) } catch {
+            throw .refused(error)
+        }
         let plan: Result<RevocationListImport, RevocationListImport.Refusal> = await offLoop { [now] view in
             Result { () throws(RevocationListImport.Refusal) in
                 try RevocationListImport(file, of: authority, from: source, in: view, at: now)
@@ -102,7 +105,7 @@ struct RevocationListImporter: Sendable {
         result.deltaRefusal = plan.deltaRefusal
         result.skipped = file.skipped
         result.omitsPartition = plan.omitsPartition
-        result.omitsOtherKind = plan.omitsOtherKind
+        result.omission = plan.omission
         let hasDeltas: Bool = !file.deltas.isEmpty || file.completeLists.contains { $0.deltaPoints != nil }
         result.awaitsUpgrade = hasDeltas && !state.supports(.deltaRevocationLists)
         return result

@@ -21,9 +21,18 @@ struct AuthoritySummary {
 
     private func clients(of authority: Body<AuthorityFields>) -> String {
         if authority.acceptsClients == false { return "Its clients are rejected." }
+        let isOverridden: Bool = (authority.problems ?? []).contains {
+            $0.kind == AuthorityProblem.Kind.overridden.rawValue
+        }
+        if isOverridden { return "Another certificate of this CA has other settings, which may apply instead." }
+        // Without the check of CRLs, a client can send any intermediate that this CA has issued.
+        let admitsIntermediates: Bool = authority.crl == nil || authority.crlOverdue == OverduePolicy.warn.rawValue
+        let isRoot: Bool = issued(by: authority).contains { $0.isAuthority && !$0.isSelfSigned }
+        let clients: String =
+            isRoot && admitsIntermediates ? "Its clients, and those of any other CA that it has issued," : "Its clients"
         let type: TrustedCertificateType = TrustedCertificateType(rawValue: authority.type) ?? .client
         return
-            "Its clients have \(ClientAccess(type: type, isRestricted: authority.restricted, projects: authority.projects))."
+            "\(clients) have \(ClientAccess(type: type, isRestricted: authority.restricted, projects: authority.projects))."
     }
 
     private func list(of authority: Body<AuthorityFields>) -> String {
@@ -38,13 +47,21 @@ struct AuthoritySummary {
     }
 
     private func unfetchedURLs(of authority: Body<AuthorityFields>) -> [String] {
-        guard authority.crlURL == nil,
-            let issuer: Certificate = certificates.first(where: { $0.fingerprint == authority.fingerprint })
-        else { return [] }
-        let named: [String] = certificates.filter { $0.isSigned(by: issuer) }.flatMap(\.revocationListPoints)
-        let fetchable: Set<String> = Set(named.filter { RevocationListURL($0) != nil })
-        return fetchable.sorted().map {
-            "The file names its CRL at \($0). To fetch it, repeat the command with --crl \(ShellWord.quoted($0))."
+        guard authority.crlURL == nil else { return [] }
+        let urls: Set<String> = Set(
+            issued(by: authority).flatMap(\.revocationListPoints).filter { RevocationListURL($0) != nil })
+        let condition: String =
+            authority.crl == nil && certificates.count(where: \.isAuthority) > 1
+            ? ", and with a CRL of each other CA" : ""
+        return urls.sorted().map {
+            "The file names its CRL at \($0). To fetch it, repeat the command with --crl \(ShellWord.quoted($0))\(condition)."
         }
+    }
+
+    private func issued(by authority: Body<AuthorityFields>) -> [Certificate] {
+        guard let issuer: Certificate = certificates.first(where: { $0.fingerprint == authority.fingerprint }) else {
+            return []
+        }
+        return certificates.filter { $0.isSigned(by: issuer) }
     }
 }

@@ -38,5 +38,7 @@ struct AuthorityChangeOptions: ParsableArguments {
 
 extension JSON {
     /// The warnings of a response. Some responses have only one, in the field `warning`.
-    var warnings: [String] { self["warnings"]?.texts ?? [self["warning"]?.stringValue].compactMap(\.self) }
+    var warnings: [String] {
+        self["warnings"]?.texts ?? [self["warning"]?.stringValue].compactMap(\.self).filter { !$0.isEmpty }
+    }
 }

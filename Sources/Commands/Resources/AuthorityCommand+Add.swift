@@ -34,6 +34,10 @@ extension AuthorityCommand {
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
+            guard crl.isEmpty || !existing.ifNotExists else {
+                throw .usage(
+                    "omit --if-not-exists, which would skip the CRLs; with --crl, the command can be repeated anyway")
+            }
             let remote: Remote = try connection.remote()
             let bytes: [UInt8] = try FileArgument.read(file)
             let certificates: CertificateFile = try FileArgument.certificates(in: bytes, from: file)
@@ -55,16 +59,25 @@ extension AuthorityCommand {
 
             let summary = AuthoritySummary(certificates: certificates.certificates, isDryRun: change.dryRun)
             if !isSingle {
-                try result.decoded(as: AuthorityChainFields.self).authorities.forEach(summary.show)
+                try result.decoded(as: AuthorityWarningFields.self).authorities?.forEach(summary.show)
             } else if !change.dryRun {
                 await confirm(chain[0].fingerprint, with: summary, at: remote)
             }
-            let hasUnusedList: Bool =
-                crl.isEmpty && body.crlURL == nil && PlainText.of(bytes).contains("-----BEGIN X509 CRL")
-            if hasUnusedList {
+            if crl.isEmpty, body.crlURL == nil,
+                let list: CertificateFile.EmbeddedList = CertificateFile.embeddedList(in: bytes)
+            {
                 Terminal.error(
-                    "WARNING: the file also has a CRL, which was not imported; run `credence authority import-crl \(ShellWord.quoted(file))`"
-                )
+                    "WARNING: the file also has a CRL, which was not imported; run `\(commandToImport(list))`")
+            }
+        }
+
+        private func commandToImport(_ list: CertificateFile.EmbeddedList) -> String {
+            let path: String = ShellWord.quoted(file)
+            switch list {
+            case .pem: return "credence authority import-crl \(path)"
+            case .pkcs7PEM: return "openssl pkcs7 -print_certs -in \(path) | credence authority import-crl -"
+            case .pkcs7DER:
+                return "openssl pkcs7 -print_certs -inform DER -in \(path) | credence authority import-crl -"
             }
         }
 
@@ -100,7 +113,7 @@ extension AuthorityCommand {
             return body
         }
 
-        /// The entry of the issuing CA, if the whole chain is trusted and has the CRLs that the command asks for.
+        /// The entry of the issuing CA, if the whole chain is trusted.
         private func existingEntry(of chain: [Certificate], at remote: Remote) async throws(CommandFailure) -> JSON? {
             var entries: [JSON] = []
             for certificate in chain {
@@ -110,8 +123,7 @@ extension AuthorityCommand {
                 else { return nil }
                 entries.append(entry)
             }
-            let lacksList: Bool = !crl.isEmpty && entries.contains { $0["crl"]?.objectValue == nil }
-            return lacksList ? nil : entries.last
+            return entries.last
         }
 
         /// The CA is trusted, even if its entry cannot be read now.

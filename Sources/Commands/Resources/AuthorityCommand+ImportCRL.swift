@@ -7,7 +7,6 @@ extension AuthorityCommand {
     struct ImportCRL: Verb {
         static let configuration: CommandConfiguration = CommandConfiguration(
             commandName: "import-crl", abstract: "Import CRLs of trusted CAs. Every member enforces them.",
-            usage: "credence authority import-crl [<options>] [<ca>] <file> ...",
             discussion: """
                 Each CRL is imported for the CA that signed it. If you put the name or the fingerprint of a CA \
                 before a single file, only that CA's CRL is imported.
@@ -16,10 +15,11 @@ extension AuthorityCommand {
                   credence authority import-crl root.crl issuing.crl
                 """)
         @Argument(
-            help: ArgumentHelp(
-                "File with complete CRLs, delta CRLs or both, in DER, PEM or base64.", valueName: "file"),
+            help:
+                "File with complete CRLs, delta CRLs or both, in DER, PEM or base64. It can also be the name or the fingerprint of a CA.",
             completion: .file())
-        var operands: [String]
+        var fileOrCa: String
+        @Argument(help: "Further CRL files.", completion: .file()) var files: [String] = []
         @Flag(
             help:
                 "Accept a CRL that looks like a second partition, because its distribution point or its scope has changed."
@@ -32,30 +32,44 @@ extension AuthorityCommand {
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
-            if operands.count == 1, !Self.isFile(operands[0]) {
-                throw .usage(
-                    "cannot read \(Table.printable(operands[0])); pass the CRL file, after the name of its CA or without one"
-                )
+            guard files.count == 1 else {
+                guard fileOrCa == "-" || PrivateFile.exists(fileOrCa) else {
+                    throw .usage(
+                        "cannot read \(Table.printable(fileOrCa)); pass only CRL files, or the name of a CA and one file"
+                    )
+                }
+                return try await importAll(try RevocationListArgument.body(of: [fileOrCa] + files))
             }
-            guard operands.count == 2 else { return try await importAll(try RevocationListArgument.body(of: operands)) }
-            let bytes: [UInt8] = try RevocationListArgument.body(of: [operands[1]])
+
+            let bytes: [UInt8] = try RevocationListArgument.body(of: files)
             let remote: Remote = try connection.remote()
-            let path: String
-            do throws(CommandFailure) {
-                path = try await AuthorityArgument.listTarget(operands[0], remote)
-            } catch {
-                // No CA has that name, so it may be a second file.
-                guard error.httpStatus == 404, operands[0] != "-",
-                    let first: String = try? RevocationListArgument.pem(operands[0])
-                else { throw error }
-                return try await importAll(
-                    Array((first + (try RevocationListArgument.pem(in: bytes, from: operands[1]))).utf8))
+            switch try await firstOperand(at: remote) {
+            case .authority(let path):
+                if restored { try await remote.requireVersion(minor: 8, alternative: "raise the CRL number at the CA") }
+                connection.format.show(try await send(bytes, to: path, at: remote))
+            case .lists(let first):
+                let second: String = try RevocationListArgument.pem(in: bytes, from: files[0])
+                try await importAll(Array((first + second).utf8))
             }
-            if restored { try await remote.requireVersion(minor: 8, alternative: "raise the CRL number at the CA") }
-            connection.format.show(try await send(bytes, to: path, at: remote))
         }
 
-        private static func isFile(_ operand: String) -> Bool { operand == "-" || PrivateFile.exists(operand) }
+        private enum Operand {
+            case authority(listPath: String)
+            case lists(pem: String)
+        }
+
+        /// The name of a CA takes precedence over a file with that name.
+        private func firstOperand(at remote: Remote) async throws(CommandFailure) -> Operand {
+            do throws(CommandFailure) {
+                return .authority(listPath: try await AuthorityArgument.listTarget(fileOrCa, remote))
+            } catch {
+                let isUnknownName: Bool = error.httpStatus == 404
+                guard isUnknownName, fileOrCa != "-", let pem: String = try? RevocationListArgument.pem(fileOrCa) else {
+                    throw error
+                }
+                return .lists(pem: pem)
+            }
+        }
 
         private func importAll(_ bytes: [UInt8]) async throws(CommandFailure) {
             let remote: Remote = try connection.remote()

@@ -97,11 +97,11 @@ struct AuthorityComparison {
         let stillStored: [RevocationListRecord] = before.activeLists(ofIssuer: new.issuer).compactMap {
             after.state.revocationLists[$0.id]
         }
-        guard let retained = stillStored.first(where: { $0.retainedFor != nil }) else { return nil }
+        guard let retained = stillStored.first(where: { $0.retainedFor != nil && !$0.isLostByIssuer }) else {
+            return nil
+        }
         let count: Int = countOf(after.state.serials(of: retained).groups, omittedBy: list)
-        guard count > 0 else { return nil }
-        return retained.isLostByIssuer
-            ? .lostRevocations(count: count) : .retainedRevocations(count: count, newList: list.contents)
+        return count > 0 ? .retainedRevocations(count: count, newList: list.contents) : nil
     }
 
     /// Rule 9.

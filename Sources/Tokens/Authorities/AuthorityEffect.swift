@@ -11,8 +11,6 @@ enum AuthorityEffect {
     case undoneRevocations(count: Int)
     /// The new CRL omits revocations of a CRL that is retained.
     case retainedRevocations(count: Int, newList: RevocationListContents)
-    /// The new CRL omits revocations that the CA lost when it was restored.
-    case lostRevocations(count: Int)
     case newLimit(AuthorityLimit)
 
     /// True if it also occurs in a healthy setup, and so is no warning.
@@ -20,7 +18,7 @@ enum AuthorityEffect {
         switch self {
         case .acceptedAgain, .newLimit: true
         case .hasRevokedNamesake, .problem, .fetchingStopped, .listDeleted, .lostAccess, .undoneRevocations,
-            .retainedRevocations, .lostRevocations:
+            .retainedRevocations:
             false
         }
     }
@@ -42,13 +40,10 @@ enum AuthorityEffect {
         case .lostAccess(let old, let new): "its clients have \(new), instead of \(old)."
         case .undoneRevocations(let count):
             "the new CRL undoes \(AuthorityWords.count(count, "revocation")). "
-                + "That is normal for a certificate that has expired or was on hold."
+                + "That is normal for a certificate that has expired or was on hold. If the CA was restored from a backup, revoke those certificates again."
         case .retainedRevocations(let count, let newList):
             "its CRL has another scope than the previous one, and omits \(AuthorityWords.count(count, "revocation")). "
                 + "An omitted certificate stays revoked, unless it is among the \(AuthorityWords.scope(of: newList))."
-        case .lostRevocations(let count):
-            "the CA has lost \(AuthorityWords.count(count, "revocation")), which the cluster keeps. "
-                + "If the CA reuses such a serial number, the new certificate is rejected too."
         case .newLimit(let limit): limit.advice.isEmpty ? "\(limit.detail)." : "\(limit.detail). \(limit.advice)"
         }
     }

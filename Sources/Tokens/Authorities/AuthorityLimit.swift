@@ -20,8 +20,17 @@ extension TokenView {
         guard !chains.isEmpty else { return [] }
         let intermediates: AuthorityLimit? = limit(forIntermediatesOf: issuer, on: chains, at: now)
         let scope: AuthorityLimit? = limit(forScopeOf: issuer, on: chains, at: now)
-        return [intermediates, scope, limit(forPoliciesOn: chains)].compactMap(\.self)
+        return [intermediates, scope, limit(forPoliciesOn: chains), limit(forRestoreOf: issuer)].compactMap(\.self)
             + limits(forRenewalsOf: issuer, at: now)
+    }
+
+    private func limit(forRestoreOf issuer: String) -> AuthorityLimit? {
+        let count: Int64 = retainedLists(ofIssuer: issuer).filter(\.isLostByIssuer).reduce(0) { $0 + $1.contents.count }
+        guard count > 0 else { return nil }
+        return AuthorityLimit(
+            detail:
+                "the cluster keeps \(AuthorityWords.count(Int(count), "revocation")) that the CA lost when it was restored",
+            advice: "If the CA reuses such a serial number, the new certificate is rejected too.")
     }
 
     /// Shortly before these clients are rejected, a problem replaces the limit.
@@ -54,7 +63,7 @@ extension TokenView {
         guard rejects(links, on: chains.filter { $0.allowsIntermediates(count: 1) }, at: now) else { return nil }
         return AuthorityLimit(
             detail:
-                "its CRL does not cover the clients of intermediate CAs, so they are rejected unless you add their CA with its own CRL",
+                "clients of intermediate CAs are rejected unless you add their CA with its own CRL",
             advice: "", concernsOnlyChanges: true)
     }
 

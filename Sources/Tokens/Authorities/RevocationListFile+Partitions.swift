@@ -6,23 +6,6 @@ extension RevocationListFile {
     /// A CA signs the CRLs of one publication within this time, and in any order.
     static let publicationSeconds: Int64 = 300
 
-    /// A file may have a CRL that covers only CA certificates beside another one. This keeps the kind that the CA needs.
-    ///
-    /// - Parameter authority: The fingerprint of any certificate of the CA.
-    package func ofOneKind(for authority: String, in view: TokenView) -> RevocationListFile {
-        let others: RevocationListFile = keeping { !$0.isForAuthoritiesOnly }
-        let forAuthorities: RevocationListFile = keeping(where: \.isForAuthoritiesOnly)
-        if others.all.isEmpty || forAuthorities.all.isEmpty { return self }
-        guard view.state.supports(.authorityRevocationLists), others.all.allSatisfy(\.isForUsersOnly) else {
-            return others
-        }
-
-        let issuer: String = view.keys.authorities.identity(of: authority) ?? ""
-        let inUse: Bool? = view.currentList(ofIssuer: issuer)?.contents.isForAuthoritiesOnly
-        let isRoot: Bool = !view.keys.authorities.subordinates(ofIssuer: issuer).isEmpty
-        return inUse ?? isRoot ? forAuthorities : others
-    }
-
     /// Chooses the complete CRL to import. The first of these rules that finds one decides:
     ///
     /// 1. The newest candidate that can stand for the whole file.

@@ -1,5 +1,14 @@
 internal import TrustStore
 
+extension RevocationListImport.Omission: CustomStringConvertible {
+    package var description: String {
+        switch self {
+        case .otherKind: "a CA can have only one CRL, either for CA certificates or for end entities"
+        case .unsupported(let novelty): RevocationListImport.Refusal.unsupportedByOlderMembers(novelty).description
+        }
+    }
+}
+
 extension RevocationListImport.Refusal: CustomStringConvertible {
     package var description: String {
         switch self {

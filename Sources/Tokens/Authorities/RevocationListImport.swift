@@ -29,12 +29,19 @@ package struct RevocationListImport: Sendable {
         case restore = "the CRL of a restored CA"
     }
 
+    /// Why a CRL of the file is left out, although its CA signed it.
+    package enum Omission: Equatable, Sendable {
+        /// The file has one CRL for CA certificates and one for end entities.
+        case otherKind
+        case unsupported(Novelty)
+    }
+
     package enum Source: Sendable {
         /// A file or a new URL, which may be a second partition.
         case request
         /// A file that the operator has declared to be the successor of the CA's CRL.
         case movedList
-        /// Like `movedList`, from a CA that was restored from a backup. It may have lost revocations and CRL numbers.
+        /// A file from a CA that was restored from a backup. It may have lost revocations and CRL numbers.
         case restoredAuthority
         /// The CA's stored URL. What the CA publishes there is the successor of its CRL.
         case storedURL
@@ -56,8 +63,7 @@ package struct RevocationListImport: Sendable {
     package private(set) var deltaRefusal: DeltaRefusal?
     /// True if the file has other partitions or further revocations, which are left out.
     package private(set) var omitsPartition: Bool = false
-    /// True if the file has one CRL for CA certificates and one for end entities, of which one is left out.
-    package private(set) var omitsOtherKind: Bool = false
+    package private(set) var omission: Omission?
 
     /// - Parameter authority: The fingerprint of any trusted certificate of the CA.
     package init(
@@ -66,10 +72,20 @@ package struct RevocationListImport: Sendable {
         throws(Refusal)
     {
         let issuer: String = view.keys.authorities.identity(of: authority) ?? ""
-        let file: RevocationListFile = wholeFile.ofOneKind(for: authority, in: view)
-        try Self.checkIsSupported(file, from: source, in: view.state)
-        omitsOtherKind =
-            file.all.count < wholeFile.all.count && file.all.allSatisfy { $0.isForUsersOnly || $0.isForAuthoritiesOnly }
+        let file: RevocationListFile = wholeFile.usableLists(for: authority, in: view)
+        let novelty: Novelty? = wholeFile.all.compactMap { $0.novelty(in: view.state) }.first
+        if let novelty, file.all.contains(where: { $0.novelty(in: view.state) != nil }) {
+            throw .unsupportedByOlderMembers(novelty)
+        }
+        if source == .restoredAuthority, !view.state.supports(.restoredAuthorities) {
+            throw .unsupportedByOlderMembers(.restore)
+        }
+        let isOfOneKind: Bool = file.all.allSatisfy { $0.isForUsersOnly || $0.isForAuthoritiesOnly }
+        if let novelty {
+            omission = .unsupported(novelty)
+        } else if file.all.count < wholeFile.all.count, isOfOneKind {
+            omission = .otherKind
+        }
         let complete: RevocationList? = file.completeList(for: authority, in: view, at: now)
         let bases: [CombinedRevocationList] = Self.bases(for: complete, of: issuer, in: view)
         let results = file.deltas.map { Self.apply($0, to: bases, in: view.state) }
@@ -102,28 +118,17 @@ package struct RevocationListImport: Sendable {
         superseded += listsRevokedAgain(by: issuer, in: view)
     }
 
-    private static func checkIsSupported(_ file: RevocationListFile, from source: Source, in state: TrustState)
-        throws(Refusal)
-    {
-        if file.all.contains(where: \.isForAuthoritiesOnly), !state.supports(.authorityRevocationLists) {
-            throw .unsupportedByOlderMembers(.authoritiesOnly)
-        }
-        let hasLongSerials: Bool = file.all.contains { $0.serials.hasLongSerials || $0.removedSerials.hasLongSerials }
-        if hasLongSerials, !state.supports(.longSerials) { throw .unsupportedByOlderMembers(.longSerials) }
-        if source == .restoredAuthority, !state.supports(.restoredAuthorities) {
-            throw .unsupportedByOlderMembers(.restore)
-        }
-    }
-
     /// Rejects a CRL that may replace the active one only if the operator says so.
     private func checkSuccession(from source: Source, of issuer: String, in view: TokenView) throws(Refusal) {
-        guard let active, source != .restoredAuthority else { return }
+        guard let active else { return }
         let stopsClients: Bool = contents.isForAuthoritiesOnly && !active.contents.isForAuthoritiesOnly
-        let stopsAuthorities: Bool = contents.isForUsersOnly && view.admitsOnlyAuthorities(issuer: issuer)
+        let refuses: Bool = view.authorities(ofIssuer: issuer).contains { $0.overdue == .refuse }
+        let stopsAuthorities: Bool = contents.isForUsersOnly && refuses && view.admitsOnlyAuthorities(issuer: issuer)
         if stopsClients || stopsAuthorities, source != .movedList { throw .otherKind(isForAuthorities: stopsClients) }
 
         let isNewer: Bool = contents.thisUpdateAt > active.contents.latestUpdateAt && contents.covers(active.contents)
-        if isNewer, !contents.mayFollow(active.contents), !active.isInherited {
+        let mayRestart: Bool = contents.followsRestore || active.isInherited || !contents.isOfKind(of: active.contents)
+        if isNewer, !mayRestart, !contents.mayFollow(active.contents) {
             throw .lowerNumber(contents.number, current: active.contents.number)
         }
     }
@@ -221,11 +226,13 @@ package struct RevocationListImport: Sendable {
     /// A CA may narrow or move its CRL, and drop expired certificates at the same time. The cluster cannot tell those from
     /// the certificates of another partition, so it keeps them revoked.
     private func mustRetainActiveList(from source: Source, in state: TrustState) throws(Refusal) -> Bool {
-        guard let active, !contents.covers(active.contents) || contents.followsRestore else { return false }
+        guard let active else { return false }
+        let mayBeOlder: Bool = !contents.isOfKind(of: active.contents) && !contents.isAsRecent(as: active.contents)
+        guard !contents.covers(active.contents) || contents.followsRestore || mayBeOlder else { return false }
         let lostCount: Int = state.serials(of: active).groups.subtracting(serials).serialCount
         guard lostCount > 0 else { return false }
         let scope: String = AuthorityWords.scope(of: contents)
-        guard source != .request || !contents.isPartition(beside: active.contents) else {
+        guard source == .movedList || source == .storedURL || !contents.isPartition(beside: active.contents) else {
             throw .otherPartition(scope: scope, lostCount: lostCount)
         }
         guard state.supports(.partialRevocationLists) else { throw .needsUpgrade(scope: scope, lostCount: lostCount) }

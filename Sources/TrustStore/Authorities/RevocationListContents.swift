@@ -98,6 +98,11 @@ package struct RevocationListContents: Sendable, Equatable, Record {
         points.isEmpty || others.isEmpty || others.contains(where: points.contains)
     }
 
+    /// A CA numbers its CRLs for CA certificates separately from its other CRLs.
+    package func isOfKind(of other: RevocationListContents) -> Bool {
+        isForAuthoritiesOnly == other.isForAuthoritiesOnly
+    }
+
     package func hasScope(of other: RevocationListContents) -> Bool { covers(other) && other.covers(self) }
 
     /// Whether `other`, a CRL of the same CA, is no longer needed.

@@ -66,7 +66,7 @@ extension Step {
     /// Rejects a CRL that is older than the CA's active CRL.
     func checkIsNotOlder(_ contents: RevocationListContents, thanListOf authority: String) throws(CommandRefusal) {
         guard let active = state.revocationList(ofAuthority: authority) else { return }
-        if contents.mayFollow(active.contents) { return }
+        if contents.mayFollow(active.contents) || !contents.isOfKind(of: active.contents) { return }
         // A CA may restart its numbering with a new certificate.
         if active.isInherited, contents.supersedes(active.contents) { return }
         if contents.followsRestore, contents.latestUpdateAt > active.contents.latestUpdateAt { return }

@@ -136,6 +136,7 @@ struct SampleRequests {
         case "importCRL":
             let (path, crl) = try await authority()
             return Sample(target: path + "/crl", crl: crl)
+        case "importCRLs": return Sample(target: "/1.0/crls", crl: try await authority().crl)
         case "fetchCRL": return Sample(target: try await authority().path + "/crl/fetch", canSucceed: false)
         case "updateIssuer": return on(try await issuer(), body: ["audiences": ["other"]])
         case "deleteIssuer": return on(try await issuer())

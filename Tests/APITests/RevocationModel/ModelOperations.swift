@@ -145,7 +145,7 @@ enum ModelOperations {
             "PATCH /1.0/cluster/members/{name}",
             "POST /1.0/cluster/members/{name}", "DELETE /1.0/cluster/certificate", "POST /1.0/cluster/data-key",
             "POST /1.0/cluster/authority",
-            "PUT /1.0/authorities/{fingerprint}/crl", "POST /1.0/authorities/{fingerprint}/crl/fetch",
+            "PUT /1.0/crls", "PUT /1.0/authorities/{fingerprint}/crl", "POST /1.0/authorities/{fingerprint}/crl/fetch",
         ],
         "It stores the same change, or issues a token in the same way, as a route in the model.": [
             "PUT /1.0", "PATCH /1.0", "POST /1.0/snapshot", "POST /rpc/v0", "POST /ui/sign-in",

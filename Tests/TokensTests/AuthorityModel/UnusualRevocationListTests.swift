@@ -50,7 +50,30 @@ struct UnusualRevocationListTests {
         #expect(try pki.cluster.importFile([forUsers], of: pki.rootCertificate, from: .movedList) != nil)
         #expect(try pki.cluster.importFile([forAuthorities], of: pki.rootCertificate) == nil)
         let both = try pki.cluster.importFile([forUsers, forAuthorities], of: pki.rootCertificate)
-        #expect(both?.contents.isForUsersOnly == true && both?.omitsOtherKind == true)
+        #expect(both?.contents.isForUsersOnly == true && both?.omission == .otherKind)
+    }
+
+    @Test("a complete CRL replaces a CRL for CAs whatever its number, but an older one undoes no revocation")
+    mutating func separateNumbers() throws {
+        let forAuthorities = try pki.root.list(
+            number: 9, validity: TwoTiers.signed(after: 10), revoked: [2], only: .authorities)
+        #expect(try pki.cluster.importList(forAuthorities, of: pki.rootCertificate))
+        #expect(
+            try pki.cluster.importList(pki.root.list(number: 3, validity: TwoTiers.validity), of: pki.rootCertificate))
+        #expect(try pki.refusal(of: 9, from: pki.root) == nil)
+        #expect(try pki.refusal(of: 9) == .certificateRevoked)
+    }
+
+    @Test("a first file with both kinds keeps the CRL for end entities, as in 0.7.0")
+    func bothKindsFirst() throws {
+        var other = try TwoTiers()
+        other.cluster.trust(other.rootCertificate, as: "root", overdue: .warn)
+        other.cluster.trust(other.issuingCertificate, as: "issuing")
+        let lists = try [ModelSigner.Kind.users, .authorities].map {
+            try other.root.list(number: 1, validity: TwoTiers.validity, revoked: $0 == .users ? [9] : [], only: $0)
+        }
+        try other.cluster.importFile(lists, of: other.rootCertificate)
+        #expect(try other.refusal(of: 9, from: other.root) == .certificateRevoked)
     }
 
     @Test("a serial number of 21 octets is revoked, and its neighbor is not")
@@ -66,6 +89,10 @@ struct UnusualRevocationListTests {
         old.cluster.trust(old.rootCertificate, as: "root")
         let forAuthorities = try old.root.list(number: 1, validity: TwoTiers.validity, only: .authorities)
         let forUsers = try old.root.list(number: 1, validity: TwoTiers.validity, only: .users)
+        let longDelta = try old.root.list(number: 2, validity: TwoTiers.validity, revoked: [-1], base: 1, only: .users)
+        var copy = old.cluster
+        #expect(
+            try copy.importFile([forUsers, longDelta], of: old.rootCertificate)?.omission == .unsupported(.longSerials))
         #expect(try !old.cluster.importList(forAuthorities, of: old.rootCertificate))
         #expect(
             try !old.cluster.importList(
@@ -82,6 +109,9 @@ struct UnusualRevocationListTests {
         #expect(try importIssuing(2, after: 10, [7], from: .restoredAuthority))
         #expect(try importIssuing(3, after: 20, [9], from: .storedURL))
         #expect(try revoked() == [8, 9])
+        #expect(
+            pki.cluster.status(of: pki.issuingCertificate)?.limits.contains { $0.detail.contains("keeps 1 revocation") }
+                == true)
         #expect(try !importIssuing(5, after: 0, [7, 8]), "the CRL from before the restore is older")
 
         #expect(try importIssuing(4, after: 30, [8, 9]))
@@ -89,9 +119,12 @@ struct UnusualRevocationListTests {
         #expect(try revoked() == [9])
     }
 
-    @Test("an old file is no CRL of a restored CA")
+    @Test("neither an old file nor another kind of CRL counts as that of a restored CA")
     mutating func replay() throws {
         #expect(try !importIssuing(2, after: -10, [], from: .restoredAuthority))
+        let forAuthorities = try pki.issuing.list(number: 6, validity: TwoTiers.signed(after: 9), only: .authorities)
+        #expect(
+            try pki.cluster.importFile([forAuthorities], of: pki.issuingCertificate, from: .restoredAuthority) == nil)
         #expect(try revoked() == [7, 8])
     }
 }

@@ -30,7 +30,7 @@ struct AuthorityChainRequest {
             AuthorityWarning("The expired CA certificate \(CertificateFile.name($0)) was skipped.", isNote: true)
         }
 
-        guard body.name?.unlessEmpty == nil || chain.count(where: isIssuing) == 1 else {
+        guard body.name?.unlessEmpty == nil || Set(chain.filter(isIssuing).map(\.issuerIdentity)).count == 1 else {
             throw .badRequest(
                 "the chain has several issuing CAs, so one name is not enough; omit the name, and rename them afterwards"
             )
@@ -98,7 +98,7 @@ struct AuthorityChainRequest {
         return warnings
     }
 
-    /// Throws if any step would fail, or if clients would be rejected for lack of a CRL.
+    /// Throws if any step would fail, if clients would be rejected for lack of a CRL, or if the CRLs miss an issuing CA.
     private func rehearse(_ lists: ChainRevocationLists) async throws {
         let before: TokenView = exchange.newestView.tokens
         let trial = Rehearsal(startingFrom: exchange.newestView)
@@ -116,7 +116,17 @@ struct AuthorityChainRequest {
             else { continue }
             throw Problem.badRequest(
                 "nothing was changed, because the clients of CA \(words.label(of: record)) would be rejected: \(cause). "
-                    + "Pass a current CRL of each CA (credence authority add --crl). If the root publishes none, add only the certificate of the issuing CA"
+                    + "Pass the whole chain, with a current CRL of each CA (credence authority add --crl). "
+                    + "If the root publishes none, trust only the issuing CA, and remove the root if it is trusted"
+            )
+        }
+        for certificate in chain where isIssuing(certificate) && !lists.isEmpty {
+            guard let record: AuthorityRecord = after.state.authorities[certificate.fingerprint],
+                record.overdue == .refuse,
+                after.currentList(ofAuthority: record.fingerprint) == nil
+            else { continue }
+            throw Problem.badRequest(
+                "nothing was changed, because the key of CA \(words.label(of: record)) signed none of the CRLs; pass its own CRL"
             )
         }
     }
@@ -125,7 +135,10 @@ struct AuthorityChainRequest {
         let view: TokenView = exchange.newestView.tokens
         let lookup = AuthorityLookup(exchange: exchange)
         let records: [AuthorityRecord] = chain.compactMap { view.state.authorities[$0.fingerprint] }
-        let result = Body<AuthorityChainFields> { $0.authorities = records.map { lookup.describe($0, in: view).body } }
+        let result = Body<AuthorityWarningFields> {
+            $0.warning = ""
+            $0.authorities = records.map { lookup.describe($0, in: view).body }
+        }
         let issuing: String = chain.last?.fingerprint ?? ""
         return Answer.created(result.json, location: "/1.0/authorities/\(issuing)").notingAccess(
             ofAuthority: issuing, exchange)

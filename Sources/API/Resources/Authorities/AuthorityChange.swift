@@ -102,6 +102,7 @@ struct AuthorityChange {
         // Only the creation of a CA has no result of its own.
         let creation = Body<AuthorityWarningFields> { $0.warning = warnings.map(\.text).joined(separator: " ") }
         var result: JSONObject = metadata.objectValue ?? creation.object
+        if result["warning"] != nil { result["warning"] = creation[\.warning] }
         var impact = Body<AuthorityImpactFields>(warnings)
         // Released CLIs print every unknown field of a CRL as a column.
         if imported != nil { impact.warningKinds = nil }

@@ -91,7 +91,7 @@ enum AuthorityEndpoints {
     }
 
     private static let creation = EndpointDocument(
-        id: "createAuthority", tag: .authorities, access: .admin, canBeRehearsed: true, result: .nullable(.either([AuthorityWarningFields.schema, AuthorityChainFields.schema])),
+        id: "createAuthority", tag: .authorities, access: .admin, canBeRehearsed: true, result: .nullable(AuthorityWarningFields.schema),
         summary: "Trust a client CA, or a chain of CAs with their CRLs. Any client that presents a certificate issued by it is trusted. A request with a chain, crls or crl_urls can be repeated, and then adds what is missing",
         query: [AuthorityChange.dryRun], statuses: [201],
         exceptions: [.effect: "It takes no access away."])

@@ -1,7 +1,6 @@
 import Bodies
 import Cluster
 import Crypto
-import HTTPTypes
 import HashTreeCollections
 import Tokens
 import TrustStore
@@ -49,8 +48,14 @@ struct ChainRevocationLists {
 
         let trusted: [Certificate] = planned.tokens.authorityCertificates.filter { !chain.contains($0) }
         for text in files {
-            let found: RevocationListBundle = try await exchange.listBundle(Array(text.utf8), issuers: chain + trusted)
-            if let failure: String = found.failures().first { throw Problem.badRequest(failure) }
+            let found: RevocationListBundle = try await RevocationListIntake(exchange: exchange).bundle(
+                Array(text.utf8), issuers: chain + trusted)
+            if let failure: String = found.failures.first { throw Problem.badRequest(failure) }
+            if let above = found.remainders.first(where: isAboveChain) {
+                throw Problem.badRequest(
+                    "the CRL of \(above.label) could revoke a CA of the chain, but that CA is not trusted; pass the whole chain, or omit that CRL"
+                )
+            }
             for part in found.parts { bundle.add(part.file.all, of: part.issuer) }
             notes += found.notes
         }
@@ -60,6 +65,12 @@ struct ChainRevocationLists {
         var seen: Set<String> = []
         let candidates: [Certificate] = (chain.reversed() + parents).filter { seen.insert($0.issuerIdentity).inserted }
         for url in urls.sorted() { try await fetch(url, forAny: candidates) }
+    }
+
+    var isEmpty: Bool { bundle.parts.isEmpty }
+
+    private func isAboveChain(_ remainder: RevocationListBundle.Remainder) -> Bool {
+        remainder.error == .wrongIssuer && chain.contains { $0.issuerCommonName == remainder.issuerName }
     }
 
     /// One URL may serve the CRLs of several CAs.
@@ -110,18 +121,18 @@ struct ChainRevocationLists {
     /// Stores the CRLs before any CA is added. Returns what the imports have left out.
     func commit() async throws(Problem) -> [AuthorityWarning] {
         let words = AuthorityWords(in: planned.tokens, at: exchange.member.time.roughSeconds)
+        let intake = RevocationListIntake(exchange: exchange, additions: additions)
         var warnings: [AuthorityWarning] = notes
         for part in bundle.parts {
             guard let record: AuthorityRecord = planned.state.authorities[part.issuer.fingerprint] else { continue }
-            let label: String = "CA \(words.label(of: record))"
-            do throws(Problem) {
-                let result: FetchedRevocationList = try await exchange.importList(
-                    part.file, of: record.fingerprint, from: .request, additions: additions)
-                warnings += result.warnings.map { AuthorityWarning("\(label): \($0)") }
-            } catch {
-                guard error.status == .badRequest else { throw error }
-                throw .badRequest("\(label): \(error.message)")
+            // Of a root's two CRLs, the one for its clients would leave the CAs below it unchecked.
+            let isRoot: Bool = chain.contains {
+                $0.issuerIdentity != part.issuer.issuerIdentity && $0.isSigned(by: part.issuer)
             }
+            let isFirstList: Bool = planned.tokens.currentList(ofAuthority: record.fingerprint) == nil
+            let file: RevocationListFile =
+                isRoot && isFirstList ? part.file.ofOneKind(preferringAuthorities: true) : part.file
+            warnings += try await intake.store(file, of: record.fingerprint, label: words.label(of: record))
         }
         try await exchange.propose(inOrder: additions + edits)
         return warnings

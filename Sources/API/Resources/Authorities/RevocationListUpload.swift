@@ -31,16 +31,18 @@ struct RevocationListUpload {
         return exchange.query.isGiven(Self.moved.name, as: "true") ? .movedList : .request
     }
 
+    private var intake: RevocationListIntake { RevocationListIntake(exchange: exchange, source: source) }
+
     /// Imports the CRL of the CA that the path names.
     func importRevocationList() async throws -> Answer {
         let authority: AuthorityRecord = try AuthorityLookup(exchange: exchange).authorityOfPath()
         try requireListContentType()
-        let bytes: [UInt8] = exchange.request.body
-        let file: RevocationListFile = try await exchange.readingLists { try RevocationListFile(bytes, of: authority) }
+        let file: RevocationListFile = try await intake.file(exchange.request.body, of: authority)
         let others: [AuthorityWarning] = file.hasForeignLists ? await omissions(beside: authority) : []
         return try await AuthorityChange.perform(on: authority.fingerprint, exchange: exchange) { change in
-            change.imported = try await exchange.importList(file, of: authority.fingerprint, from: source)
-            change.remarks = others
+            let before: TokenView = exchange.newestView.tokens
+            change.imported = try await intake.store(file, of: authority.fingerprint)
+            change.remarks = others + lateRestore(of: authority.fingerprint, since: before)
             return .sync(change.imported?.list?.body.json ?? .null)
         }
     }
@@ -51,30 +53,52 @@ struct RevocationListUpload {
         return try await AuthorityChange.perform(exchange: exchange) { change in
             let view: TokenView = exchange.newestView.tokens
             let words = AuthorityWords(in: view, at: exchange.member.time.roughSeconds)
-            let bundle: RevocationListBundle = try await exchange.listBundle(
+            let bundle: RevocationListBundle = try await intake.bundle(
                 exchange.request.body, issuers: view.authorityCertificates)
-            var failures: [String] = bundle.failures()
+            guard source == .request || bundle.parts.count == 1 else {
+                throw Problem.badRequest(
+                    "the file has the CRLs of several CAs, so name the one that moved or restored applies to")
+            }
+            var failures: [String] = bundle.failures
             var lists: [Body<CRLFields>] = []
             var labels: [String] = []
             for part in bundle.parts {
                 guard let record: AuthorityRecord = view.state.authorities[part.issuer.fingerprint] else { continue }
-                let label: String = "CA \(words.label(of: record))"
                 do throws(Problem) {
-                    let result: FetchedRevocationList = try await exchange.importList(
-                        part.file, of: record.fingerprint, from: source)
-                    change.subjects.append(record.fingerprint)
-                    change.remarks += result.warnings.map { AuthorityWarning("\(label): \($0)") }
-                    labels.append(label)
-                    if let list: RevocationListRecord = result.list { lists.append(list.body(of: record)) }
+                    change.remarks += try await intake.store(
+                        part.file, of: record.fingerprint, label: words.label(of: record))
                 } catch {
                     guard error.status == .badRequest else { throw error }
-                    failures.append("\(label): \(error.message)")
+                    failures.append(error.message)
+                    continue
+                }
+                change.remarks += lateRestore(of: record.fingerprint, since: view)
+                change.subjects.append(record.fingerprint)
+                labels.append("CA \(words.label(of: record))")
+                if let list: RevocationListRecord = exchange.newestView.tokens.currentList(
+                    ofAuthority: record.fingerprint)
+                {
+                    lists.append(list.body(of: record))
                 }
             }
             guard failures.isEmpty else { throw failure(failures, afterImporting: labels) }
             change.remarks += bundle.notes
             return .sync(Body<ImportedCRLsFields> { $0.crls = lists }.json)
         }
+    }
+
+    /// A warning if the CRL of a restored CA had been imported as an ordinary one.
+    private func lateRestore(of fingerprint: String, since before: TokenView) -> [AuthorityWarning] {
+        guard source == .restoredAuthority,
+            let earlier: RevocationListContents = before.currentList(ofAuthority: fingerprint)?.contents,
+            !earlier.followsRestore,
+            earlier.hash == exchange.newestView.tokens.currentList(ofAuthority: fingerprint)?.contents.hash
+        else { return [] }
+        return [
+            AuthorityWarning(
+                "This CRL was active already, so the revocations that it omits are gone. Revoke those certificates again, at the CA or with `credence revoke FILE`."
+            )
+        ]
     }
 
     private func failure(_ failures: [String], afterImporting labels: [String]) -> Problem {
@@ -87,7 +111,7 @@ struct RevocationListUpload {
     /// Names the CRLs of other CAs in the file. One that is active already needs no attention.
     private func omissions(beside authority: AuthorityRecord) async -> [AuthorityWarning] {
         let view: TokenView = exchange.newestView.tokens
-        guard let bundle = try? await exchange.listBundle(exchange.request.body, issuers: view.authorityCertificates)
+        guard let bundle = try? await intake.bundle(exchange.request.body, issuers: view.authorityCertificates)
         else {
             return [AuthorityWarning("The file also has CRLs of other CAs, which were skipped.")]
         }
@@ -106,10 +130,10 @@ struct RevocationListUpload {
             return AuthorityWarning(
                 "\(skipped). To import every CRL, run `credence authority import-crl FILE` without a name.")
         }
-        return warnings + bundle.notes
-            + bundle.failures(excluding: view.certificate(ofAuthority: authority.fingerprint)?.subjectCommonName).map {
-                AuthorityWarning("In the file, \($0).")
-            }
+        // The import itself reports the other CRLs with this CA's name.
+        let ownName: String? = view.certificate(ofAuthority: authority.fingerprint)?.subjectCommonName
+        let others: RevocationListBundle = bundle.withoutRemainders(named: ownName)
+        return warnings + others.notes + others.failures.map { AuthorityWarning("In the file, \($0).") }
     }
 
     private func requireListContentType() throws(Problem) {
