@@ -120,8 +120,11 @@ struct AuthorityHistory {
         return signer(of: facts.subject, using: facts.tool, serial: facts.serial, issuer: facts.issuer)
     }
 
-    /// The position of the certificate under which a CA signs now.
-    private func newest(of authority: Int) -> Int { oracle.certificates.lastIndex { $0.subject == authority } ?? 0 }
+    /// The position of the certificate under which a CA signs now. A root does not sign under a cross-certificate.
+    private func newest(of authority: Int) -> Int {
+        let isRoot = authority < AuthorityOracle.rootCount
+        return oracle.certificates.lastIndex { $0.subject == authority && (!isRoot || $0.issuer == authority) } ?? 0
+    }
 
     private mutating func encode(
         _ subject: ModelSigner, by issuer: ModelSigner, until end: Int64, partition: Int? = nil

@@ -86,10 +86,14 @@ struct AuthorityJudge {
         if isAccepted { accepted.insert(attempt) } else { accepted.remove(attempt) }
     }
 
-    /// Whether the client sends an intermediate that is no longer valid, and of which the cluster has no record.
+    /// Whether the client sends an intermediate of which the cluster has no record, and that is no longer valid or takes
+    /// the policy of a trusted certificate that the client cannot use.
     private func dependsOnOwnIntermediate(_ client: AuthorityOracle.Client, _ way: Way) -> Bool {
         guard way == .tls, !client.hasEntry, let sent = client.sent.map({ oracle.certificates[$0] }), !sent.isTrusted
         else { return false }
+        let namesakes = oracle.trusted(client.issuer) + (oracle.namesakes[client.issuer].map(oracle.trusted) ?? [])
+        let usable = oracle.trusted(client.issuer).filter { oracle.canUse($0, issuedUnder: client.issuedUnder) }
+        if usable.isEmpty, !namesakes.isEmpty { return true }
         return oracle.now >= sent.expiresAt || oracle.knowledge[sent.issuer].suspected.contains(sent.serial)
     }
 
