@@ -6,8 +6,8 @@ package struct RevocationListFile: Sendable {
     /// Why further CRLs with this CA's name were skipped.
     package private(set) var skipped: [RevocationListError] = []
 
-    /// True if the file also has CRLs that another name or key signed.
-    package private(set) var hasForeignLists: Bool = false
+    /// For each CRL that another name or key signed, the common name of its issuer. It is not verified.
+    package private(set) var foreignIssuerNames: [String?] = []
 
     /// A complete CRL and a delta CRL for each CA that a cluster can trust, twice over.
     package static let countMax: Int = 256
@@ -25,7 +25,9 @@ package struct RevocationListFile: Sendable {
             do throws(RevocationListError) {
                 valid.append(try RevocationList(der: der, issuer: issuer))
             } catch {
-                if error == .wrongIssuer || error == .badSignature { hasForeignLists = true }
+                if error == .wrongIssuer || error == .badSignature {
+                    foreignIssuerNames.append(UnverifiedRevocationList(der)?.issuerCommonName)
+                }
                 if error != .wrongIssuer, !skipped.contains(error) { skipped.append(error) }
             }
         }

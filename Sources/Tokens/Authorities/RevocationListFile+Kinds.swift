@@ -23,6 +23,26 @@ extension RevocationListFile {
     }
 }
 
+extension TokenView {
+    /// Whether the CA has no CRL yet, and needs one for the trusted CAs below it.
+    package func awaitsListForAuthorities(_ fingerprint: String) -> Bool {
+        guard state.supports(.authorityRevocationLists), let issuer: String = keys.authorities.identity(of: fingerprint)
+        else { return false }
+        return currentList(ofIssuer: issuer) == nil && !keys.authorities.subordinates(ofIssuer: issuer).isEmpty
+    }
+
+    /// Whether the file has a revocation that the CA's CRL lacks, in a delta CRL or in a CRL of the other kind. The time that
+    /// this takes grows with the CRLs, so it must not run on a loop.
+    package func omitsRevocations(of file: RevocationListFile, by fingerprint: String) -> Bool {
+        guard let active: RevocationListRecord = currentList(ofAuthority: fingerprint) else { return false }
+        let otherKind: RevocationList? = file.completeLists.first { !$0.contents.isOfKind(of: active.contents) }
+        let delta: RevocationList? = file.deltas.first { $0.thisUpdateAt >= active.contents.latestUpdateAt }
+        return [otherKind, delta].compactMap(\.self).contains {
+            !$0.serials.packed.subtracting(state.serials(of: active).groups).isEmpty
+        }
+    }
+}
+
 extension RevocationList {
     /// Why the cluster cannot store this CRL at its feature level.
     func novelty(in state: TrustState) -> RevocationListImport.Novelty? {

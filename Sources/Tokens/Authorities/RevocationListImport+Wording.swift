@@ -3,7 +3,7 @@ internal import TrustStore
 extension RevocationListImport.Omission: CustomStringConvertible {
     package var description: String {
         switch self {
-        case .otherKind: "a CA can have only one CRL, either for CA certificates or for end entities"
+        case .otherKind: "a CA cannot have a CRL for CA certificates beside another one"
         case .unsupported(let novelty): RevocationListImport.Refusal.unsupportedByOlderMembers(novelty).description
         }
     }
@@ -21,7 +21,7 @@ extension RevocationListImport.Refusal: CustomStringConvertible {
                 + "If the CA has only moved its CRL, import the file once with moved=true (credence authority import-crl --moved). "
                 + "You can then set its new URL"
         case .otherKind(let isForAuthorities):
-            "a CA can have only one CRL, and this CA's CRL covers \(isForAuthorities ? "client" : "CA") certificates, which this one does not. "
+            "a CA can have only one CRL, and \(isForAuthorities ? "this one" : "the current one") covers only CA certificates. "
                 + "Configure the CA to publish one complete CRL, or replace the CRL with moved=true (credence authority import-crl --moved)"
         case .lowerNumber(let number, let current):
             "the CRL is older than the current one by its number, \(number ?? "none") instead of \(current ?? "none") (hexadecimal), but newer by its time. "

@@ -14,7 +14,7 @@ package struct RevocationListImport: Sendable {
         /// The same, but the import succeeds once the cluster can retain the current CRL.
         case needsUpgrade(scope: String, lostCount: Int)
         case severalPartitions
-        /// The CA has one CRL for CA certificates and one for end entities, and the cluster enforces the other one.
+        /// Either this CRL or the active one covers only CA certificates.
         case otherKind(isForAuthorities: Bool)
         /// The CRL is newer than the current one, but has a lower number.
         case lowerNumber(String?, current: String?)
@@ -31,7 +31,7 @@ package struct RevocationListImport: Sendable {
 
     /// Why a CRL of the file is left out, although its CA signed it.
     package enum Omission: Equatable, Sendable {
-        /// The file has one CRL for CA certificates and one for end entities.
+        /// The file has a CRL for CA certificates beside another one.
         case otherKind
         case unsupported(Novelty)
     }
@@ -80,12 +80,7 @@ package struct RevocationListImport: Sendable {
         if source == .restoredAuthority, !view.state.supports(.restoredAuthorities) {
             throw .unsupportedByOlderMembers(.restore)
         }
-        let isOfOneKind: Bool = file.all.allSatisfy { $0.isForUsersOnly || $0.isForAuthoritiesOnly }
-        if let novelty {
-            omission = .unsupported(novelty)
-        } else if file.all.count < wholeFile.all.count, isOfOneKind {
-            omission = .otherKind
-        }
+        if file.all.count < wholeFile.all.count { omission = novelty.map(Omission.unsupported) ?? .otherKind }
         let complete: RevocationList? = file.completeList(for: authority, in: view, at: now)
         let bases: [CombinedRevocationList] = Self.bases(for: complete, of: issuer, in: view)
         let results = file.deltas.map { Self.apply($0, to: bases, in: view.state) }
@@ -124,7 +119,12 @@ package struct RevocationListImport: Sendable {
         let stopsClients: Bool = contents.isForAuthoritiesOnly && !active.contents.isForAuthoritiesOnly
         let refuses: Bool = view.authorities(ofIssuer: issuer).contains { $0.overdue == .refuse }
         let stopsAuthorities: Bool = contents.isForUsersOnly && refuses && view.admitsOnlyAuthorities(issuer: issuer)
-        if stopsClients || stopsAuthorities, source != .movedList { throw .otherKind(isForAuthorities: stopsClients) }
+        let ageSeconds: Int64 = active.contents.latestUpdateAt - contents.latestUpdateAt
+        let isStale: Bool =
+            !contents.isOfKind(of: active.contents) && ageSeconds > RevocationListFile.publicationSeconds
+        if stopsClients || stopsAuthorities || isStale, source != .movedList {
+            throw .otherKind(isForAuthorities: stopsClients)
+        }
 
         let isNewer: Bool = contents.thisUpdateAt > active.contents.latestUpdateAt && contents.covers(active.contents)
         let mayRestart: Bool = contents.followsRestore || active.isInherited || !contents.isOfKind(of: active.contents)
@@ -232,7 +232,7 @@ package struct RevocationListImport: Sendable {
         let lostCount: Int = state.serials(of: active).groups.subtracting(serials).serialCount
         guard lostCount > 0 else { return false }
         let scope: String = AuthorityWords.scope(of: contents)
-        guard source == .movedList || source == .storedURL || !contents.isPartition(beside: active.contents) else {
+        guard source != .request || !contents.isPartition(beside: active.contents) else {
             throw .otherPartition(scope: scope, lostCount: lostCount)
         }
         guard state.supports(.partialRevocationLists) else { throw .needsUpgrade(scope: scope, lostCount: lostCount) }

@@ -57,6 +57,7 @@ struct AuthorityChainRequest {
 
     func answer() async throws -> Answer {
         try await AuthorityChange.perform(exchange: exchange) { change in
+            if try await exchange.earlierResult() != nil { return result.noting(Notice.repeatedRequest) }
             change.subjects = chain.map(\.fingerprint)
             change.remarks = notes + (try checkTrustedCertificates())
             let additions: [NewAuthority] = requested.filter {
@@ -106,6 +107,7 @@ struct AuthorityChainRequest {
 
         let after: TokenView = trial.view.tokens
         let now: Int64 = exchange.member.time.roughSeconds
+        try await lists.checkAreEnforced(in: after)
         let words = AuthorityWords(in: after, at: now)
         let others: [String] = before.state.authorities.values.filter {
             AuthorityStatus(of: $0, in: before, at: now).acceptsClients
@@ -122,7 +124,6 @@ struct AuthorityChainRequest {
         }
         for certificate in chain where isIssuing(certificate) && !lists.isEmpty {
             guard let record: AuthorityRecord = after.state.authorities[certificate.fingerprint],
-                record.overdue == .refuse,
                 after.currentList(ofAuthority: record.fingerprint) == nil
             else { continue }
             throw Problem.badRequest(

@@ -39,6 +39,7 @@ struct ChainRevocationLists {
     mutating func read() async throws {
         let files: [String] = body.crls ?? []
         let urls: Set<String> = Set((body.crlURLs ?? []) + [body.crlURL?.unlessEmpty].compactMap(\.self))
+        guard !urls.contains("") else { throw body.problem(\.crlURLs, "must not contain an empty URL") }
         let needsStaging: Bool = !additions.isEmpty && !(files.isEmpty && urls.isEmpty)
         guard !needsStaging || planned.state.supports(.stagedRevocationLists) else {
             throw Problem.conflict(
@@ -51,11 +52,7 @@ struct ChainRevocationLists {
             let found: RevocationListBundle = try await RevocationListIntake(exchange: exchange).bundle(
                 Array(text.utf8), issuers: chain + trusted)
             if let failure: String = found.failures.first { throw Problem.badRequest(failure) }
-            if let above = found.remainders.first(where: isAboveChain) {
-                throw Problem.badRequest(
-                    "the CRL of \(above.label) could revoke a CA of the chain, but that CA is not trusted; pass the whole chain, or omit that CRL"
-                )
-            }
+            try checkIsAnchored(skipping: found.remainders.map(\.issuerName))
             for part in found.parts { bundle.add(part.file.all, of: part.issuer) }
             notes += found.notes
         }
@@ -69,8 +66,29 @@ struct ChainRevocationLists {
 
     var isEmpty: Bool { bundle.parts.isEmpty }
 
-    private func isAboveChain(_ remainder: RevocationListBundle.Remainder) -> Bool {
-        remainder.error == .wrongIssuer && chain.contains { $0.issuerCommonName == remainder.issuerName }
+    /// A skipped CRL may be that of a CA above the chain, and may revoke the chain.
+    ///
+    /// - Parameter names: The issuers of the CRLs that a file or a URL has, apart from those that are imported.
+    private func checkIsAnchored(skipping names: [String?]) throws(Problem) {
+        let known: [Certificate] = planned.tokens.authorityCertificates
+        guard names.contains(where: { name in !known.contains { $0.subjectCommonName == name } }),
+            chain.contains(where: { certificate in !known.contains(where: certificate.isSigned) })
+        else { return }
+        throw .badRequest(
+            "nothing was changed, because one of the CRLs is from a CA that is not trusted, and could revoke the chain; pass the chain with its root, or omit that CRL"
+        )
+    }
+
+    /// Throws if the rehearsed state lacks a revocation that the request has passed.
+    func checkAreEnforced(in view: TokenView) async throws(Problem) {
+        let incomplete: String? = try await exchange.offLoop { [bundle] in
+            bundle.parts.first { view.omitsRevocations(of: $0.file, by: $0.issuer.fingerprint) }?.issuer.fingerprint
+        }
+        guard let record: AuthorityRecord = incomplete.flatMap({ view.state.authorities[$0] }) else { return }
+        let label: String = AuthorityWords(in: view, at: exchange.member.time.roughSeconds).label(of: record)
+        throw .badRequest(
+            "nothing was changed, because the CRLs of CA \(label) cannot be combined, so some of their revocations would not be enforced; "
+                + "pass one current CRL for that CA, with at most the delta CRL that belongs to it")
     }
 
     /// One URL may serve the CRLs of several CAs.
@@ -109,6 +127,7 @@ struct ChainRevocationLists {
                 "nothing was changed, because one CA signed the CRLs at \(other) and at \(url), and a CA can have only one CRL URL"
             )
         }
+        try checkIsAnchored(skipping: fetch.file.foreignIssuerNames)
         fetches[certificate.issuerIdentity] = (url, fetch)
         bundle.add(fetch.file.all, of: certificate)
         if let position: Int = additions.firstIndex(where: { $0.fingerprint == certificate.fingerprint }) {
@@ -125,14 +144,7 @@ struct ChainRevocationLists {
         var warnings: [AuthorityWarning] = notes
         for part in bundle.parts {
             guard let record: AuthorityRecord = planned.state.authorities[part.issuer.fingerprint] else { continue }
-            // Of a root's two CRLs, the one for its clients would leave the CAs below it unchecked.
-            let isRoot: Bool = chain.contains {
-                $0.issuerIdentity != part.issuer.issuerIdentity && $0.isSigned(by: part.issuer)
-            }
-            let isFirstList: Bool = planned.tokens.currentList(ofAuthority: record.fingerprint) == nil
-            let file: RevocationListFile =
-                isRoot && isFirstList ? part.file.ofOneKind(preferringAuthorities: true) : part.file
-            warnings += try await intake.store(file, of: record.fingerprint, label: words.label(of: record))
+            warnings += try await intake.store(part.file, of: record.fingerprint, label: words.label(of: record))
         }
         try await exchange.propose(inOrder: additions + edits)
         return warnings

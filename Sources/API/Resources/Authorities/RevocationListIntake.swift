@@ -48,11 +48,30 @@ struct RevocationListIntake {
     func store(_ file: RevocationListFile, of fingerprint: String, label: String) async throws(Problem)
         -> [AuthorityWarning]
     {
+        let chosen: RevocationListFile = preferredLists(in: file, of: fingerprint)
         do throws(Problem) {
-            return try await store(file, of: fingerprint).warnings.map { AuthorityWarning("CA \(label): \($0)") }
+            var warnings: [String] = try await store(chosen, of: fingerprint).warnings
+            let dropsRevocations: Bool =
+                chosen.all.count < file.all.count
+                && file.all.contains { !$0.isForAuthoritiesOnly && $0.serials.count > 0 }
+            if dropsRevocations {
+                warnings.append("Its CRL for end entities was skipped: \(RevocationListImport.Omission.otherKind).")
+            }
+            return warnings.map { AuthorityWarning("CA \(label): \($0)") }
         } catch {
             throw error.status == .badRequest ? .badRequest("CA \(label): \(error.message)") : error
         }
+    }
+
+    /// Of a root's two CRLs, the one for end entities would leave the CAs below it unchecked.
+    private func preferredLists(in file: RevocationListFile, of fingerprint: String) -> RevocationListFile {
+        let now: Int64 = exchange.member.time.roughSeconds
+        guard exchange.newestView.tokens.applying(additions, at: now).awaitsListForAuthorities(fingerprint) else {
+            return file
+        }
+        let preferred: RevocationListFile = file.ofOneKind(preferringAuthorities: true)
+        let isCurrent: Bool = (try? preferred.check(at: now)) != nil
+        return isCurrent && preferred.all.allSatisfy(\.isForAuthoritiesOnly) ? preferred : file
     }
 
     /// A large CRL takes too long to read on a request loop.
@@ -106,5 +125,5 @@ extension RevocationListBundle {
 }
 
 extension RevocationListBundle.Remainder {
-    var label: String { issuerName.map { "\"\(PrintableText.of($0))\"" } ?? "an unnamed CA" }
+    fileprivate var label: String { issuerName.map { "\"\(PrintableText.of($0))\"" } ?? "an unnamed CA" }
 }

@@ -38,7 +38,7 @@ struct RevocationListUpload {
         let authority: AuthorityRecord = try AuthorityLookup(exchange: exchange).authorityOfPath()
         try requireListContentType()
         let file: RevocationListFile = try await intake.file(exchange.request.body, of: authority)
-        let others: [AuthorityWarning] = file.hasForeignLists ? await omissions(beside: authority) : []
+        let others: [AuthorityWarning] = file.foreignIssuerNames.isEmpty ? [] : await omissions(beside: authority)
         return try await AuthorityChange.perform(on: authority.fingerprint, exchange: exchange) { change in
             let before: TokenView = exchange.newestView.tokens
             change.imported = try await intake.store(file, of: authority.fingerprint)
@@ -96,7 +96,7 @@ struct RevocationListUpload {
         else { return [] }
         return [
             AuthorityWarning(
-                "This CRL was active already, so the revocations that it omits are gone. Revoke those certificates again, at the CA or with `credence revoke FILE`."
+                "This CRL was active already, so nothing was kept. If it omits revocations, revoke those certificates again, at the CA or with `credence revoke FILE`."
             )
         ]
     }
