@@ -8,8 +8,7 @@ package struct RevocationListBundle: Sendable {
 
     /// A CRL that belongs to none of the CAs, or that cannot be used.
     package struct Remainder: Sendable {
-        /// The common name of its issuer, which is not verified.
-        package let issuerName: String?
+        package let issuer: ClaimedIssuer
         package let error: RevocationListError
     }
 
@@ -28,7 +27,7 @@ package struct RevocationListBundle: Sendable {
             do throws(RevocationListError) {
                 try add(der, ofAny: issuers)
             } catch {
-                remainders.append(Remainder(issuerName: unverified.issuerCommonName, error: error))
+                remainders.append(Remainder(issuer: unverified.claimedIssuer, error: error))
             }
         }
     }
@@ -42,9 +41,9 @@ package struct RevocationListBundle: Sendable {
         parts[position].file.add(lists)
     }
 
-    package func withoutRemainders(named name: String?) -> RevocationListBundle {
+    package func withoutRemainders(namedLike certificate: Certificate) -> RevocationListBundle {
         var bundle: RevocationListBundle = self
-        bundle.remainders.removeAll { $0.issuerName == name }
+        bundle.remainders.removeAll { $0.issuer.isSubject(of: certificate) }
         return bundle
     }
 

@@ -6,8 +6,8 @@ package struct RevocationListFile: Sendable {
     /// Why further CRLs with this CA's name were skipped.
     package private(set) var skipped: [RevocationListError] = []
 
-    /// For each CRL that another name or key signed, the common name of its issuer. It is not verified.
-    package private(set) var foreignIssuerNames: [String?] = []
+    /// The issuer of each CRL that another name or key signed.
+    package private(set) var foreignIssuers: [ClaimedIssuer] = []
 
     /// A complete CRL and a delta CRL for each CA that a cluster can trust, twice over.
     package static let countMax: Int = 256
@@ -25,8 +25,8 @@ package struct RevocationListFile: Sendable {
             do throws(RevocationListError) {
                 valid.append(try RevocationList(der: der, issuer: issuer))
             } catch {
-                if error == .wrongIssuer || error == .badSignature {
-                    foreignIssuerNames.append(UnverifiedRevocationList(der)?.issuerCommonName)
+                if error == .wrongIssuer || error == .badSignature, let list = UnverifiedRevocationList(der) {
+                    foreignIssuers.append(list.claimedIssuer)
                 }
                 if error != .wrongIssuer, !skipped.contains(error) { skipped.append(error) }
             }

@@ -44,13 +44,15 @@ struct UnverifiedRevocationList {
         guard try unsafe isSigned(by: issuer, algorithm) else { throw .badSignature }
     }
 
-    /// For a message about a CRL that no trusted CA signed.
-    var issuerCommonName: String? {
+    var claimedIssuer: ClaimedIssuer {
+        defer { OpenSSLErrorQueue.clear() }
         guard issuer.count <= Certificate.derBytesMax,
             let name = unsafe derDecoding(issuer.span, { unsafe d2i_X509_NAME(nil, $0, $1) }, free: { unsafe X509_NAME_free($0) })
-        else { return nil }
+        else { return ClaimedIssuer(commonName: nil, nameHash: "") }
         defer { unsafe X509_NAME_free(name) }
-        return unsafe DistinguishedName.commonName(of: name).map { String($0.prefix(DistinguishedName.commonNameCharactersMax)) }
+        return ClaimedIssuer(
+            commonName: unsafe DistinguishedName.commonName(of: name).map { String($0.prefix(DistinguishedName.commonNameCharactersMax)) },
+            nameHash: String(UInt64(unsafe X509_NAME_hash_ex(name, nil, nil, nil)), radix: 16))
     }
 
     private func isNamed(by certificate: Certificate) throws(RevocationListError) -> Bool {

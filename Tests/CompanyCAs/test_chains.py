@@ -66,15 +66,49 @@ class Chains(Scenario):
 
     def test_crls_that_miss_the_ca_change_nothing(self) -> None:
         both = self.write("both.crl", as_pem(self.root_crl.read_bytes()) + as_pem(self.issuing_crl.read_bytes()))
-        self.assertIn("pass the whole chain", self.trust(self.issuing.file, "--crl", both, exit_code=1))
+        for source in (both, self.web.publish("/both.crl", both.read_bytes())):
+            self.assertIn("could revoke the chain", self.trust(self.issuing.file, "--crl", source, exit_code=1))
         self.authority("add", self.root.file, "--restricted")
         other = GeneratedCA(self.directory, "Other")
         self.assertIn("signed none of the CRLs", self.trust(other.file, "--crl", self.root_crl, exit_code=1))
         self.assertEqual([ca["crl"] for ca in self.authorities(self.cluster.leader).values()], [None])
 
+    def test_a_bundle_may_have_the_crl_of_an_unrelated_ca(self) -> None:
+        other = GeneratedCA(self.directory, "Other", self.root)
+        both = self.write("both.crl", as_pem(other.crl(1, {})) + as_pem(self.issuing_crl.read_bytes()))
+        self.assertIn('"Other" was skipped', self.trust(self.issuing.file, "--crl", both))
+        self.expect_revoked(self.laptop)
+        self.expect_no_warning()
+
+    def test_a_url_is_matched_with_every_trusted_ca_above(self) -> None:
+        self.authority("add", self.chain, "--restricted", "--crl", self.root_crl, "--crl", self.issuing_crl)
+        lowest = GeneratedCA(self.directory, f"Lowest {self.directory.name}", self.issuing)
+        revoking = self.root.crl(2, {Identity(self.issuing.file, self.issuing.file): REVOKED})
+        url = self.web.publish("/all.crl", as_pem(revoking) + as_pem(lowest.crl(1, {})))
+        self.assertIn("Its clients are rejected", self.trust(lowest.file, "--crl", url))
+
+    def test_crls_that_cannot_be_combined_change_nothing(self) -> None:
+        files = ("--crl", self.root_crl, "--crl", self.issuing_crl)
+        issuing = Identity(self.issuing.file, self.issuing.file)
+        for_cas = self.root.crl(2, {issuing: REVOKED}, only_cas())
+        delta = self.issuing.crl(9, {self.phone: REVOKED}, x509.DeltaCRLIndicator(7))
+        for further in (for_cas, delta):
+            self.expect_nothing_trusted("cannot be combined", *files, "--crl", self.write("further.crl", further))
+
+    def test_a_retry_with_an_idempotency_key_succeeds(self) -> None:
+        body = {"certificate": self.root.file.read_text(), "restricted": True, "crl_urls": [self.root_url]}
+        url = "http://localhost/1.0/authorities"
+        request = ("-H", f"Idempotency-Key: {self.directory.name}-retry", "--json", json.dumps(body), url)
+        for _ in range(2):
+            socket = ("--unix-socket", self.cluster.leader.socket_path)
+            subprocess.run(["curl", "--silent", "--fail", *socket, *request], check=True, capture_output=True)
+        self.assertEqual([ca["crl_url"] for ca in self.authorities(self.cluster.leader).values()], [self.root_url])
+
     def test_a_root_with_two_crls_uses_the_one_for_cas(self) -> None:
         for_clients = self.root.crl(7, {}, issuing_point(self.root_url, only_clients=True))
         both = self.write("both.crl", as_pem(self.root.crl(1, {}, only_cas())) + as_pem(for_clients))
+        self.trust(self.chain)
+        self.authority("import-crl", both, self.issuing_crl)
         self.trust(self.chain, "--crl", both, "--crl", self.issuing_crl)
         self.expect_revoked(self.laptop)
         self.expect_accepted(self.phone)

@@ -2,7 +2,7 @@
 
 import { path, remove, request } from './api.js';
 import { withCommands } from './certificate-status.js';
-import { accessBody, accessChangeOptions, accessChanges, accessFields, accessOptions, accessWarning, typeField } from './client-access.js';
+import { accessBadge, accessBody, accessChangeOptions, accessChanges, accessFields, accessOptions, accessWarning, typeField } from './client-access.js';
 import { closeDialog, openDialog, presentResult, returnTo } from './dialog.js';
 import { h } from './dom.js';
 import { openEditDialog } from './edit-dialog.js';

@@ -1,4 +1,5 @@
 package import Crypto
+internal import HashTreeCollections
 internal import TrustStore
 
 /// A file may have CRLs that the cluster cannot enforce together, or not yet.
@@ -12,6 +13,16 @@ extension RevocationListFile {
         if supported.all.isEmpty { return self }
         let isInUse: Bool = view.currentList(ofAuthority: authority)?.contents.isForAuthoritiesOnly == true
         return supported.ofOneKind(preferringAuthorities: isInUse)
+    }
+
+    /// Whether a current CRL of this file revokes a certificate that no CRL of `kept` does.
+    func hasRevocations(missingFrom kept: RevocationListFile, at now: Int64) -> Bool {
+        let dropped: [RevocationList] = all.filter { list in
+            now < list.nextUpdateAt && !kept.all.contains { $0.hash == list.hash }
+        }
+        return dropped.contains { list in
+            !kept.all.reduce(list.serials.packed) { $0.subtracting($1.serials.packed) }.isEmpty
+        }
     }
 
     /// Keeps either the CRLs that cover only CA certificates, or the others. A CRL that covers both kinds always wins.
@@ -33,9 +44,14 @@ extension TokenView {
 
     /// Whether the file has a revocation that the CA's CRL lacks, in a delta CRL or in a CRL of the other kind. The time that
     /// this takes grows with the CRLs, so it must not run on a loop.
-    package func omitsRevocations(of file: RevocationListFile, by fingerprint: String) -> Bool {
+    package func omitsRevocations(of file: RevocationListFile, by fingerprint: String, at now: Int64) -> Bool {
         guard let active: RevocationListRecord = currentList(ofAuthority: fingerprint) else { return false }
-        let otherKind: RevocationList? = file.completeLists.first { !$0.contents.isOfKind(of: active.contents) }
+        // The clients of such a CA are rejected, whether or not they are revoked.
+        let rejectsClients: Bool =
+            active.contents.isForAuthoritiesOnly && state.authorities[fingerprint]?.overdue == .refuse
+        let otherKind: RevocationList? = file.completeLists.first {
+            !rejectsClients && now < $0.nextUpdateAt && !$0.contents.isOfKind(of: active.contents)
+        }
         let delta: RevocationList? = file.deltas.first { $0.thisUpdateAt >= active.contents.latestUpdateAt }
         return [otherKind, delta].compactMap(\.self).contains {
             !$0.serials.packed.subtracting(state.serials(of: active).groups).isEmpty

@@ -3,7 +3,8 @@ internal import TrustStore
 extension RevocationListImport.Omission: CustomStringConvertible {
     package var description: String {
         switch self {
-        case .otherKind: "a CA cannot have a CRL for CA certificates beside another one"
+        case .otherKind:
+            "a CA cannot have a CRL for CA certificates beside another one, so some revocations are not enforced"
         case .unsupported(let novelty): RevocationListImport.Refusal.unsupportedByOlderMembers(novelty).description
         }
     }
@@ -26,6 +27,8 @@ extension RevocationListImport.Refusal: CustomStringConvertible {
         case .lowerNumber(let number, let current):
             "the CRL is older than the current one by its number, \(number ?? "none") instead of \(current ?? "none") (hexadecimal), but newer by its time. "
                 + "If the CA was restored from a backup, import the file once with restored=true (credence authority import-crl --restored), which keeps every revocation"
+        case .olderThanListForAuthorities:
+            "the CRL is older than the current one, which covers only CA certificates; have the CA sign a new CRL"
         case .tooManyEntries: "together with its delta CRL, it has more than \(StateLimits.revokedSerialsMax) entries"
         case .unsupportedByOlderMembers(let novelty):
             "\(novelty.rawValue) is accepted only after every member has been upgraded to version 0.8.0"

@@ -18,6 +18,7 @@ package struct RevocationListImport: Sendable {
         case otherKind(isForAuthorities: Bool)
         /// The CRL is newer than the current one, but has a lower number.
         case lowerNumber(String?, current: String?)
+        case olderThanListForAuthorities
         case tooManyEntries
         case unsupportedByOlderMembers(Novelty)
     }
@@ -31,7 +32,7 @@ package struct RevocationListImport: Sendable {
 
     /// Why a CRL of the file is left out, although its CA signed it.
     package enum Omission: Equatable, Sendable {
-        /// The file has a CRL for CA certificates beside another one.
+        /// The file has a CRL for CA certificates beside another one, and the one that is left out has further revocations.
         case otherKind
         case unsupported(Novelty)
     }
@@ -80,7 +81,11 @@ package struct RevocationListImport: Sendable {
         if source == .restoredAuthority, !view.state.supports(.restoredAuthorities) {
             throw .unsupportedByOlderMembers(.restore)
         }
-        if file.all.count < wholeFile.all.count { omission = novelty.map(Omission.unsupported) ?? .otherKind }
+        if let novelty {
+            omission = .unsupported(novelty)
+        } else if wholeFile.hasRevocations(missingFrom: file, at: now) {
+            omission = .otherKind
+        }
         let complete: RevocationList? = file.completeList(for: authority, in: view, at: now)
         let bases: [CombinedRevocationList] = Self.bases(for: complete, of: issuer, in: view)
         let results = file.deltas.map { Self.apply($0, to: bases, in: view.state) }
@@ -122,7 +127,8 @@ package struct RevocationListImport: Sendable {
         let ageSeconds: Int64 = active.contents.latestUpdateAt - contents.latestUpdateAt
         let isStale: Bool =
             !contents.isOfKind(of: active.contents) && ageSeconds > RevocationListFile.publicationSeconds
-        if stopsClients || stopsAuthorities || isStale, source != .movedList {
+        if isStale, !stopsClients, source != .movedList { throw .olderThanListForAuthorities }
+        if stopsClients || stopsAuthorities, source != .movedList {
             throw .otherKind(isForAuthorities: stopsClients)
         }
 

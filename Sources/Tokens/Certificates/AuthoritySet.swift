@@ -1,4 +1,4 @@
-internal import Crypto
+package import Crypto
 internal import HashTreeCollections
 internal import Synchronization
 package import TrustStore
@@ -241,7 +241,7 @@ package final class AuthoritySet: Sendable {
     }
 
     /// An authority's own certificate, and those of the authorities above it.
-    func certificates(from fingerprint: String) -> [Certificate] {
+    package func certificates(from fingerprint: String) -> [Certificate] {
         guard let own = authorities[fingerprint] else { return [] }
         let issuers = own.link.map { Set(links(from: $0).map(\.issuer)) } ?? []
         return [own.certificate] + authorities.values.filter { issuers.contains($0.identity) && $0.identity != own.identity }.map(\.certificate)

@@ -45,7 +45,7 @@ struct UnusualRevocationListTests {
     @Test("a CRL for one kind of certificates replaces that for the other kind only on request")
     mutating func otherKind() throws {
         let forUsers = try pki.root.list(number: 2, validity: TwoTiers.validity, only: .users)
-        let forAuthorities = try pki.root.list(number: 3, validity: TwoTiers.validity, only: .authorities)
+        let forAuthorities = try pki.root.list(number: 3, validity: TwoTiers.validity, revoked: [2], only: .authorities)
         #expect(try pki.cluster.importFile([forUsers], of: pki.rootCertificate, from: .storedURL) == nil)
         #expect(try pki.cluster.importFile([forUsers], of: pki.rootCertificate, from: .movedList) != nil)
         #expect(try pki.cluster.importFile([forAuthorities], of: pki.rootCertificate) == nil)
@@ -58,6 +58,9 @@ struct UnusualRevocationListTests {
         let forAuthorities = try pki.root.list(
             number: 9, validity: TwoTiers.signed(after: 10), revoked: [2], only: .authorities)
         #expect(try pki.cluster.importList(forAuthorities, of: pki.rootCertificate))
+        #expect(
+            try !pki.cluster.importList(
+                pki.root.list(number: 2, validity: TwoTiers.signed(after: -3_600)), of: pki.rootCertificate))
         #expect(
             try pki.cluster.importList(pki.root.list(number: 3, validity: TwoTiers.validity), of: pki.rootCertificate))
         #expect(try pki.refusal(of: 9, from: pki.root) == nil)

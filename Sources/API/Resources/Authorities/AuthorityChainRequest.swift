@@ -127,7 +127,7 @@ struct AuthorityChainRequest {
                 after.currentList(ofAuthority: record.fingerprint) == nil
             else { continue }
             throw Problem.badRequest(
-                "nothing was changed, because the key of CA \(words.label(of: record)) signed none of the CRLs; pass its own CRL"
+                "nothing was changed, because the key of CA \(words.label(of: record)) signed none of the CRLs; pass its own CRL, or add the chain without CRLs and import the others afterwards"
             )
         }
     }

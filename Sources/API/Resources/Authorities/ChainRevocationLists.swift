@@ -52,37 +52,44 @@ struct ChainRevocationLists {
             let found: RevocationListBundle = try await RevocationListIntake(exchange: exchange).bundle(
                 Array(text.utf8), issuers: chain + trusted)
             if let failure: String = found.failures.first { throw Problem.badRequest(failure) }
-            try checkIsAnchored(skipping: found.remainders.map(\.issuerName))
+            try checkIsAnchored(skipping: found.remainders.map(\.issuer))
             for part in found.parts { bundle.add(part.file.all, of: part.issuer) }
             notes += found.notes
         }
 
-        // A URL is downloaded once for each candidate, so only the CAs of the chain and their issuers are tried.
-        let parents: [Certificate] = trusted.filter { parent in chain.contains { $0.isSigned(by: parent) } }
+        // A URL is downloaded once for each candidate, so only the CAs of the chain and those above it are tried.
         var seen: Set<String> = []
-        let candidates: [Certificate] = (chain.reversed() + parents).filter { seen.insert($0.issuerIdentity).inserted }
+        let candidates: [Certificate] = (chain.reversed() + ancestors).filter {
+            seen.insert($0.issuerIdentity).inserted
+        }
         for url in urls.sorted() { try await fetch(url, forAny: candidates) }
     }
 
     var isEmpty: Bool { bundle.parts.isEmpty }
 
-    /// A skipped CRL may be that of a CA above the chain, and may revoke the chain.
-    ///
-    /// - Parameter names: The issuers of the CRLs that a file or a URL has, apart from those that are imported.
-    private func checkIsAnchored(skipping names: [String?]) throws(Problem) {
+    /// The CRL of an issuer that is not trusted cannot be verified, although it may revoke the chain.
+    private func checkIsAnchored(skipping issuers: [ClaimedIssuer]) throws(Problem) {
         let known: [Certificate] = planned.tokens.authorityCertificates
-        guard names.contains(where: { name in !known.contains { $0.subjectCommonName == name } }),
-            chain.contains(where: { certificate in !known.contains(where: certificate.isSigned) })
-        else { return }
+        let tops: [Certificate] = (chain + ancestors).filter { !known.contains(where: $0.isSigned) }
+        guard let issuer: ClaimedIssuer = issuers.first(where: { tops.contains(where: $0.isIssuer) }) else { return }
         throw .badRequest(
-            "nothing was changed, because one of the CRLs is from a CA that is not trusted, and could revoke the chain; pass the chain with its root, or omit that CRL"
+            "nothing was changed, because the CRL of \(issuer.label) could revoke the chain, but that CA is not trusted; pass the chain with its root, or omit that CRL"
         )
+    }
+
+    /// The trusted CAs above the chain.
+    private var ancestors: [Certificate] {
+        var seen: Set<String> = Set(chain.map(\.fingerprint))
+        return chain.flatMap { planned.tokens.keys.authorities.certificates(from: $0.fingerprint) }.filter {
+            seen.insert($0.fingerprint).inserted
+        }
     }
 
     /// Throws if the rehearsed state lacks a revocation that the request has passed.
     func checkAreEnforced(in view: TokenView) async throws(Problem) {
-        let incomplete: String? = try await exchange.offLoop { [bundle] in
-            bundle.parts.first { view.omitsRevocations(of: $0.file, by: $0.issuer.fingerprint) }?.issuer.fingerprint
+        let incomplete: String? = try await exchange.offLoop { [bundle, now = exchange.member.time.roughSeconds] in
+            bundle.parts.first { view.omitsRevocations(of: $0.file, by: $0.issuer.fingerprint, at: now) }?.issuer
+                .fingerprint
         }
         guard let record: AuthorityRecord = incomplete.flatMap({ view.state.authorities[$0] }) else { return }
         let label: String = AuthorityWords(in: view, at: exchange.member.time.roughSeconds).label(of: record)
@@ -127,7 +134,7 @@ struct ChainRevocationLists {
                 "nothing was changed, because one CA signed the CRLs at \(other) and at \(url), and a CA can have only one CRL URL"
             )
         }
-        try checkIsAnchored(skipping: fetch.file.foreignIssuerNames)
+        try checkIsAnchored(skipping: fetch.file.foreignIssuers)
         fetches[certificate.issuerIdentity] = (url, fetch)
         bundle.add(fetch.file.all, of: certificate)
         if let position: Int = additions.firstIndex(where: { $0.fingerprint == certificate.fingerprint }) {

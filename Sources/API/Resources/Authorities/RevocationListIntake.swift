@@ -55,7 +55,7 @@ struct RevocationListIntake {
                 chosen.all.count < file.all.count
                 && file.all.contains { !$0.isForAuthoritiesOnly && $0.serials.count > 0 }
             if dropsRevocations {
-                warnings.append("Its CRL for end entities was skipped: \(RevocationListImport.Omission.otherKind).")
+                warnings.append("A CRL in the file was skipped: \(RevocationListImport.Omission.otherKind).")
             }
             return warnings.map { AuthorityWarning("CA \(label): \($0)") }
         } catch {
@@ -99,7 +99,7 @@ extension RevocationListBundle {
     /// Why the CRLs with the name of a known CA cannot be used, as clauses.
     var failures: [String] {
         remainders.filter { !isForeign($0) }.prefix(Self.namedMax).map {
-            "the CRL of \($0.label) was rejected: \($0.error)"
+            "the CRL of \($0.issuer.label) was rejected: \($0.error)"
         }
     }
 
@@ -112,18 +112,18 @@ extension RevocationListBundle {
     }
 
     fileprivate var foreignIssuers: String {
-        let labels: [String] = Set(remainders.filter(isForeign).map(\.label)).sorted()
+        let labels: [String] = Set(remainders.filter(isForeign).map(\.issuer.label)).sorted()
         let more: String = labels.count > Self.namedMax ? " and \(labels.count - Self.namedMax) more" : ""
         return labels.prefix(Self.namedMax).joined(separator: ", ") + more
     }
 
     /// Beside a valid CRL of the same name, one with a bad signature belongs to another key of that CA.
     private func isForeign(_ remainder: Remainder) -> Bool {
-        let hasValidNamesake: Bool = parts.contains { $0.issuer.subjectCommonName == remainder.issuerName }
+        let hasValidNamesake: Bool = parts.contains { remainder.issuer.isSubject(of: $0.issuer) }
         return remainder.error == .wrongIssuer || (remainder.error == .badSignature && hasValidNamesake)
     }
 }
 
-extension RevocationListBundle.Remainder {
-    fileprivate var label: String { issuerName.map { "\"\(PrintableText.of($0))\"" } ?? "an unnamed CA" }
+extension ClaimedIssuer {
+    var label: String { commonName.map { "\"\(PrintableText.of($0))\"" } ?? "an unnamed CA" }
 }

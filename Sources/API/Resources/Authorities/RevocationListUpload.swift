@@ -38,7 +38,7 @@ struct RevocationListUpload {
         let authority: AuthorityRecord = try AuthorityLookup(exchange: exchange).authorityOfPath()
         try requireListContentType()
         let file: RevocationListFile = try await intake.file(exchange.request.body, of: authority)
-        let others: [AuthorityWarning] = file.foreignIssuerNames.isEmpty ? [] : await omissions(beside: authority)
+        let others: [AuthorityWarning] = file.foreignIssuers.isEmpty ? [] : await omissions(beside: authority)
         return try await AuthorityChange.perform(on: authority.fingerprint, exchange: exchange) { change in
             let before: TokenView = exchange.newestView.tokens
             change.imported = try await intake.store(file, of: authority.fingerprint)
@@ -131,8 +131,8 @@ struct RevocationListUpload {
                 "\(skipped). To import every CRL, run `credence authority import-crl FILE` without a name.")
         }
         // The import itself reports the other CRLs with this CA's name.
-        let ownName: String? = view.certificate(ofAuthority: authority.fingerprint)?.subjectCommonName
-        let others: RevocationListBundle = bundle.withoutRemainders(named: ownName)
+        let others: RevocationListBundle =
+            view.certificate(ofAuthority: authority.fingerprint).map(bundle.withoutRemainders) ?? bundle
         return warnings + others.notes + others.failures.map { AuthorityWarning("In the file, \($0).") }
     }
 
