@@ -10,8 +10,8 @@ import { forceField, pemField } from './fields.js';
 import { durationText, optional, seconds } from './input.js';
 import { extractDer } from './pem.js';
 import { cleared, cli } from './shell.js';
-import { count, shortId } from './text.js';
-import { facts, notice, tags } from './widgets.js';
+import { count } from './text.js';
+import { notice, tags } from './widgets.js';
 
 /** Adds the member's note to the result of a request with `withHeaders`. A header is read as Latin-1, but the note is in UTF-8. */
 async function withNote(pending) {
@@ -25,13 +25,13 @@ function presentImpact(result) {
   const { warnings = [], note, authorities } = result ?? {};
   if (!warnings.length && !note && !authorities) return closeDialog();
   presentResult('The change was made', [
-    authorities && facts(Object.fromEntries(authorities.map(authority => [`${authority.name} (${shortId(authority.fingerprint)})`, describeTrust(authority)]))),
+    authorities?.map(describeTrust),
     warnings.length > 0 && notice('warn', 'Effects on clients', warnings.map(text => h('p', withCommands(text)))),
     note && h('p', withCommands(note)),
   ]);
 }
 
-const describeTrust = authority => h('span.tags', accessBadge(authority), authority.restricted && tags(authority.projects),
+const describeTrust = authority => h('p.tags', h('strong', authority.name), accessBadge(authority), authority.restricted && tags(authority.projects),
   authority.crl ? `CRL with ${count(authority.crl.entries, 'revocation', 'revocations')}` : 'No CRL');
 
 const crlFields = (authority = {}) => [
