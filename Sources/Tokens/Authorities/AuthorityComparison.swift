@@ -58,7 +58,7 @@ struct AuthorityComparison {
     private var problems: [AuthorityEffect] {
         let all: [AuthorityEffect] = new.problems.map(AuthorityEffect.problem)
         guard let old else { return all }
-        let isAffected: Bool = old.record != new.record || old.obstacle != new.obstacle
+        let isAffected: Bool = old.record != new.record || old.obstacle != new.obstacle || old.standing != new.standing
         if isSubject || isAffected { return all }
 
         let knownKinds: [AuthorityProblem.Kind] = old.problems.map(\.kind)
