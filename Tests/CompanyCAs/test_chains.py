@@ -81,11 +81,20 @@ class Chains(Scenario):
         self.expect_no_warning()
 
     def test_a_url_is_matched_with_every_trusted_ca_above(self) -> None:
-        self.authority("add", self.chain, "--restricted", "--crl", self.root_crl, "--crl", self.issuing_crl)
+        self.authority("add", self.chain, "--restricted", "--crl", self.root_url, "--crl", self.issuing_crl)
         lowest = GeneratedCA(self.directory, f"Lowest {self.directory.name}", self.issuing)
         revoking = self.root.crl(2, {Identity(self.issuing.file, self.issuing.file): REVOKED})
         url = self.web.publish("/all.crl", as_pem(revoking) + as_pem(lowest.crl(1, {})))
         self.assertIn("Its clients are rejected", self.trust(lowest.file, "--crl", url))
+        self.assertEqual(self.authorities(self.cluster.leader)[f"Root {self.directory.name}"]["crl_url"], self.root_url)
+
+    def test_an_overdue_crl_for_cas_is_not_dropped_with_its_revocation(self) -> None:
+        issuing = Identity(self.issuing.file, self.issuing.file)
+        overdue = self.root.crl(2, {issuing: REVOKED}, only_cas(), lifetime=timedelta(0))
+        for_clients = self.root.crl(7, {}, issuing_point(self.root_url, only_clients=True))
+        both = self.write("both.crl", as_pem(overdue) + as_pem(for_clients))
+        options = ("--crl", both, "--crl", self.issuing_crl, "--crl-overdue", "warn")
+        self.expect_nothing_trusted("cannot be combined", *options)
 
     def test_crls_that_cannot_be_combined_change_nothing(self) -> None:
         files = ("--crl", self.root_crl, "--crl", self.issuing_crl)

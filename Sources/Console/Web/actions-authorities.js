@@ -31,8 +31,8 @@ function presentImpact(result) {
   ]);
 }
 
-const describeTrust = authority => h('p.tags', h('strong', authority.name), accessBadge(authority), authority.restricted && tags(authority.projects),
-  authority.crl ? `CRL with ${count(authority.crl.entries, 'revocation', 'revocations')}` : 'No CRL');
+const describeTrust = authority => h('p', h('span.tags', h('strong', authority.name), accessBadge(authority), authority.restricted && tags(authority.projects),
+  authority.crl ? `CRL with ${count(authority.crl.entries, 'revocation', 'revocations')}` : 'No CRL'));
 
 const crlFields = (authority = {}) => [
   {

@@ -15,10 +15,10 @@ extension RevocationListFile {
         return supported.ofOneKind(preferringAuthorities: isInUse)
     }
 
-    /// Whether a current CRL of this file revokes a certificate that no CRL of `kept` does.
-    func hasRevocations(missingFrom kept: RevocationListFile, at now: Int64) -> Bool {
+    /// Whether a CRL of this file revokes a certificate that no CRL of `kept` does.
+    package func hasRevocations(missingFrom kept: RevocationListFile, at now: Int64) -> Bool {
         let dropped: [RevocationList] = all.filter { list in
-            now < list.nextUpdateAt && !kept.all.contains { $0.hash == list.hash }
+            !list.isObsolete(beside: kept.all.map(\.contents), at: now) && !kept.all.contains { $0.hash == list.hash }
         }
         return dropped.contains { list in
             !kept.all.reduce(list.serials.packed) { $0.subtracting($1.serials.packed) }.isEmpty
@@ -50,7 +50,8 @@ extension TokenView {
         let rejectsClients: Bool =
             active.contents.isForAuthoritiesOnly && state.authorities[fingerprint]?.overdue == .refuse
         let otherKind: RevocationList? = file.completeLists.first {
-            !rejectsClients && now < $0.nextUpdateAt && !$0.contents.isOfKind(of: active.contents)
+            !rejectsClients && !$0.isObsolete(beside: [active.contents], at: now)
+                && !$0.contents.isOfKind(of: active.contents)
         }
         let delta: RevocationList? = file.deltas.first { $0.thisUpdateAt >= active.contents.latestUpdateAt }
         return [otherKind, delta].compactMap(\.self).contains {
@@ -60,6 +61,11 @@ extension TokenView {
 }
 
 extension RevocationList {
+    /// An overdue CRL is still the last word on its certificates, unless a later CRL covers them.
+    fileprivate func isObsolete(beside others: [RevocationListContents], at now: Int64) -> Bool {
+        nextUpdateAt <= now && others.contains { $0.covers(contents) && $0.thisUpdateAt >= thisUpdateAt }
+    }
+
     /// Why the cluster cannot store this CRL at its feature level.
     func novelty(in state: TrustState) -> RevocationListImport.Novelty? {
         if isForAuthoritiesOnly, !state.supports(.authorityRevocationLists) { return .authoritiesOnly }

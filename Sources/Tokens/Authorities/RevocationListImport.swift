@@ -127,10 +127,10 @@ package struct RevocationListImport: Sendable {
         let ageSeconds: Int64 = active.contents.latestUpdateAt - contents.latestUpdateAt
         let isStale: Bool =
             !contents.isOfKind(of: active.contents) && ageSeconds > RevocationListFile.publicationSeconds
-        if isStale, !stopsClients, source != .movedList { throw .olderThanListForAuthorities }
         if stopsClients || stopsAuthorities, source != .movedList {
             throw .otherKind(isForAuthorities: stopsClients)
         }
+        if isStale, source != .movedList { throw .olderThanListForAuthorities }
 
         let isNewer: Bool = contents.thisUpdateAt > active.contents.latestUpdateAt && contents.covers(active.contents)
         let mayRestart: Bool = contents.followsRestore || active.isInherited || !contents.isOfKind(of: active.contents)

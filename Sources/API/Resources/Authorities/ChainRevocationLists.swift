@@ -100,6 +100,7 @@ struct ChainRevocationLists {
 
     /// One URL may serve the CRLs of several CAs.
     private mutating func fetch(_ url: String, forAny candidates: [Certificate]) async throws {
+        var hasIssuer: Bool = false
         for candidate in candidates {
             let edit: ChangeAuthority = try edit(of: candidate, setting: url)
             let trial = Rehearsal(startingFrom: planned)
@@ -108,13 +109,15 @@ struct ChainRevocationLists {
 
             let fetch = await FirstRevocationListFetch(for: record, into: exchange.destination, by: exchange.member)
             switch fetch.error {
-            case nil: try keep(fetch, of: candidate, edit, url: url)
+            case nil:
+                hasIssuer = true
+                try keep(fetch, of: candidate, edit, url: url)
             case .refused(.unfit(.wrongIssuer))?, .refused(.unfit(.badSignature))?: continue
             case let error?:
                 throw Problem.badRequest("nothing was changed, because the CRL cannot be fetched from \(url): \(error)")
             }
         }
-        guard fetches.values.contains(where: { $0.url == url }) else {
+        guard hasIssuer else {
             throw Problem.badRequest("nothing was changed, because no CA in the chain signed the CRL at \(url)")
         }
     }
@@ -129,14 +132,20 @@ struct ChainRevocationLists {
     private mutating func keep(
         _ fetch: FirstRevocationListFetch, of certificate: Certificate, _ edit: ChangeAuthority, url: String
     ) throws(Problem) {
+        try checkIsAnchored(skipping: fetch.file.foreignIssuers)
+        bundle.add(fetch.file.all, of: certificate)
+        // A CA above the chain keeps its own URL, because this one may serve only a copy of its CRL.
+        let certificates: [String] =
+            [certificate.fingerprint] + planned.tokens.keys.authorities.siblings(of: certificate.fingerprint)
+        let hasURL: Bool = certificates.contains { planned.state.authorities[$0]?.listURL != nil }
+        if hasURL, !chain.contains(certificate) { return }
+
         if let other: String = fetches[certificate.issuerIdentity]?.url {
             throw .badRequest(
                 "nothing was changed, because one CA signed the CRLs at \(other) and at \(url), and a CA can have only one CRL URL"
             )
         }
-        try checkIsAnchored(skipping: fetch.file.foreignIssuers)
         fetches[certificate.issuerIdentity] = (url, fetch)
-        bundle.add(fetch.file.all, of: certificate)
         if let position: Int = additions.firstIndex(where: { $0.fingerprint == certificate.fingerprint }) {
             additions[position].listURL = url
         } else {

@@ -51,10 +51,7 @@ struct RevocationListIntake {
         let chosen: RevocationListFile = preferredLists(in: file, of: fingerprint)
         do throws(Problem) {
             var warnings: [String] = try await store(chosen, of: fingerprint).warnings
-            let dropsRevocations: Bool =
-                chosen.all.count < file.all.count
-                && file.all.contains { !$0.isForAuthoritiesOnly && $0.serials.count > 0 }
-            if dropsRevocations {
+            if file.hasRevocations(missingFrom: chosen, at: exchange.member.time.roughSeconds) {
                 warnings.append("A CRL in the file was skipped: \(RevocationListImport.Omission.otherKind).")
             }
             return warnings.map { AuthorityWarning("CA \(label): \($0)") }
