@@ -69,19 +69,19 @@ extension ClusterTests {
             }
         }
 
-        @Test("setting projects on an unrestricted certificate prints a warning")
+        @Test("projects restrict a new certificate, and setting them on an unrestricted one prints a warning")
         func projects() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
                 let commands = [
                     try await member.operate("trust", "add", "eve", "--projects", "shop"),
-                    try await issue("alice", on: member, "--projects", "shop"),
+                    try await issue("alice", on: member, "--projects", "shop", "--no-restricted"),
                     try await member.operate("trust", "edit", "alice", "--projects", "lab"),
-                    try await issue("bob", on: member, "--projects", "shop", "--restricted"),
+                    try await issue("bob", on: member, "--projects", "shop"),
                     try await member.operate("trust", "edit", "bob", "--projects", "lab"),
                 ]
                 #expect(commands.allSatisfy { $0.exitCode == 0 })
-                #expect(commands.map { $0.errorOutput.contains("WARNING") } == [true, true, true, false, false])
+                #expect(commands.map { $0.errorOutput.contains("WARNING") } == [false, false, true, false, false])
             }
         }
 
