@@ -96,6 +96,14 @@ class Chains(Scenario):
         options = ("--crl", both, "--crl", self.issuing_crl, "--crl-overdue", "warn")
         self.expect_nothing_trusted("cannot be combined", *options)
 
+    def test_a_url_with_the_crl_of_a_roots_unknown_key_changes_nothing(self) -> None:
+        self.authority("add", self.root.file, "--restricted", "--crl", self.root_crl)
+        (self.directory / "new").mkdir()
+        rekeyed = GeneratedCA(self.directory / "new", f"Root {self.directory.name}")
+        url = self.web.publish("/both.crl", as_pem(rekeyed.crl(2, {})) + as_pem(self.issuing_crl.read_bytes()))
+        self.assertIn("not signed with the CA's key", self.trust(self.issuing.file, "--crl", url, exit_code=1))
+        self.assertNotIn(self.name, self.authorities(self.cluster.leader))
+
     def test_crls_that_cannot_be_combined_change_nothing(self) -> None:
         files = ("--crl", self.root_crl, "--crl", self.issuing_crl)
         issuing = Identity(self.issuing.file, self.issuing.file)

@@ -100,7 +100,8 @@ struct ChainRevocationLists {
 
     /// One URL may serve the CRLs of several CAs.
     private mutating func fetch(_ url: String, forAny candidates: [Certificate]) async throws {
-        var hasIssuer: Bool = false
+        var signers: [Certificate] = []
+        var named: [Certificate] = []
         for candidate in candidates {
             let edit: ChangeAuthority = try edit(of: candidate, setting: url)
             let trial = Rehearsal(startingFrom: planned)
@@ -110,14 +111,20 @@ struct ChainRevocationLists {
             let fetch = await FirstRevocationListFetch(for: record, into: exchange.destination, by: exchange.member)
             switch fetch.error {
             case nil:
-                hasIssuer = true
+                signers.append(candidate)
                 try keep(fetch, of: candidate, edit, url: url)
-            case .refused(.unfit(.wrongIssuer))?, .refused(.unfit(.badSignature))?: continue
+            case .refused(.unfit(.wrongIssuer))?: continue
+            case .refused(.unfit(.badSignature))?: named.append(candidate)
             case let error?:
                 throw Problem.badRequest("nothing was changed, because the CRL cannot be fetched from \(url): \(error)")
             }
         }
-        guard hasIssuer else {
+        // As in a file, a bad signature is tolerated only beside a valid CRL of the same name.
+        guard named.allSatisfy({ candidate in signers.contains { $0.issuerName == candidate.issuerName } }) else {
+            throw Problem.badRequest(
+                "nothing was changed, because a CRL at \(url) was rejected: \(RevocationListError.badSignature)")
+        }
+        guard !signers.isEmpty else {
             throw Problem.badRequest("nothing was changed, because no CA in the chain signed the CRL at \(url)")
         }
     }
