@@ -7,10 +7,19 @@ enum RevocationListArgument {
 
     static func isURL(_ text: String) -> Bool { text.contains("://") }
 
-    /// The body of an import. A single file is sent as it is, because PEM would add a third to its size.
+    /// The body of an import. A single file is not converted, because PEM would add a third to its size.
     static func body(of paths: [String]) throws(CommandFailure) -> [UInt8] {
-        if paths.count == 1 { return try FileArgument.read(paths[0], bytesMax: bytesMax) }
+        if paths.count == 1 {
+            return try withoutPrivateKey(try FileArgument.read(paths[0], bytesMax: bytesMax), from: paths[0])
+        }
         return Array(try paths.map(pem).joined().utf8)
+    }
+
+    /// A CA may keep its certificate, its key and its CRL in one PEM file.
+    static func withoutPrivateKey(_ bytes: [UInt8], from path: String) throws(CommandFailure) -> [UInt8] {
+        let hasKey: Bool =
+            !RevocationListFile.isDER(bytes) && PlainText.of(bytes).utf8.contains("PRIVATE KEY-----".utf8)
+        return hasKey ? Array(try pem(in: bytes, from: path).utf8) : bytes
     }
 
     /// Only the CRLs of the file, so that a private key in it is not sent.
