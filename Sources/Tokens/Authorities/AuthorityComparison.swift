@@ -8,7 +8,7 @@ internal import TrustStore
 /// 2. A new CA has the name of one that was revoked and removed.
 /// 3. The CA has a problem.
 /// 4. Its CRL is no longer fetched.
-/// 5. Its CRL is deleted.
+/// 5. Its CRL is deleted, or its CRL for CA certificates is replaced by another kind.
 /// 6. Its clients have less access.
 /// 7. Its new CRL undoes revocations.
 /// 8. Its new CRL omits revocations that stay in effect.
@@ -28,7 +28,7 @@ struct AuthorityComparison {
     var effects: [AuthorityEffect] {
         var effects: [AuthorityEffect?] = [acceptedAgain, revokedNamesake]
         effects += problems
-        effects += [fetchingStopped, listDeleted]
+        effects += [fetchingStopped, listDeleted, listForAuthoritiesReplaced]
         // Rules 6 to 9 concern all certificates of the CA, so only the one whose settings apply reports them.
         let isDeciding: Bool = new.acceptsClients && new.record == new.deciding
         if isDeciding {
@@ -70,6 +70,12 @@ struct AuthorityComparison {
 
     /// Rule 5.
     private var listDeleted: AuthorityEffect? { old?.list != nil && new.list == nil ? .listDeleted : nil }
+
+    /// Rule 5.
+    private var listForAuthoritiesReplaced: AuthorityEffect? {
+        let wasForAuthorities: Bool = old?.list?.contents.isForAuthoritiesOnly == true
+        return wasForAuthorities && new.list?.contents.isForAuthoritiesOnly == false ? .listForAuthoritiesReplaced : nil
+    }
 
     /// Rule 6.
     private var lostAccess: AuthorityEffect? {

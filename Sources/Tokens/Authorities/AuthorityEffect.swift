@@ -7,6 +7,7 @@ enum AuthorityEffect {
     case problem(AuthorityProblem)
     case fetchingStopped
     case listDeleted
+    case listForAuthoritiesReplaced
     case lostAccess(old: ClientAccess, new: ClientAccess)
     case undoneRevocations(count: Int)
     /// The new CRL omits revocations of a CRL that is retained.
@@ -17,7 +18,8 @@ enum AuthorityEffect {
     var isNote: Bool {
         switch self {
         case .acceptedAgain, .newLimit: true
-        case .hasRevokedNamesake, .problem, .fetchingStopped, .listDeleted, .lostAccess, .undoneRevocations,
+        case .hasRevokedNamesake, .problem, .fetchingStopped, .listDeleted, .listForAuthoritiesReplaced, .lostAccess,
+            .undoneRevocations,
             .retainedRevocations:
             false
         }
@@ -37,6 +39,8 @@ enum AuthorityEffect {
         case .problem(let problem): "\(problem.detail). \(problem.advice)"
         case .fetchingStopped: "its CRL is no longer fetched."
         case .listDeleted: "its CRL is deleted, so its revocations are not enforced."
+        case .listForAuthoritiesReplaced:
+            "this CRL replaces its CRL for CA certificates, and further ones are rejected. To go back, run `credence authority import-crl --moved FILE`."
         case .lostAccess(let old, let new): "its clients have \(new), instead of \(old)."
         case .undoneRevocations(let count):
             "the new CRL undoes \(AuthorityWords.count(count, "revocation")). "

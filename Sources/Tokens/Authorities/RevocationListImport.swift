@@ -127,10 +127,10 @@ package struct RevocationListImport: Sendable {
         let ageSeconds: Int64 = active.contents.latestUpdateAt - contents.latestUpdateAt
         let isStale: Bool =
             !contents.isOfKind(of: active.contents) && ageSeconds > RevocationListFile.publicationSeconds
-        if stopsClients || stopsAuthorities, source != .movedList {
-            throw .otherKind(isForAuthorities: stopsClients)
-        }
-        if isStale, source != .movedList { throw .olderThanListForAuthorities }
+        if stopsClients, source != .movedList { throw .otherKind(isForAuthorities: true) }
+        // Earlier versions accept such a file, so only a fetch is rejected. An import gets a warning.
+        if stopsAuthorities, source == .storedURL { throw .otherKind(isForAuthorities: false) }
+        if isStale, source == .storedURL { throw .olderThanListForAuthorities }
 
         let isNewer: Bool = contents.thisUpdateAt > active.contents.latestUpdateAt && contents.covers(active.contents)
         let mayRestart: Bool = contents.followsRestore || active.isInherited || !contents.isOfKind(of: active.contents)

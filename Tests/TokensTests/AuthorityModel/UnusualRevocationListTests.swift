@@ -42,12 +42,14 @@ struct UnusualRevocationListTests {
         #expect(try pki.refusal(of: 9) == .certificateRevoked)
     }
 
-    @Test("a CRL for one kind of certificates replaces that for the other kind only on request")
+    @Test("only an import replaces a CRL for CAs, with a warning, and only --moved replaces a CRL for clients")
     mutating func otherKind() throws {
         let forUsers = try pki.root.list(number: 2, validity: TwoTiers.validity, only: .users)
         let forAuthorities = try pki.root.list(number: 3, validity: TwoTiers.validity, revoked: [2], only: .authorities)
         #expect(try pki.cluster.importFile([forUsers], of: pki.rootCertificate, from: .storedURL) == nil)
-        #expect(try pki.cluster.importFile([forUsers], of: pki.rootCertificate, from: .movedList) != nil)
+        let root = pki.rootCertificate
+        let effects = try pki.effects { try $0.importList(forUsers, of: root) }
+        #expect(effects.contains { !$0.isNote && $0.text.contains("replaces its CRL for CA certificates") })
         #expect(try pki.cluster.importFile([forAuthorities], of: pki.rootCertificate) == nil)
         let both = try pki.cluster.importFile([forUsers, forAuthorities], of: pki.rootCertificate)
         #expect(both?.contents.isForUsersOnly == true && both?.omission == .otherKind)
@@ -58,11 +60,9 @@ struct UnusualRevocationListTests {
         let forAuthorities = try pki.root.list(
             number: 9, validity: TwoTiers.signed(after: 10), revoked: [2], only: .authorities)
         #expect(try pki.cluster.importList(forAuthorities, of: pki.rootCertificate))
-        #expect(
-            try !pki.cluster.importList(
-                pki.root.list(number: 2, validity: TwoTiers.signed(after: -3_600)), of: pki.rootCertificate))
-        #expect(
-            try pki.cluster.importList(pki.root.list(number: 3, validity: TwoTiers.validity), of: pki.rootCertificate))
+        let older = try pki.root.list(number: 2, validity: TwoTiers.signed(after: -3_600))
+        #expect(try pki.cluster.importFile([older], of: pki.rootCertificate, from: .storedURL) == nil)
+        #expect(try pki.cluster.importList(older, of: pki.rootCertificate))
         #expect(try pki.refusal(of: 9, from: pki.root) == nil)
         #expect(try pki.refusal(of: 9) == .certificateRevoked)
     }
