@@ -7683,8 +7683,6 @@ paths:
       security:
         -
           bearer: []
-      x-credence-exceptions:
-        effect: "It takes no access away."
       parameters:
         -
           name: dry_run
@@ -7695,6 +7693,12 @@ paths:
             x-extensible-enum:
               - "true"
               - "false"
+        -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          schema:
+            type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
@@ -16415,7 +16419,7 @@ components:
       properties:
         warning:
           type: string
-          description: "All warnings in one string. It is empty only beside authorities."
+          description: "All warnings in one string. It is empty only beside authorities, or if the request has wait."
         authorities:
           type: array
           items:
@@ -16431,6 +16435,14 @@ components:
           items:
             type: string
           description: "For each warning, the kind of the CA's problem that it reports, or other. Absent after an import or a fetch of a CRL."
+        effective_everywhere:
+          type: boolean
+          description: "In the response to a change, whether it is certain that every member enforces it."
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberEffect"
+          description: "Present if the response to a change waited for the members."
       description: "A problem with a CA that was added anyway, or the CAs of a chain."
     AuthorizationServerMetadata:
       type: object

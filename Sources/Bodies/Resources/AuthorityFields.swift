@@ -144,11 +144,14 @@ package struct AuthorityChangeFields: Fields {
 package struct AuthorityWarningFields: Fields {
     package static let summary: String = "A problem with a CA that was added anyway, or the CAs of a chain."
 
-    package let warning = Field("warning", .string, "All warnings in one string. It is empty only beside authorities.")
+    package let warning = Field(
+        "warning", .string,
+        "All warnings in one string. It is empty only beside authorities, or if the request has wait.")
     package let authorities = OptionalField(
         "authorities", .objects(AuthorityFields.self),
         "For a request with several CAs, or with crls or crl_urls. Each CA follows its issuer.")
     package let impact = Included<AuthorityImpactFields>()
+    package let propagation = Included<ChangeEffectFields>()
 
     package init() {}
 }

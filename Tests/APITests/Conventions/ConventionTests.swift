@@ -15,7 +15,7 @@ struct ConventionTests {
     ]
     /// This list is repeated here on purpose, so that a change that takes access away cannot be exempted unnoticed.
     private static let withoutEffect: Set<String> = [
-        "createJoinToken", "createCertificate", "createAuthority", "createIssuer", "createIssuerRule",
+        "createJoinToken", "createCertificate", "createIssuer", "createIssuerRule",
         "issueCertificate",
         "createClient", "createRole", "createKey", "importKey", "joinCluster", "bootstrapCluster", "findSuccessor",
         "rehearseChanges", "downloadBackupWithPassphrase", "transferLeadership", "healMember", "declareMembersGone",
