@@ -47,8 +47,8 @@ struct RevocationReviewTests {
             for change in changes { try #require(log.apply(change).refusal == nil, "\(change.kind.name)") }
         }
 
-        mutating func importList(number: String, _ serials: [[UInt8]]) throws {
-            let contents = Fixtures.list(number, count: Int64(serials.count))
+        mutating func importList(number: String, at time: Int64 = Fixtures.startSeconds, _ serials: [[UInt8]]) throws {
+            let contents = Fixtures.list(number, at: time, count: Int64(serials.count))
             try apply([BeginRevocationList(authority: Fixtures.fingerprint("c"), contents: contents)])
             let id = RevocationListRecord.id(LogIndex(log.index))
             try apply([Fixtures.serials(id, serials), CommitRevocationList(id: id)])
@@ -228,6 +228,27 @@ struct RevocationReviewTests {
 
         // An older CRL cannot replace a newer one.
         #expect(try restored.restore(world.log.state).left.count == 1)
+    }
+
+    @Test("the revocations that a restored CA has lost stay apart from its CRL", arguments: [false, true])
+    func restoredAuthority(hasFurtherList: Bool) throws {
+        var world = try World()
+        let authority = try #require(world.log.state.authorities[Fixtures.fingerprint("c")])
+        try world.importList(number: "7", [[1], [2]])
+        let target = world.log.state
+        var contents = Fixtures.list("3", at: Fixtures.startSeconds + 1)
+        contents.followsRestore = true
+        try world.apply([BeginRevocationList(authority: authority.fingerprint, contents: contents)])
+        let id = RevocationListRecord.id(LogIndex(world.log.index))
+        var commit = CommitRevocationList(id: id)
+        commit.retainedFor = authority.identity
+        try world.apply([Fixtures.serials(id, [[1], [3]]), commit])
+        if hasFurtherList { try world.importList(number: "4", at: Fixtures.startSeconds + 2, [[1], [3]]) }
+
+        let (_, state, left) = try world.restore(target)
+        let lists = state.revocationLists.values.sorted { $0.id < $1.id }
+        #expect(left == [] && lists.map(\.isLostByIssuer) == [true, false])
+        #expect(lists.map { state.serials(of: $0).groups.map(\.bytes) } == [[[2]], [[1, 3]]])
     }
 
     @Test("a key that both histories rotated keeps the restored secret, and loses the common one")

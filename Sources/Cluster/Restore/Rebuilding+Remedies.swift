@@ -63,7 +63,7 @@ extension Rebuilding {
         var combined: [PackedSerials] = serials
         var retainedFor: String?
         if let active: RevocationListRecord = state.revocationList(ofAuthority: holder) {
-            if contents.covers(active.contents) {
+            if contents.covers(active.contents), !contents.followsRestore {
                 combined = serials.union(state.serials(of: active).groups)
             } else {
                 retainedFor = state.authorities[holder]?.identity

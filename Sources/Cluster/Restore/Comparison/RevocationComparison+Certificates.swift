@@ -133,9 +133,13 @@ extension RevocationComparison {
                 let name: String = after.authorities[list.authority].map(Self.name(of:)) ?? "a removed CA"
                 return MissingRevocation("the CRL of \(name), which is not restored, \(effect)", .manual)
             }
+            var contents: RevocationListContents = list.contents
+            let lost: [PackedSerials] = after.serials(lostBy: identity).subtracting(target.serials(lostBy: identity))
+            if list.retainedFor == nil, !lost.isEmpty { contents.followsRestore = true }
+            contents.followsRestore = contents.followsRestore && target.supports(.restoredAuthorities)
             let revocation = MissingRevocation(
                 "the CRL of \(Self.name(of: holder)) \(effect)",
-                .revocationList(list.contents, serials: serials, authority: holder.fingerprint))
+                .revocationList(contents, serials: serials, authority: holder.fingerprint))
             return revocation.made(by: list.createdBy, at: list.changedAt)
         }
     }
@@ -150,6 +154,12 @@ extension TrustState {
     /// The serial numbers in the active and retained CRLs of one CA.
     fileprivate func serials(revokedBy issuer: String) -> [PackedSerials] {
         revocationLists.values.filter { $0.isInForce && identity(of: $0) == issuer }
+            .reduce([]) { $0.union(serials(of: $1).groups) }
+    }
+
+    /// The revocations that a CA lost when it was restored from its own backup.
+    fileprivate func serials(lostBy issuer: String) -> [PackedSerials] {
+        revocationLists.values.filter { $0.isLostByIssuer && $0.retainedFor == issuer }
             .reduce([]) { $0.union(serials(of: $1).groups) }
     }
 }
