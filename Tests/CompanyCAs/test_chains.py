@@ -53,6 +53,14 @@ class Chains(Scenario):
         said = self.trust(self.chain, "--crl", self.issuing_crl, "--crl", self.root_url)
         self.assertIn(f"The leader fetches it from {self.root_url}", said)
 
+    def test_a_file_with_too_many_crls_is_rejected_whole(self) -> None:
+        self.trust_with_files()
+        newer = as_pem(self.issuing.crl(2, {self.laptop: REVOKED, self.phone: REVOKED}))
+        self.assertIn("more than 256", self.authority("import-crl", self.write("many.crl", newer * 257), exit_code=1))
+        self.expect_accepted(self.phone)
+        self.authority("import-crl", self.write("enough.crl", newer * 256))
+        self.expect_revoked(self.phone)
+
     def test_mistakes_change_nothing(self) -> None:
         stranger = self.write("stranger.crl", GeneratedCA(self.directory, "Stranger").crl(1, {}))
         self.expect_nothing_trusted("has no CRL", "--crl", self.issuing_crl)
