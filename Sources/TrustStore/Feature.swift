@@ -144,6 +144,8 @@ package enum Feature: Sendable {
     case renewalEvidence
     /// The CRL of a CA that was restored from a backup may have a lower number, and undoes no revocation.
     case restoredAuthorities
+    /// A trust store entry needs the first CRL from its CA's URL, even if it names a removed certificate of that CA.
+    case requiredListsForAllEntries
 
     package var level: Int64 {
         switch self {
@@ -168,7 +170,7 @@ package enum Feature: Sendable {
             .servingRemovedMembers:
             7
         case .revokedNames, .welcomeDials, .stagedRevocationLists, .authorityRevocationLists, .longSerials,
-            .renewalEvidence, .restoredAuthorities:
+            .renewalEvidence, .restoredAuthorities, .requiredListsForAllEntries:
             8
         }
     }

@@ -13,6 +13,7 @@ internal import TrustStore
 /// 7. Its new CRL undoes revocations.
 /// 8. Its new CRL omits revocations that stay in effect.
 /// 9. A new limit applies to its clients.
+/// 10. An intermediate below it takes a stricter policy from a trusted CA with the same subject.
 struct AuthorityComparison {
     /// The status of this certificate before the change, or else of another certificate of the CA. Nil for a new CA.
     let old: AuthorityStatus?
@@ -21,6 +22,7 @@ struct AuthorityComparison {
     let after: TokenView
     /// Whether the request names this certificate.
     let isSubject: Bool
+    let now: Int64
 
     /// This is not among the effects, because rule 3 reports its cause.
     var stopsClients: Bool { old?.acceptsClients == true && !new.acceptsClients }
@@ -29,11 +31,12 @@ struct AuthorityComparison {
         var effects: [AuthorityEffect?] = [acceptedAgain, revokedNamesake]
         effects += problems
         effects += [fetchingStopped, listDeleted, listForAuthoritiesReplaced]
-        // Rules 6 to 9 concern all certificates of the CA, so only the one whose settings apply reports them.
+        // Rules 6 to 10 concern all certificates of the CA, so only the one whose settings apply reports them.
         let isDeciding: Bool = new.acceptsClients && new.record == new.deciding
         if isDeciding {
             effects += [lostAccess, undoneRevocations, retainedRevocations]
             effects += newLimits
+            effects += stoppedIntermediates
         }
         return effects.compactMap(\.self)
     }
@@ -115,6 +118,17 @@ struct AuthorityComparison {
         let known: [AuthorityLimit] = old?.limits ?? []
         let added: [AuthorityLimit] = new.limits.filter { limit in !known.contains { $0.detail == limit.detail } }
         return added.filter { !$0.concernsOnlyChanges || old?.acceptsClients == true }.map(AuthorityEffect.newLimit)
+    }
+
+    /// Rule 10.
+    private var stoppedIntermediates: [AuthorityEffect] {
+        SentIntermediate.stopped(below: new.issuer, from: before, to: after, at: now).compactMap { intermediate in
+            let fingerprint: String = intermediate.namesake.fingerprint
+            let view: TokenView = after.state.authorities[fingerprint] == nil ? before : after
+            return view.state.authorities[fingerprint].map {
+                .stoppedIntermediates(namesake: AuthorityWords(in: view, at: now).label(of: $0))
+            }
+        }
     }
 
     private func countOf(_ serials: [PackedSerials], omittedBy list: RevocationListRecord) -> Int {

@@ -13,11 +13,13 @@ enum AuthorityEffect {
     /// The new CRL omits revocations of a CRL that is retained.
     case retainedRevocations(count: Int, newList: RevocationListContents)
     case newLimit(AuthorityLimit)
+    /// - Parameter namesake: The label of the trusted CA whose subject the intermediates have.
+    case stoppedIntermediates(namesake: String)
 
     /// True if it also occurs in a healthy setup, and so is no warning.
     var isNote: Bool {
         switch self {
-        case .acceptedAgain, .newLimit: true
+        case .acceptedAgain, .newLimit, .stoppedIntermediates: true
         case .hasRevokedNamesake, .problem, .fetchingStopped, .listDeleted, .listForAuthoritiesReplaced, .lostAccess,
             .undoneRevocations,
             .retainedRevocations:
@@ -52,6 +54,8 @@ enum AuthorityEffect {
             "its CRL has another scope than the previous one, and omits \(AuthorityWords.count(count, "revocation")). "
                 + "An omitted certificate stays revoked, unless it is among the \(AuthorityWords.scope(of: newList))."
         case .newLimit(let limit): limit.advice.isEmpty ? "\(limit.detail)." : "\(limit.detail). \(limit.advice)"
+        case .stoppedIntermediates(let namesake):
+            "clients of untrusted intermediate CAs with the subject of CA \(namesake) are now rejected for lack of a CRL. Check a client with `credence trust explain FILE`."
         }
     }
 }

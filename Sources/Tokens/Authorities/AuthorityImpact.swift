@@ -132,7 +132,8 @@ package struct AuthorityImpact {
     }
 
     private mutating func addChange(from old: AuthorityStatus?, to new: AuthorityStatus, isSubject: Bool) {
-        let comparison = AuthorityComparison(old: old, new: new, before: before, after: after, isSubject: isSubject)
+        let comparison = AuthorityComparison(
+            old: old, new: new, before: before, after: after, isSubject: isSubject, now: now)
         if comparison.stopsClients { stopped.append(new.record) }
         for effect in comparison.effects { add(effect.text, about: new.record, in: after, effect: effect) }
     }

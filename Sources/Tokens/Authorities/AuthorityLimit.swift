@@ -18,7 +18,7 @@ extension TokenView {
     func limits(ofIssuer issuer: String, at now: Int64) -> [AuthorityLimit] {
         let chains: [AuthorityChain] = workingChains(ofIssuer: issuer, at: now)
         guard !chains.isEmpty else { return [] }
-        let intermediates: AuthorityLimit? = limit(forIntermediatesOf: issuer, on: chains, at: now)
+        let intermediates: AuthorityLimit? = limit(forIntermediatesOf: issuer, at: now)
         let scope: AuthorityLimit? = limit(forScopeOf: issuer, on: chains, at: now)
         return [intermediates, scope, limit(forPoliciesOn: chains), limit(forRestoreOf: issuer)].compactMap(\.self)
             + limits(forRenewalsOf: issuer, at: now)
@@ -56,11 +56,8 @@ extension TokenView {
             advice: "Check a client with `credence trust explain FILE`.")
     }
 
-    private func limit(forIntermediatesOf issuer: String, on chains: [AuthorityChain], at now: Int64)
-        -> AuthorityLimit?
-    {
-        let links: [AuthoritySet.Link] = [.init(unlistedBy: ""), .init(unlistedBy: issuer, isSubordinate: true)]
-        guard rejects(links, on: chains.filter { $0.allowsIntermediates(count: 1) }, at: now) else { return nil }
+    private func limit(forIntermediatesOf issuer: String, at now: Int64) -> AuthorityLimit? {
+        guard rejectsIntermediates(on: chains(forIntermediatesOf: issuer, at: now), at: now) else { return nil }
         return AuthorityLimit(
             detail:
                 "clients of intermediate CAs are rejected unless you add their CA with its own CRL",
@@ -76,18 +73,14 @@ extension TokenView {
         let scope: String = Set(lists.map(AuthorityWords.scope)).sorted().joined(separator: " and ")
         let clients: String =
             isForAuthoritiesOnly ? "clients that it issued itself" : "clients with another distribution point"
-        let isRejected: Bool = rejects([.init(unlistedBy: issuer, points: [""])], on: chains, at: now)
+        let link = AuthoritySet.Link(unlistedBy: issuer, points: [""])
+        let isRejected: Bool = chains.allSatisfy {
+            listObstacle(on: [link] + $0.path.links, admittedBy: $0.path.authority, at: now) != nil
+        }
         let outcome: String = isRejected ? "rejected, unless they have a trust store entry" : "not checked"
         return AuthorityLimit(
             detail: "its CRL covers only \(scope), so \(clients) are \(outcome)",
             advice: "If it has such clients, configure the CA to publish one complete CRL.")
     }
 
-    /// Whether the CRL rules reject a client with these links on every chain.
-    private func rejects(_ links: [AuthoritySet.Link], on chains: [AuthorityChain], at now: Int64) -> Bool {
-        guard !chains.isEmpty else { return false }
-        return chains.allSatisfy {
-            listObstacle(on: links + $0.path.links, admittedBy: $0.path.authority, at: now) != nil
-        }
-    }
 }

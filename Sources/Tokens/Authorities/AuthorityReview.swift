@@ -56,9 +56,9 @@ struct AuthorityReview {
     /// A defect of this certificate, if it is not what decides about the CA's clients.
     private var defect: AuthorityProblem? {
         if case .flawed = status.obstacle { return nil }
-        let chains: [AuthorityChain] = view.keys.authorities.chains(ofIssuer: status.issuer).filter {
-            $0.certificates[0].fingerprint == status.record.fingerprint
-        }
+        let all: [AuthorityChain] =
+            view.keys.authorities.chains(ofIssuer: status.issuer) + view.usableChains(ofIssuer: status.issuer, at: now)
+        let chains: [AuthorityChain] = all.filter { $0.certificates[0].fingerprint == status.record.fingerprint }
         guard let flaw: String = chains.first?.flaw, chains.allSatisfy({ $0.flaw != nil }) else { return nil }
         return AuthorityProblem(
             kind: .defective, detail: "this certificate admits no clients, because \(words.cause(of: .flawed(flaw)))",

@@ -85,7 +85,7 @@ package struct AuthorityStatus: Sendable {
     /// The verdict can change only when a certificate expires or a CRL is due, so only those times are tried.
     private static func firstRejection(ofClientsOf issuer: String, in view: TokenView, after now: Int64) -> Int64? {
         var times: Set<Int64> = []
-        for chain in view.keys.authorities.chains(ofIssuer: issuer) {
+        for chain in view.keys.authorities.chains(ofIssuer: issuer) + view.usableChains(ofIssuer: issuer, at: now) {
             times.formUnion(chain.certificates.map(\.notAfterAt))
             let lists: [RevocationListRecord] = chain.path.links.flatMap { view.activeLists(ofIssuer: $0.issuer) }
             times.formUnion(lists.map(\.contents.nextUpdateAt))

@@ -17,7 +17,7 @@ final class AuthorityChain: Sendable {
     private let rules: ChainRules
     private let knownFlaws = Mutex<[String]?>(nil)
 
-    private init?(_ certificates: [Certificate], in set: AuthoritySet) {
+    init?(_ certificates: [Certificate], in set: AuthoritySet) {
         guard let top = certificates.last, let path = VouchedPath(leaf: nil, issuers: certificates, in: set),
             let anchors = try? TrustAnchors(anchors: [top], helpers: certificates.dropLast(), rules: set.rules)
         else { return nil }

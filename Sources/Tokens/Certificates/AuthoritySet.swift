@@ -291,10 +291,13 @@ package final class AuthoritySet: Sendable {
     /// trusted; of several with its name and key the strictest. One that is not trusted but has a trusted one's name is that one
     /// with a new key: its clients get no more by that.
     func conditions(below issuers: [Certificate]) -> (authority: String, strangers: [String])? {
+        conditions(below: issuers.lazy.map { ($0.issuerIdentity, $0.issuerName) })
+    }
+
+    func conditions(below issuers: some Sequence<(identity: String, name: String)>) -> (authority: String, strangers: [String])? {
         var candidates: [Authority] = []
         var strangers: [String] = []
-        for issuer in issuers {
-            let (identity, name) = (issuer.issuerIdentity, issuer.issuerName)
+        for (identity, name) in issuers {
             if let own = authorities.values.filter({ $0.identity == identity }).min(by: Self.isStricter) {
                 candidates.append(own)
                 break

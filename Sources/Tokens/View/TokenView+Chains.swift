@@ -52,11 +52,20 @@ extension TokenView {
     }
 
     /// The chains that `ClientPaths` tries for a client of this CA.
-    private func usableChains(ofIssuer issuer: String, at now: Int64) -> [AuthorityChain] {
-        let chains: [AuthorityChain] = keys.authorities.chains(ofIssuer: issuer)
-        if state.supports(.alternativeChains) { return chains }
+    func usableChains(ofIssuer issuer: String, at now: Int64) -> [AuthorityChain] {
+        let set: AuthoritySet = keys.authorities
+        let chains: [AuthorityChain] = set.chains(ofIssuer: issuer)
+        let triesAll: Bool = state.supports(.alternativeChains)
+        if triesAll, !set.hasSiblings { return chains }
         let chosen: [Certificate] = firstChoice(ofIssuer: issuer, at: now)
-        return chains.filter { $0.certificates == chosen }
+        let usable: [AuthorityChain] = triesAll ? chains : chains.filter { $0.certificates == chosen }
+
+        // Unlike the search for alternatives, OpenSSL can pass through two certificates of one CA.
+        let repeatsAuthority: Bool = Set(chosen.compactMap { set.identity(of: $0.fingerprint) }).count < chosen.count
+        guard repeatsAuthority, let top: Certificate = chosen.last, set.anchorFingerprints.contains(top.fingerprint),
+            let repeating = AuthorityChain(chosen, in: set)
+        else { return usable }
+        return usable + [repeating]
     }
 
     /// The CA certificates that OpenSSL chooses for a client of this CA.

@@ -118,7 +118,9 @@ extension TokenView {
         // Of an entry that the ring does not have nobody can say here who issued it.
         guard let key = keys.trustedKey(for: record) else { return .listMissing(issuer: "") }
         guard !keys.authorities.isEmpty, let link = key.link(in: keys.authorities) else { return nil }
-        guard let obstacle = listObstacle(on: keys.authorities.links(from: link), admittedBy: nil, at: now) else { return nil }
+        guard let obstacle = listObstacle(on: keys.authorities.links(from: link), admittedBy: nil, at: now) else {
+            return missingFirstList(forEntryWith: link, at: now)
+        }
         guard state.supports(.alternativeChains) else { return obstacle }
 
         // The obstacle may concern only one chain of the issuer. An expired or revoked chain cannot take its place.
@@ -128,5 +130,11 @@ extension TokenView {
             results.append(listObstacle(on: [link] + chain.path.links.filter(\.isSubordinate), admittedBy: nil, at: now))
         }
         return results.min { CertificateObstacle.rank($0) < CertificateObstacle.rank($1) } ?? obstacle
+    }
+
+    /// A link that only revokes needs no current CRL. It does need a first one, because nothing is known about it until then.
+    private func missingFirstList(forEntryWith link: AuthoritySet.Link, at now: Int64) -> CertificateObstacle? {
+        guard link.onlyRevokes, state.supports(.requiredListsForAllEntries), activeLists(ofIssuer: link.issuer).isEmpty else { return nil }
+        return listObstacle(on: [AuthoritySet.Link(unlistedBy: link.issuer)], admittedBy: nil, at: now)
     }
 }

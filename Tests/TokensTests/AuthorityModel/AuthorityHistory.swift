@@ -16,6 +16,14 @@ struct AuthorityHistory {
         case doctor(Set<Int>)
     }
 
+    enum Renewals {
+        /// The same tool renews each CA, with the same key.
+        case plain
+        /// One issuing CA is the other with a new key.
+        case newKey
+        case otherTools
+    }
+
     static let day: Int64 = 86_400
     private static let start: Int64 = 1_800_000_000
     /// The doctor must warn at least this long before clients are rejected.
@@ -37,19 +45,22 @@ struct AuthorityHistory {
     private let signers: [ModelSigner]
     private let usesPartitions: Bool
     private let usesDeltas: Bool
+    private let upgradedLevel: Int64
     private let tools: [AuthorityOracle.Tool]
     private var published: [AuthorityOracle.List] = []
     private var random: SplitMix64
 
-    init(seed: UInt64) throws {
+    init(seed: UInt64, renewals: Renewals) throws {
         random = SplitMix64(seed: seed)
         usesPartitions = seed % 4 == 1
         usesDeltas = seed % 2 == 0
-        tools = seed % 5 >= 3 ? AuthorityOracle.Tool.allCases + [.namingSerials] : [.plain]
-        let hasNewKey = seed % 5 == 2
-        oracle = AuthorityOracle(isUpgraded: seed % 3 != 0 || seed % 5 >= 2, now: Self.start)
+        tools = renewals == .otherTools ? AuthorityOracle.Tool.allCases + [.namingSerials] : [.plain]
+        let hasNewKey = renewals == .newKey
+        // Level 6 has the verdicts of 0.6.0, which break the rules after the other renewals.
+        oracle = AuthorityOracle(isUpgraded: seed % 3 != 0 || renewals != .plain, now: Self.start)
         if hasNewKey { oracle.namesakes = [2: 3, 3: 2] }
-        cluster = try AuthorityCluster(now: Self.start, featureLevel: oracle.isUpgraded ? Self.level(for: seed) : 6)
+        upgradedLevel = renewals == .plain && seed % 5 == 0 ? 7 : 8
+        cluster = try AuthorityCluster(now: Self.start, featureLevel: oracle.isUpgraded ? upgradedLevel : 6)
         var signers = try (0..<AuthorityOracle.authorityCount).map { try ModelSigner("ca\($0)", seed: seed) }
         if hasNewKey { signers[3].name = signers[2].name }
         self.signers = signers
@@ -65,9 +76,6 @@ struct AuthorityHistory {
             enter(oracle.clients.count - 1)
         }
     }
-
-    /// Some of the seeds without new keys and other tools keep the level of 0.7.0.
-    private static func level(for seed: UInt64) -> Int64 { seed % 5 == 0 ? 7 : 8 }
 
     mutating func step() throws -> Announcement {
         lastFetch = nil
@@ -120,11 +128,8 @@ struct AuthorityHistory {
         return signer(of: facts.subject, using: facts.tool, serial: facts.serial, issuer: facts.issuer)
     }
 
-    /// The position of the certificate under which a CA signs now. A root does not sign under a cross-certificate.
-    private func newest(of authority: Int) -> Int {
-        let isRoot = authority < AuthorityOracle.rootCount
-        return oracle.certificates.lastIndex { $0.subject == authority && (!isRoot || $0.issuer == authority) } ?? 0
-    }
+    /// The position of the certificate under which a CA signs now.
+    private func newest(of authority: Int) -> Int { oracle.certificates.lastIndex { $0.subject == authority } ?? 0 }
 
     private mutating func encode(
         _ subject: ModelSigner, by issuer: ModelSigner, until end: Int64, partition: Int? = nil
@@ -326,7 +331,7 @@ struct AuthorityHistory {
     /// An upgrade announces nothing, so it must reject no client.
     private mutating func upgrade() -> Announcement {
         log.append("upgrade")
-        cluster.apply(RaiseFeatureLevel(7))
+        cluster.apply(RaiseFeatureLevel(upgradedLevel))
         oracle.isUpgraded = true
         return .warnings([])
     }

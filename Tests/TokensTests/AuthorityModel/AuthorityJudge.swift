@@ -37,8 +37,8 @@ struct AuthorityJudge {
     private var oracle: AuthorityOracle { history.oracle }
     private var view: TokenView { history.cluster.view }
 
-    init(seed: UInt64) throws {
-        history = try AuthorityHistory(seed: seed)
+    init(seed: UInt64, renewals: AuthorityHistory.Renewals) throws {
+        history = try AuthorityHistory(seed: seed, renewals: renewals)
         try check(step: 0, after: .warnings([]))
         for step in 1...Self.stepCount { try check(step: step, after: try history.step()) }
     }
@@ -86,14 +86,10 @@ struct AuthorityJudge {
         if isAccepted { accepted.insert(attempt) } else { accepted.remove(attempt) }
     }
 
-    /// Whether the client sends an intermediate of which the cluster has no record, and that is no longer valid or takes
-    /// the policy of a trusted certificate that the client cannot use.
+    /// Whether the client sends an intermediate that is no longer valid, and of which the cluster has no record.
     private func dependsOnOwnIntermediate(_ client: AuthorityOracle.Client, _ way: Way) -> Bool {
         guard way == .tls, !client.hasEntry, let sent = client.sent.map({ oracle.certificates[$0] }), !sent.isTrusted
         else { return false }
-        let namesakes = oracle.trusted(client.issuer) + (oracle.namesakes[client.issuer].map(oracle.trusted) ?? [])
-        let usable = oracle.trusted(client.issuer).filter { oracle.canUse($0, issuedUnder: client.issuedUnder) }
-        if usable.isEmpty, !namesakes.isEmpty { return true }
         return oracle.now >= sent.expiresAt || oracle.knowledge[sent.issuer].suspected.contains(sent.serial)
     }
 

@@ -6,9 +6,12 @@ struct AuthorityModelTests {
     private func run(_ seeds: Range<UInt64>) throws {
         var counts: [String: Int] = [:]
         for seed in seeds {
-            let judge = try AuthorityJudge(seed: seed)
-            for violation in judge.violations.values { Issue.record("seed \(seed), \(violation)") }
-            counts.merge(judge.counts, uniquingKeysWith: +)
+            let further: [AuthorityHistory.Renewals] = seed % 5 == 2 ? [.newKey] : seed % 5 > 2 ? [.otherTools] : []
+            for renewals in [.plain] + further {
+                let judge = try AuthorityJudge(seed: seed, renewals: renewals)
+                for violation in judge.violations.values { Issue.record("seed \(seed), \(renewals), \(violation)") }
+                counts.merge(judge.counts, uniquingKeysWith: +)
+            }
         }
         for situation in ["accepted", "rejected", "revoked", "stopped", "tokens"] {
             #expect(counts[situation, default: 0] > 3 * seeds.count, "too few clients were \(situation)")

@@ -161,9 +161,7 @@ struct AuthorityOracle {
         let known = knowledge[client.issuer]
         if known.listed.contains(client.serial) { return "its CA revoked it" }
         var issuers = trusted(client.issuer)
-        // A CRL is required only for a certificate that names a trusted certificate of its CA.
-        let isLinked = issuers.contains { canUse($0, issuedUnder: client.issuedUnder) }
-        if known.awaitsList, isLinked, revoked.contains(client.serial), issuers.contains(where: \.refuses) {
+        if known.awaitsList, revoked.contains(client.serial), issuers.contains(where: \.refuses) {
             return "its CA revoked it in a CRL that was never fetched"
         }
         if !client.hasEntry {

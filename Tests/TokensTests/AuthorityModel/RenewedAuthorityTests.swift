@@ -59,6 +59,54 @@ struct RenewedAuthorityTests {
         #expect(pki.problems(of: new) == [])
     }
 
+    @Test("a change that stops the clients of an untrusted namesake says so")
+    mutating func untrustedNamesake() throws {
+        let rekeyed = try ModelSigner("issuing", seed: 1)
+        let new = try pki.root.issue(to: rekeyed, serial: 3, validity: later, isAuthority: true)
+        pki.cluster.apply(ChangeAuthority(fingerprint: pki.rootCertificate.fingerprint, overdue: .warn))
+        try pki.cluster.importList(pki.root.list(number: 1, validity: later), of: pki.rootCertificate)
+        #expect(pki.effects { $0.trust(new, as: "new", overdue: .warn) }.isEmpty)
+        try pki.cluster.importList(rekeyed.list(number: 1, validity: later), of: new)
+        #expect(try pki.refusal(of: 9) == nil)
+
+        let notes = pki.effects { $0.apply(ChangeAuthority(fingerprint: new.fingerprint, overdue: .refuse)) }
+        #expect(try pki.refusal(of: 9) != nil)
+        #expect(notes.contains { $0.isNote && $0.text.contains("with the subject of CA \"new\" are now rejected") })
+    }
+
+    @Test("from level 8, an entry that names a removed CA certificate waits for the CA's first CRL", arguments: [7, 8])
+    func entryOfRemovedCertificate(level: Int64) throws {
+        var pki = try TwoTiers(featureLevel: level)
+        var previous = pki.root
+        previous.namedSerial = 9
+        let client = try pki.client(7, of: previous)
+        pki.cluster.trust(pki.rootCertificate, as: "new")
+        pki.cluster.apply(
+            NewCertificate(fingerprint: client.fingerprint, certificate: client.der, type: .client, name: "ann"))
+        #expect(pki.cluster.view.refusal(of: client, at: pki.cluster.now) == nil)
+        pki.cluster.apply(ChangeAuthority(fingerprint: pki.rootCertificate.fingerprint, listURL: "http://ca.example/1"))
+        #expect((pki.cluster.view.refusal(of: client, at: pki.cluster.now) == nil) == (level == 7))
+        try pki.cluster.importList(pki.root.list(number: 1, validity: later), of: pki.rootCertificate)
+        #expect(pki.cluster.view.refusal(of: client, at: pki.cluster.now) == nil)
+    }
+
+    @Test("a CA whose only chain passes twice through its root is reported as working")
+    mutating func chainThroughCrossCertificate() throws {
+        let partner = try ModelSigner("partner")
+        var crossSigned = pki.root
+        crossSigned.namedSerial = 4
+        crossSigned.namedIssuer = partner.name
+        var original = pki.root
+        original.namedSerial = 1
+        let issuing = try crossSigned.issue(to: pki.issuing, serial: 5, validity: later, isAuthority: true)
+        try pki.cluster.trust(original.issue(to: partner, serial: 3, validity: later, isAuthority: true), as: "partner")
+        try pki.cluster.trust(partner.issue(to: pki.root, serial: 4, validity: later, isAuthority: true), as: "cross")
+        pki.cluster.trust(issuing, as: "issuing")
+        #expect(try pki.cluster.view.refusal(of: pki.client(9), at: pki.cluster.now) == nil)
+        #expect(pki.problems(of: issuing) == [])
+        #expect(pki.cluster.status(of: issuing)?.acceptedUntil == TwoTiers.validity.upperBound)
+    }
+
     @Test("the advice to renew a CA repeats its restrictions")
     mutating func advice() throws {
         pki.cluster.apply(

@@ -1,0 +1,92 @@
+internal import Crypto
+internal import HashTreeCollections
+internal import TrustStore
+
+/// A CA certificate that clients may send although it is not trusted, and that has the subject of a trusted CA. That CA's
+/// policy for CRLs applies to it, so a change to one CA can reject clients below another.
+struct SentIntermediate {
+    /// The trusted certificate with the same subject.
+    let namesake: Certificate
+    /// The subject and key of `namesake`, or empty for another key.
+    let identity: String
+
+    /// The intermediates below a CA whose clients a change stops, although those of other intermediates are unaffected.
+    static func stopped(below issuer: String, from before: TokenView, to after: TokenView, at now: Int64)
+        -> [SentIntermediate]
+    {
+        guard after.checksRevocationLists else { return [] }
+        let oldChains: [AuthorityChain] = before.chains(forIntermediatesOf: issuer, at: now)
+        let newChains: [AuthorityChain] = after.chains(forIntermediatesOf: issuer, at: now)
+        guard !oldChains.isEmpty, !newChains.isEmpty else { return [] }
+        let stopsAll: Bool =
+            !before.rejectsIntermediates(on: oldChains, at: now) && after.rejectsIntermediates(on: newChains, at: now)
+        if stopsAll { return [] }
+
+        var names: Set<String> = []
+        return candidates(below: issuer, from: before, to: after, at: now).filter {
+            !$0.isRejected(on: oldChains, in: before, at: now) && $0.isRejected(on: newChains, in: after, at: now)
+                && names.insert($0.namesake.issuerName).inserted
+        }
+    }
+
+    private static func candidates(below issuer: String, from before: TokenView, to after: TokenView, at now: Int64)
+        -> [SentIntermediate]
+    {
+        let removed: [Certificate] = before.authorityCertificates.filter {
+            after.state.authorities[$0.fingerprint] == nil
+        }
+        var candidates: [SentIntermediate] = []
+        for namesake in after.authorityCertificates + removed where namesake.issuerIdentity != issuer {
+            if namesake.namesAsIssuer(namesake.issuerIdentity) { continue }
+            candidates.append(SentIntermediate(namesake: namesake, identity: ""))
+            guard after.mayLackCertificate(of: namesake, from: issuer, at: now) else { continue }
+            candidates.append(SentIntermediate(namesake: namesake, identity: namesake.issuerIdentity))
+        }
+        return candidates
+    }
+
+    private func isRejected(on chains: [AuthorityChain], in view: TokenView, at now: Int64) -> Bool {
+        chains.allSatisfy { chain in
+            let above: [(identity: String, name: String)] = chain.certificates.prefix(1).map {
+                ($0.issuerIdentity, $0.issuerName)
+            }
+            let admitting: String? = view.keys.authorities.conditions(below: [(identity, namesake.issuerName)] + above)?
+                .authority
+            return view.listObstacle(on: chain.links(throughIntermediate: identity), admittedBy: admitting, at: now)
+                != nil
+        }
+    }
+}
+
+extension TokenView {
+    /// The working chains of a CA that allow another CA below it.
+    func chains(forIntermediatesOf issuer: String, at now: Int64) -> [AuthorityChain] {
+        workingChains(ofIssuer: issuer, at: now).filter { $0.allowsIntermediates(count: 1) }
+    }
+
+    /// Whether the CRL rules reject the clients of an unknown intermediate on every one of these chains.
+    func rejectsIntermediates(on chains: [AuthorityChain], at now: Int64) -> Bool {
+        !chains.isEmpty
+            && chains.allSatisfy {
+                listObstacle(on: $0.links(throughIntermediate: ""), admittedBy: $0.path.authority, at: now) != nil
+            }
+    }
+
+    /// Whether anything suggests that the clients of a CA use a certificate from `issuer` that is not trusted.
+    fileprivate func mayLackCertificate(of authority: Certificate, from issuer: String, at now: Int64) -> Bool {
+        let hasTrustedOne: Bool = keys.authorities.chains(ofIssuer: authority.issuerIdentity).contains {
+            $0.certificates.dropFirst().first?.issuerIdentity == issuer && $0.path.validity.contains(now)
+        }
+        if hasTrustedOne { return false }
+        return authority.namesAsIssuer(issuer) || !authority.isUsable(at: now)
+    }
+}
+
+extension AuthorityChain {
+    /// The links of a client whose issuer is directly below this chain.
+    ///
+    /// - Parameter identity: The subject and key of that issuer, or empty if it is unknown.
+    fileprivate func links(throughIntermediate identity: String) -> [AuthoritySet.Link] {
+        [.init(unlistedBy: identity), .init(unlistedBy: path.links[0].issuer, isSubordinate: true)] + path.links
+    }
+}
