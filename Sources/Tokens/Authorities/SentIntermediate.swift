@@ -45,7 +45,7 @@ struct SentIntermediate {
         return candidates
     }
 
-    private func isRejected(on chains: [AuthorityChain], in view: TokenView, at now: Int64) -> Bool {
+    fileprivate func isRejected(on chains: [AuthorityChain], in view: TokenView, at now: Int64) -> Bool {
         chains.allSatisfy { chain in
             let above: [(identity: String, name: String)] = chain.certificates.prefix(1).map {
                 ($0.issuerIdentity, $0.issuerName)
@@ -70,6 +70,14 @@ extension TokenView {
             && chains.allSatisfy {
                 listObstacle(on: $0.links(throughIntermediate: ""), admittedBy: $0.path.authority, at: now) != nil
             }
+    }
+
+    /// Whether the trusted CA above a removed one rejects its clients for lack of a CRL, even if they send its certificate.
+    func rejectsClients(ofRemoved removed: Certificate, at now: Int64) -> Bool {
+        guard let parent: String = keys.authorities.link(of: removed)?.issuer else { return false }
+        let chains: [AuthorityChain] = chains(forIntermediatesOf: parent, at: now)
+        let sent = SentIntermediate(namesake: removed, identity: removed.issuerIdentity)
+        return !chains.isEmpty && sent.isRejected(on: chains, in: self, at: now)
     }
 
     /// Whether anything suggests that the clients of a CA use a certificate from `issuer` that is not trusted.

@@ -82,6 +82,9 @@ extension TokenView {
             revocation(ofCertificate: dependent) == nil && (restricts || isUnderPolicyConstraints(dependent))
         }
         let after: TokenView = applying([removal.change(removing: fingerprint)], at: now)
+        if removal.heir == nil, !removal.successors.isEmpty, after.rejectsClients(ofRemoved: removed, at: now) {
+            removal.successors = authorities.successors(of: fingerprint)
+        }
         if removal.heir != nil {
             let lifted: CertificateObstacle? = obstacle(liftedByRemoving: removed, resultingIn: after, at: now)
             removal.liftedRejection = lifted.map(AuthorityWords(in: self, at: now).cause(of:))
