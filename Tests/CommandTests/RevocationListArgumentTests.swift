@@ -15,6 +15,8 @@ struct RevocationListArgumentTests {
         let list = PEM.encode(label: "X509 CRL", try draft.signed(by: key, issuer: authority))
         let file = Array((authority.pem + FileArgument.pem(key) + list).utf8)
         #expect(try RevocationListArgument.withoutPrivateKey(file, from: "ca.pem") == Array(list.utf8))
+        let damaged = Array(PEM.encode(label: "X509 CRL", [1, 2, 3]).utf8)
+        #expect(try RevocationListArgument.withoutPrivateKey(file + damaged, from: "ca.pem") == list.utf8 + damaged)
         #expect(throws: CommandFailure.self) {
             try RevocationListArgument.withoutPrivateKey(Array(FileArgument.pem(key).utf8), from: "ca.key")
         }

@@ -19,7 +19,16 @@ enum RevocationListArgument {
     static func withoutPrivateKey(_ bytes: [UInt8], from path: String) throws(CommandFailure) -> [UInt8] {
         let hasKey: Bool =
             !RevocationListFile.isDER(bytes) && PlainText.of(bytes).utf8.contains("PRIVATE KEY-----".utf8)
-        return hasKey ? Array(try pem(in: bytes, from: path).utf8) : bytes
+        guard hasKey else { return bytes }
+        // The member skips a damaged CRL beside a valid one, with a warning.
+        do throws(RevocationListError) {
+            return Array(
+                try RevocationListFile.encodings(in: RevocationListEncoding.derOrPEM(bytes)).map {
+                    PEM.encode(label: "X509 CRL", $0)
+                }.joined().utf8)
+        } catch {
+            throw .refused("\(path): \(error)")
+        }
     }
 
     /// Only the CRLs of the file, so that a private key in it is not sent.
