@@ -7678,7 +7678,7 @@ paths:
       operationId: createAuthority
       tags:
         - authorities
-      summary: "Trust a client CA, or a chain of CAs with their CRLs. Any client that presents a certificate issued by it is trusted. A request with a chain, crls or crl_urls can be repeated, and then adds what is missing"
+      summary: "Trust a client CA, or a chain of CAs with their CRLs. Any client that presents a certificate issued by it is trusted. A request with a chain, crls or crl_urls can be repeated, and then adds what is missing. Only such a request takes wait and reports its effect"
       x-credence-scope: admin
       security:
         -
@@ -16419,7 +16419,7 @@ components:
       properties:
         warning:
           type: string
-          description: "All warnings in one string. It is empty only beside authorities, or if the request has wait."
+          description: "All warnings in one string. It is empty only beside authorities."
         authorities:
           type: array
           items:

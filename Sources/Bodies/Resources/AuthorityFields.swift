@@ -146,7 +146,7 @@ package struct AuthorityWarningFields: Fields {
 
     package let warning = Field(
         "warning", .string,
-        "All warnings in one string. It is empty only beside authorities, or if the request has wait.")
+        "All warnings in one string. It is empty only beside authorities.")
     package let authorities = OptionalField(
         "authorities", .objects(AuthorityFields.self),
         "For a request with several CAs, or with crls or crl_urls. Each CA follows its issuer.")

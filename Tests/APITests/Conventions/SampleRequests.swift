@@ -72,7 +72,7 @@ struct SampleRequests {
             return Sample(target: "/1.0/certificates/issue", body: ["name": name, "certificate_request": request])
         case "createAuthority":
             let pem = try Self.selfSigned(PrivateKey.generate(.p256), isAuthority: true).pem
-            return Sample(target: "/1.0/authorities", body: ["certificate": .string(pem)])
+            return Sample(target: "/1.0/authorities", body: ["certificate": .string(pem), "crls": []])
         case "createIssuer": return Sample(target: "/1.0/issuers", body: try MockTokenIssuer().settings())
         default: return nil
         }

@@ -34,9 +34,7 @@ enum AuthorityEndpoints {
             let new: NewAuthority = try body.change(adding: body.checked(chain[0], at: exchange.member.time.roughSeconds))
             return try await AuthorityChange.perform(on: new.fingerprint, exchange: exchange) { change in
                 try await change.commit(new, of: new.fingerprint, setsURL: new.listURL != nil)
-                // Only a caller that waits gets a result, which then reports the effect.
-                let result: JSON = exchange.query.wait == nil ? .null : Body<AuthorityWarningFields> { $0.warning = "" }.json
-                return Answer.created(result, location: "/1.0/authorities/\(new.fingerprint)").notingAccess(ofAuthority: new.fingerprint, exchange)
+                return Answer.created(.null, location: "/1.0/authorities/\(new.fingerprint)").notingAccess(ofAuthority: new.fingerprint, exchange)
             }
         }.acceptingLongBodies(NewAuthorityFields.bytesMax),
         .patch("/1.0/authorities/{fingerprint}", change, reading: AuthorityChangeFields.self) {
@@ -94,8 +92,8 @@ enum AuthorityEndpoints {
 
     private static let creation = EndpointDocument(
         id: "createAuthority", tag: .authorities, access: .admin, canBeRehearsed: true, result: .nullable(AuthorityWarningFields.schema),
-        summary: "Trust a client CA, or a chain of CAs with their CRLs. Any client that presents a certificate issued by it is trusted. A request with a chain, crls or crl_urls can be repeated, and then adds what is missing",
-        query: [AuthorityChange.dryRun], statuses: [201])
+        summary: "Trust a client CA, or a chain of CAs with their CRLs. Any client that presents a certificate issued by it is trusted. A request with a chain, crls or crl_urls can be repeated, and then adds what is missing. Only such a request takes wait and reports its effect",
+        query: [AuthorityChange.dryRun], statuses: [201], effect: .inHandler)
 
     private static let change = EndpointDocument(
         id: "updateAuthority", tag: .authorities, access: .admin, canBeRehearsed: true, result: AuthorityFields.schema,
