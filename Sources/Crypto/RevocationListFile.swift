@@ -8,6 +8,8 @@ package struct RevocationListFile: Sendable {
 
     /// The issuer of each CRL that another name or key signed.
     package private(set) var foreignIssuers: [ClaimedIssuer] = []
+    /// True if an import takes the file's CRL for CA certificates instead of its CRL for end entities.
+    package var prefersAuthorities: Bool = false
 
     /// A complete CRL and a delta CRL for each CA that a cluster can trust, twice over.
     package static let countMax: Int = 256

@@ -49,7 +49,7 @@ enum AuthorityEffect {
                 + "That is normal for a certificate that has expired or was on hold. If the CA was restored from a backup, revoke those certificates again."
         case .retainedRevocations(let count, let newList)
         where newList.points.isEmpty && !newList.isForUsersOnly && !newList.isForAuthoritiesOnly:
-            "its CRL is older than the previous one, whose \(AuthorityWords.count(count, "further revocation")) the cluster keeps until the next CRL."
+            "its CRL is older than the previous one, whose \(AuthorityWords.count(count, "further revocation")) the cluster keeps until a newer CRL arrives."
         case .retainedRevocations(let count, let newList):
             "its CRL has another scope than the previous one, and omits \(AuthorityWords.count(count, "revocation")). "
                 + "An omitted certificate stays revoked, unless it is among the \(AuthorityWords.scope(of: newList))."

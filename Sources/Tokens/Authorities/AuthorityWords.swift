@@ -134,6 +134,10 @@ package struct AuthorityWords {
                 + (admitting.map(adviceToAccept) ?? "")
         case .listOverdue(let issuer), .listMissing(let issuer):
             return adviceForList(ofIssuer: issuer) + adviceToAccept(clientsOf: issuer)
+        case .notCovered(let issuer) where view.currentList(ofIssuer: issuer)?.contents.isForUsersOnly == true:
+            return
+                "Import a complete CRL, or that CA's CRL for CA certificates with `credence authority import-crl --moved FILE`."
+                + adviceToAccept(clientsOf: issuer)
         case .notCovered(let issuer):
             return "Import a complete CRL." + adviceToAccept(clientsOf: issuer)
         case .notValid(let fingerprint):

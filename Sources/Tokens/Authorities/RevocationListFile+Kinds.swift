@@ -4,7 +4,7 @@ internal import TrustStore
 
 /// A file may have CRLs that the cluster cannot enforce together, or not yet.
 extension RevocationListFile {
-    /// The CRLs from which an import chooses. A CRL for CA certificates wins only if the CA has that kind already.
+    /// The CRLs from which an import chooses. A CRL for CA certificates wins only on request, or if the CA has that kind.
     ///
     /// - Parameter authority: The fingerprint of any certificate of the CA.
     package func usableLists(for authority: String, in view: TokenView) -> RevocationListFile {
@@ -12,11 +12,11 @@ extension RevocationListFile {
         // The import then says why.
         if supported.all.isEmpty { return self }
         let isInUse: Bool = view.currentList(ofAuthority: authority)?.contents.isForAuthoritiesOnly == true
-        return supported.ofOneKind(preferringAuthorities: isInUse)
+        return supported.ofOneKind(preferringAuthorities: prefersAuthorities || isInUse)
     }
 
     /// Whether a CRL of this file revokes a certificate that no CRL of `kept` does.
-    package func hasRevocations(missingFrom kept: RevocationListFile, at now: Int64) -> Bool {
+    func hasRevocations(missingFrom kept: RevocationListFile, at now: Int64) -> Bool {
         let dropped: [RevocationList] = all.filter { list in
             !list.isObsolete(beside: kept.all.map(\.contents), at: now) && !kept.all.contains { $0.hash == list.hash }
         }
@@ -35,23 +35,27 @@ extension RevocationListFile {
 }
 
 extension TokenView {
-    /// Whether the CA has no CRL yet, and needs one for the trusted CAs below it.
+    /// Whether the trusted CAs below this one need a CRL from it, which it lacks.
     package func awaitsListForAuthorities(_ fingerprint: String) -> Bool {
         guard state.supports(.authorityRevocationLists), let issuer: String = keys.authorities.identity(of: fingerprint)
         else { return false }
-        return currentList(ofIssuer: issuer) == nil && !keys.authorities.subordinates(ofIssuer: issuer).isEmpty
+        if keys.authorities.subordinates(ofIssuer: issuer).isEmpty { return false }
+        guard let active: RevocationListRecord = currentList(ofIssuer: issuer) else { return true }
+        return active.contents.isForUsersOnly && authorities(ofIssuer: issuer).contains { $0.overdue == .refuse }
+    }
+
+    /// Whether the file has a complete CRL of the kind that the CA uses. Otherwise, its URL could never refresh the CRL.
+    package func canRefresh(_ fingerprint: String, from file: RevocationListFile) -> Bool {
+        guard let active: RevocationListRecord = currentList(ofAuthority: fingerprint) else { return true }
+        return file.completeLists.contains { $0.contents.isOfKind(of: active.contents) }
     }
 
     /// Whether the file has a revocation that the CA's CRL lacks, in a delta CRL or in a CRL of the other kind. The time that
     /// this takes grows with the CRLs, so it must not run on a loop.
     package func omitsRevocations(of file: RevocationListFile, by fingerprint: String, at now: Int64) -> Bool {
         guard let active: RevocationListRecord = currentList(ofAuthority: fingerprint) else { return false }
-        // The clients of such a CA are rejected, whether or not they are revoked.
-        let rejectsClients: Bool =
-            active.contents.isForAuthoritiesOnly && state.authorities[fingerprint]?.overdue == .refuse
         let otherKind: RevocationList? = file.completeLists.first {
-            !rejectsClients && !$0.isObsolete(beside: [active.contents], at: now)
-                && !$0.contents.isOfKind(of: active.contents)
+            !$0.isObsolete(beside: [active.contents], at: now) && !$0.contents.isOfKind(of: active.contents)
         }
         let delta: RevocationList? = file.deltas.first { $0.thisUpdateAt >= active.contents.latestUpdateAt }
         return [otherKind, delta].compactMap(\.self).contains {

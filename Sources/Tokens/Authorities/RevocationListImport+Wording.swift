@@ -29,6 +29,9 @@ extension RevocationListImport.Refusal: CustomStringConvertible {
                 + "If the CA was restored from a backup, import the file once with restored=true (credence authority import-crl --restored), which keeps every revocation"
         case .olderThanListForAuthorities:
             "the CRL is older than the current one, which covers only CA certificates; have the CA sign a new CRL"
+        case .firstListStopsClients:
+            "the CRL covers only CA certificates, so clients without a CRL of their own issuer would be rejected. "
+                + "Add each issuing CA with its CRL first, or import the file once with moved=true (credence authority import-crl --moved)"
         case .tooManyEntries: "together with its delta CRL, it has more than \(StateLimits.revokedSerialsMax) entries"
         case .unsupportedByOlderMembers(let novelty):
             "\(novelty.rawValue) is accepted only after every member has been upgraded to version 0.8.0"

@@ -19,6 +19,8 @@ package struct RevocationListImport: Sendable {
         /// The CRL is newer than the current one, but has a lower number.
         case lowerNumber(String?, current: String?)
         case olderThanListForAuthorities
+        /// The CA's first CRL covers only CA certificates, and would stop clients.
+        case firstListStopsClients
         case tooManyEntries
         case unsupportedByOlderMembers(Novelty)
     }
@@ -120,7 +122,7 @@ package struct RevocationListImport: Sendable {
 
     /// Rejects a CRL that may replace the active one only if the operator says so.
     private func checkSuccession(from source: Source, of issuer: String, in view: TokenView) throws(Refusal) {
-        guard let active else { return }
+        guard let active else { return try checkFirstList(from: source, of: issuer, in: view) }
         let stopsClients: Bool = contents.isForAuthoritiesOnly && !active.contents.isForAuthoritiesOnly
         let refuses: Bool = view.authorities(ofIssuer: issuer).contains { $0.overdue == .refuse }
         let stopsAuthorities: Bool = contents.isForUsersOnly && refuses && view.admitsOnlyAuthorities(issuer: issuer)
@@ -137,6 +139,20 @@ package struct RevocationListImport: Sendable {
         if isNewer, !mayRestart, !contents.mayFollow(active.contents) {
             throw .lowerNumber(contents.number, current: active.contents.number)
         }
+    }
+
+    /// Earlier versions rejected a CRL for CA certificates, so neither an upgrade nor an existing script may stop clients with it.
+    private func checkFirstList(from source: Source, of issuer: String, in view: TokenView) throws(Refusal) {
+        let areRejectedAlready: Bool = view.authorities(ofIssuer: issuer).contains(where: \.requiresList)
+        guard contents.isForAuthoritiesOnly, source != .movedList, !areRejectedAlready else { return }
+        func refuses(_ identity: String) -> Bool {
+            view.authorities(ofIssuer: identity).contains { $0.overdue == .refuse }
+        }
+        let below: [String] = view.keys.authorities.subordinates(ofIssuer: issuer).map(\.issuerIdentity)
+        let stopsClientsBelow: Bool = below.contains { refuses($0) && view.currentList(ofIssuer: $0) == nil }
+        let isUnattended: Bool = source == .storedURL
+        if isUnattended, refuses(issuer) || stopsClientsBelow { throw .firstListStopsClients }
+        if below.isEmpty, refuses(issuer) { throw .firstListStopsClients }
     }
 
     /// The lost revocations that the CA has repeated. From then on, it can also end them.
@@ -164,7 +180,7 @@ package struct RevocationListImport: Sendable {
         omitsPartition =
             hasOtherPartition || file.hasRevocations(omittedBy: complete, at: now)
             || file.hasDeltas(omittedBy: complete, at: now)
-        contents.omitsPartition = omitsPartition && state.supports(.partialRevocationLists)
+        contents.omitsPartition = (omitsPartition || omission == .otherKind) && state.supports(.partialRevocationLists)
     }
 
     /// A complete CRL shares its time and number with the delta CRL of the same publication, and replaces it.
@@ -238,7 +254,8 @@ package struct RevocationListImport: Sendable {
         let lostCount: Int = state.serials(of: active).groups.subtracting(serials).serialCount
         guard lostCount > 0 else { return false }
         let scope: String = AuthorityWords.scope(of: contents)
-        guard source != .request || !contents.isPartition(beside: active.contents) else {
+        let isDeclaredSuccessor: Bool = source == .movedList || source == .storedURL
+        guard isDeclaredSuccessor || !contents.isPartition(beside: active.contents) else {
             throw .otherPartition(scope: scope, lostCount: lostCount)
         }
         guard state.supports(.partialRevocationLists) else { throw .needsUpgrade(scope: scope, lostCount: lostCount) }

@@ -44,6 +44,10 @@ extension TokenView {
         keys.authorities.identity(of: fingerprint).flatMap(currentList(ofIssuer:))
     }
 
+    package func keepsLostRevocations(ofAuthority fingerprint: String) -> Bool {
+        keys.authorities.identity(of: fingerprint).map(retainedLists(ofIssuer:))?.contains(where: \.isLostByIssuer) ?? false
+    }
+
     /// Whether the CA serves only as the issuer of other trusted CAs, because its CRL covers no client.
     func admitsOnlyAuthorities(issuer: String) -> Bool {
         let lists: [RevocationListRecord] = activeLists(ofIssuer: issuer)

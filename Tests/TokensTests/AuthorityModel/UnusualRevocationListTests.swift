@@ -27,6 +27,24 @@ struct UnusualRevocationListTests {
 
     private func revoked() throws -> [Int] { try [7, 8, 9].filter { try pki.refusal(of: $0) == .certificateRevoked } }
 
+    @Test("a first CRL for CAs stops no clients by a scheduled fetch, and none of a lone CA without --moved")
+    func firstListForAuthorities() throws {
+        var pki = try TwoTiers()
+        let list = try pki.root.list(number: 1, validity: TwoTiers.validity, only: .authorities)
+        pki.cluster.trust(pki.rootCertificate, as: "root")
+        #expect(try !pki.cluster.importList(list, of: pki.rootCertificate))
+        var moved = pki
+        #expect(try moved.cluster.importFile([list], of: pki.rootCertificate, from: .movedList) != nil)
+
+        pki.cluster.apply(ChangeAuthority(fingerprint: pki.rootCertificate.fingerprint, overdue: .warn))
+        pki.cluster.trust(pki.issuingCertificate, as: "issuing")
+        #expect(try pki.cluster.importFile([list], of: pki.rootCertificate, from: .storedURL) == nil)
+        #expect(try pki.refusal(of: 9) == nil)
+        try pki.cluster.importList(pki.issuing.list(number: 1, validity: TwoTiers.validity), of: pki.issuingCertificate)
+        #expect(try pki.cluster.importFile([list], of: pki.rootCertificate, from: .storedURL) != nil)
+        #expect(try pki.refusal(of: 9) == nil)
+    }
+
     @Test("a root's CRL for CAs is healthy, revokes an issuing CA, and vouches for no client of the root")
     mutating func authoritiesOnly() throws {
         #expect([pki.rootCertificate, pki.issuingCertificate].map(pki.problems) == [[], []])

@@ -57,7 +57,7 @@ struct AuthorityChainRequest {
 
     func answer() async throws -> Answer {
         try await AuthorityChange.perform(exchange: exchange) { change in
-            if try await exchange.earlierResult() != nil { return result.noting(Notice.repeatedRequest) }
+            if try await exchange.earlierResult() != nil { return await result().noting(Notice.repeatedRequest) }
             change.subjects = chain.map(\.fingerprint)
             change.remarks = notes + (try checkTrustedCertificates())
             let additions: [NewAuthority] = requested.filter {
@@ -69,7 +69,7 @@ struct AuthorityChainRequest {
             try await rehearse(lists)
             change.remarks += try await lists.commit()
             await lists.noteFetches()
-            return result
+            return await result()
         }
     }
 
@@ -109,6 +109,14 @@ struct AuthorityChainRequest {
         let now: Int64 = exchange.member.time.roughSeconds
         try await lists.checkAreEnforced(in: after)
         let words = AuthorityWords(in: after, at: now)
+        for certificate in chain where isIssuing(certificate) && !lists.isEmpty {
+            guard let record: AuthorityRecord = after.state.authorities[certificate.fingerprint],
+                after.currentList(ofAuthority: record.fingerprint) == nil
+            else { continue }
+            throw Problem.badRequest(
+                "nothing was changed, because the key of CA \(words.label(of: record)) signed none of the CRLs; also pass a CRL that this key signed"
+            )
+        }
         let others: [String] = before.state.authorities.values.filter {
             AuthorityStatus(of: $0, in: before, at: now).acceptsClients
         }.map(\.fingerprint)
@@ -122,24 +130,17 @@ struct AuthorityChainRequest {
                     + "If the root publishes none, trust only the issuing CA, and remove the root if it is trusted"
             )
         }
-        for certificate in chain where isIssuing(certificate) && !lists.isEmpty {
-            guard let record: AuthorityRecord = after.state.authorities[certificate.fingerprint],
-                after.currentList(ofAuthority: record.fingerprint) == nil
-            else { continue }
-            throw Problem.badRequest(
-                "nothing was changed, because the key of CA \(words.label(of: record)) signed none of the CRLs; pass its own CRL, or add the chain without CRLs and import the others afterwards"
-            )
-        }
     }
 
-    private var result: Answer {
+    private func result() async -> Answer {
         let view: TokenView = exchange.newestView.tokens
         let lookup = AuthorityLookup(exchange: exchange)
         let records: [AuthorityRecord] = chain.compactMap { view.state.authorities[$0.fingerprint] }
-        let result = Body<AuthorityWarningFields> {
+        var result = Body<AuthorityWarningFields> {
             $0.warning = ""
             $0.authorities = records.map { lookup.describe($0, in: view).body }
         }
+        if Rehearsal.current == nil { result.propagation = await exchange.effect(default: .committed) }
         let issuing: String = chain.last?.fingerprint ?? ""
         return Answer.created(result.json, location: "/1.0/authorities/\(issuing)").notingAccess(
             ofAuthority: issuing, exchange)

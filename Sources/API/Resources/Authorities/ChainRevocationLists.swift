@@ -2,6 +2,7 @@ import Bodies
 import Cluster
 import Crypto
 import HashTreeCollections
+import Intake
 import Tokens
 import TrustStore
 
@@ -15,7 +16,7 @@ struct ChainRevocationLists {
     private var edits: [ChangeAuthority] = []
     private var bundle: RevocationListBundle = RevocationListBundle()
     /// By the name and key of the CA.
-    private var fetches: [String: (url: String, fetch: FirstRevocationListFetch)] = [:]
+    private var fetches: [String: (fingerprint: String, url: String, fetch: FirstRevocationListFetch)] = [:]
     private var notes: [AuthorityWarning] = []
     /// The state with the new CAs, but without their CRLs.
     private let planned: MemberView
@@ -87,11 +88,15 @@ struct ChainRevocationLists {
 
     /// Throws if the rehearsed state lacks a revocation that the request has passed.
     func checkAreEnforced(in view: TokenView) async throws(Problem) {
+        let displaced: String? = fetches.values.first { !view.canRefresh($0.fingerprint, from: $0.fetch.file) }?
+            .fingerprint
         let incomplete: String? = try await exchange.offLoop { [bundle, now = exchange.member.time.roughSeconds] in
             bundle.parts.first { view.omitsRevocations(of: $0.file, by: $0.issuer.fingerprint, at: now) }?.issuer
                 .fingerprint
         }
-        guard let record: AuthorityRecord = incomplete.flatMap({ view.state.authorities[$0] }) else { return }
+        guard let record: AuthorityRecord = (incomplete ?? displaced).flatMap({ view.state.authorities[$0] }) else {
+            return
+        }
         let label: String = AuthorityWords(in: view, at: exchange.member.time.roughSeconds).label(of: record)
         throw .badRequest(
             "nothing was changed, because the CRLs of CA \(label) cannot be combined, so some of their revocations would not be enforced; "
@@ -144,15 +149,19 @@ struct ChainRevocationLists {
         // A CA above the chain keeps its own URL, because this one may serve only a copy of its CRL.
         let certificates: [String] =
             [certificate.fingerprint] + planned.tokens.keys.authorities.siblings(of: certificate.fingerprint)
-        let hasURL: Bool = certificates.contains { planned.state.authorities[$0]?.listURL != nil }
-        if hasURL, !chain.contains(certificate) { return }
+        let ownURL: String? = certificates.compactMap { planned.state.authorities[$0]?.listURL }.first
+        if let ownURL, !chain.contains(certificate) {
+            let text: String = "The CA \(CertificateFile.name(certificate)) keeps its CRL URL \(ownURL)."
+            if ownURL != url { notes.append(AuthorityWarning(text, isNote: true)) }
+            return
+        }
 
         if let other: String = fetches[certificate.issuerIdentity]?.url {
             throw .badRequest(
                 "nothing was changed, because one CA signed the CRLs at \(other) and at \(url), and a CA can have only one CRL URL"
             )
         }
-        fetches[certificate.issuerIdentity] = (url, fetch)
+        fetches[certificate.issuerIdentity] = (certificate.fingerprint, url, fetch)
         if let position: Int = additions.firstIndex(where: { $0.fingerprint == certificate.fingerprint }) {
             additions[position].listURL = url
         } else {
@@ -175,6 +184,6 @@ struct ChainRevocationLists {
 
     /// Records the result of each download, after its URL is committed.
     func noteFetches() async {
-        for (_, fetch) in fetches.values { await fetch.note() }
+        for (_, _, fetch) in fetches.values { await fetch.note() }
     }
 }

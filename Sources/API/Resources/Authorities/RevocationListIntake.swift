@@ -48,12 +48,10 @@ struct RevocationListIntake {
     func store(_ file: RevocationListFile, of fingerprint: String, label: String) async throws(Problem)
         -> [AuthorityWarning]
     {
-        let chosen: RevocationListFile = preferredLists(in: file, of: fingerprint)
+        var preferred: RevocationListFile = file
+        preferred.prefersAuthorities = needsListForAuthorities(in: file, of: fingerprint)
         do throws(Problem) {
-            var warnings: [String] = try await store(chosen, of: fingerprint).warnings
-            if file.hasRevocations(missingFrom: chosen, at: exchange.member.time.roughSeconds) {
-                warnings.append("A CRL in the file was skipped: \(RevocationListImport.Omission.otherKind).")
-            }
+            let warnings: [String] = try await store(preferred, of: fingerprint).warnings
             return warnings.map { AuthorityWarning("CA \(label): \($0)") }
         } catch {
             throw error.status == .badRequest ? .badRequest("CA \(label): \(error.message)") : error
@@ -61,14 +59,12 @@ struct RevocationListIntake {
     }
 
     /// Of a root's two CRLs, the one for end entities would leave the CAs below it unchecked.
-    private func preferredLists(in file: RevocationListFile, of fingerprint: String) -> RevocationListFile {
+    private func needsListForAuthorities(in file: RevocationListFile, of fingerprint: String) -> Bool {
         let now: Int64 = exchange.member.time.roughSeconds
         guard exchange.newestView.tokens.applying(additions, at: now).awaitsListForAuthorities(fingerprint) else {
-            return file
+            return false
         }
-        let preferred: RevocationListFile = file.ofOneKind(preferringAuthorities: true)
-        let isCurrent: Bool = (try? preferred.check(at: now)) != nil
-        return isCurrent && preferred.all.allSatisfy(\.isForAuthoritiesOnly) ? preferred : file
+        return (try? file.ofOneKind(preferringAuthorities: true).check(at: now)) != nil
     }
 
     /// A large CRL takes too long to read on a request loop.

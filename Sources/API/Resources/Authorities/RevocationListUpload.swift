@@ -91,7 +91,7 @@ struct RevocationListUpload {
     private func lateRestore(of fingerprint: String, since before: TokenView) -> [AuthorityWarning] {
         guard source == .restoredAuthority,
             let earlier: RevocationListContents = before.currentList(ofAuthority: fingerprint)?.contents,
-            !earlier.followsRestore,
+            !earlier.followsRestore, !before.keepsLostRevocations(ofAuthority: fingerprint),
             earlier.hash == exchange.newestView.tokens.currentList(ofAuthority: fingerprint)?.contents.hash
         else { return [] }
         return [
