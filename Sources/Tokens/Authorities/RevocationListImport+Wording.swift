@@ -5,6 +5,8 @@ extension RevocationListImport.Omission: CustomStringConvertible {
         switch self {
         case .otherKind:
             "a CA cannot have a CRL for CA certificates beside another one, so some revocations are not enforced"
+        case .neededForAuthorities:
+            "it is the CRL for CA certificates, which the CAs below this one need; to use it instead, add moved=true (credence authority import-crl --moved)"
         case .unsupported(let novelty): RevocationListImport.Refusal.unsupportedByOlderMembers(novelty).description
         }
     }
@@ -31,7 +33,7 @@ extension RevocationListImport.Refusal: CustomStringConvertible {
             "the CRL is older than the current one, which covers only CA certificates; have the CA sign a new CRL"
         case .firstListStopsClients:
             "the CRL covers only CA certificates, so clients without a CRL of their own issuer would be rejected. "
-                + "Add each issuing CA with its CRL first, or import the file once with moved=true (credence authority import-crl --moved)"
+                + "To use it anyway, import the file once with moved=true (credence authority import-crl --moved)"
         case .tooManyEntries: "together with its delta CRL, it has more than \(StateLimits.revokedSerialsMax) entries"
         case .unsupportedByOlderMembers(let novelty):
             "\(novelty.rawValue) is accepted only after every member has been upgraded to version 0.8.0"

@@ -36,6 +36,8 @@ package struct RevocationListImport: Sendable {
     package enum Omission: Equatable, Sendable {
         /// The file has a CRL for CA certificates beside another one, and the one that is left out has further revocations.
         case otherKind
+        /// The file's CRL for CA certificates is left out, although the CAs below this one need it.
+        case neededForAuthorities
         case unsupported(Novelty)
     }
 
@@ -87,6 +89,10 @@ package struct RevocationListImport: Sendable {
             omission = .unsupported(novelty)
         } else if wholeFile.hasRevocations(missingFrom: file, at: now) {
             omission = .otherKind
+        } else if file.all.count < wholeFile.all.count, file.all.allSatisfy(\.isForUsersOnly),
+            view.awaitsListForAuthorities(authority)
+        {
+            omission = .neededForAuthorities
         }
         let complete: RevocationList? = file.completeList(for: authority, in: view, at: now)
         let bases: [CombinedRevocationList] = Self.bases(for: complete, of: issuer, in: view)
@@ -105,6 +111,9 @@ package struct RevocationListImport: Sendable {
         contents.followsRestore = source == .restoredAuthority
         try checkSuccession(from: source, of: issuer, in: view)
         if let complete { try checkPartitions(of: file, beside: complete, in: view.state, at: now) }
+        let needsBothKinds: Bool =
+            contents.isForAuthoritiesOnly || !view.keys.authorities.subordinates(ofIssuer: issuer).isEmpty
+        if omission == .otherKind, needsBothKinds { contents.omitsPartition = true }
         // An import decides between two CRLs whose serial numbers a fetch has merged.
         let endsTie: Bool = source != .storedURL && contents.delta == nil && active?.contents.count != contents.count
         isNeeded = !superseded.isEmpty || !isActive || endsTie
@@ -180,7 +189,7 @@ package struct RevocationListImport: Sendable {
         omitsPartition =
             hasOtherPartition || file.hasRevocations(omittedBy: complete, at: now)
             || file.hasDeltas(omittedBy: complete, at: now)
-        contents.omitsPartition = (omitsPartition || omission == .otherKind) && state.supports(.partialRevocationLists)
+        contents.omitsPartition = omitsPartition && state.supports(.partialRevocationLists)
     }
 
     /// A complete CRL shares its time and number with the delta CRL of the same publication, and replaces it.

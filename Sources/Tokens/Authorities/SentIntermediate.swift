@@ -73,11 +73,14 @@ extension TokenView {
     }
 
     /// Whether the trusted CA above a removed one rejects its clients for lack of a CRL, even if they send its certificate.
-    func rejectsClients(ofRemoved removed: Certificate, at now: Int64) -> Bool {
+    /// They may also have a cross-certificate, so every CA that grants more must reject them too.
+    func rejectsClients(ofRemoved removed: Certificate, with access: ClientAccess, at now: Int64) -> Bool {
         guard let parent: String = keys.authorities.link(of: removed)?.issuer else { return false }
-        let chains: [AuthorityChain] = chains(forIntermediatesOf: parent, at: now)
+        let grantingMore: [String] = state.authorities.values.filter { !access.includes(ClientAccess(of: $0)) }
+            .compactMap { keys.authorities.identity(of: $0.fingerprint) }
+        let chains: [AuthorityChain] = Set(grantingMore + [parent]).flatMap(keys.authorities.chains(ofIssuer:))
         let sent = SentIntermediate(namesake: removed, identity: removed.issuerIdentity)
-        return !chains.isEmpty && sent.isRejected(on: chains, in: self, at: now)
+        return sent.isRejected(on: chains.filter { $0.allowsIntermediates(count: 1) }, in: self, at: now)
     }
 
     /// Whether anything suggests that the clients of a CA use a certificate from `issuer` that is not trusted.

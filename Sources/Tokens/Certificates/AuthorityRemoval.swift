@@ -82,7 +82,10 @@ extension TokenView {
             revocation(ofCertificate: dependent) == nil && (restricts || isUnderPolicyConstraints(dependent))
         }
         let after: TokenView = applying([removal.change(removing: fingerprint)], at: now)
-        if removal.heir == nil, !removal.successors.isEmpty, after.rejectsClients(ofRemoved: removed, at: now) {
+        if removal.heir == nil, !removal.successors.isEmpty,
+            let record: AuthorityRecord = state.authorities[fingerprint],
+            after.rejectsClients(ofRemoved: removed, with: ClientAccess(of: record), at: now)
+        {
             removal.successors = authorities.successors(of: fingerprint)
         }
         if removal.heir != nil {

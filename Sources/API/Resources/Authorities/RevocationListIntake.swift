@@ -31,9 +31,11 @@ struct RevocationListIntake {
     }
 
     func store(_ file: RevocationListFile, of fingerprint: String) async throws(Problem) -> FetchedRevocationList {
+        var preferred: RevocationListFile = file
+        if source == .movedList { preferred.prefersAuthorities = needsListForAuthorities(in: file, of: fingerprint) }
         do throws(RevocationListFetchError) {
             return try await exchange.member.importRevocationList(
-                file, of: fingerprint, from: source, additions: additions, into: exchange.destination,
+                preferred, of: fingerprint, from: source, additions: additions, into: exchange.destination,
                 by: exchange.actor)
         } catch .refused(let refusal) {
             throw Problem(refusal)
