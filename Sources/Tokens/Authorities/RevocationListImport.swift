@@ -111,8 +111,10 @@ package struct RevocationListImport: Sendable {
         contents.followsRestore = source == .restoredAuthority
         try checkSuccession(from: source, of: issuer, in: view)
         if let complete { try checkPartitions(of: file, beside: complete, in: view.state, at: now) }
+        let admitsIntermediates: Bool = view.authorities(ofIssuer: issuer).contains { $0.overdue == .warn }
         let needsBothKinds: Bool =
-            contents.isForAuthoritiesOnly || !view.keys.authorities.subordinates(ofIssuer: issuer).isEmpty
+            contents.isForAuthoritiesOnly || admitsIntermediates
+            || !view.keys.authorities.subordinates(ofIssuer: issuer).isEmpty
         if omission == .otherKind, needsBothKinds { contents.omitsPartition = true }
         // An import decides between two CRLs whose serial numbers a fetch has merged.
         let endsTie: Bool = source != .storedURL && contents.delta == nil && active?.contents.count != contents.count

@@ -45,16 +45,17 @@ struct SentIntermediate {
         return candidates
     }
 
-    fileprivate func isRejected(on chains: [AuthorityChain], in view: TokenView, at now: Int64) -> Bool {
-        chains.allSatisfy { chain in
-            let above: [(identity: String, name: String)] = chain.certificates.prefix(1).map {
-                ($0.issuerIdentity, $0.issuerName)
-            }
-            let admitting: String? = view.keys.authorities.conditions(below: [(identity, namesake.issuerName)] + above)?
-                .authority
-            return view.listObstacle(on: chain.links(throughIntermediate: identity), admittedBy: admitting, at: now)
-                != nil
+    private func isRejected(on chains: [AuthorityChain], in view: TokenView, at now: Int64) -> Bool {
+        chains.allSatisfy { obstacle(on: $0, in: view, at: now) != nil }
+    }
+
+    fileprivate func obstacle(on chain: AuthorityChain, in view: TokenView, at now: Int64) -> CertificateObstacle? {
+        let above: [(identity: String, name: String)] = chain.certificates.prefix(1).map {
+            ($0.issuerIdentity, $0.issuerName)
         }
+        let admitting: String? = view.keys.authorities.conditions(below: [(identity, namesake.issuerName)] + above)?
+            .authority
+        return view.listObstacle(on: chain.links(throughIntermediate: identity), admittedBy: admitting, at: now)
     }
 }
 
@@ -80,7 +81,10 @@ extension TokenView {
             .compactMap { keys.authorities.identity(of: $0.fingerprint) }
         let chains: [AuthorityChain] = Set(grantingMore + [parent]).flatMap(keys.authorities.chains(ofIssuer:))
         let sent = SentIntermediate(namesake: removed, identity: removed.issuerIdentity)
-        return sent.isRejected(on: chains.filter { $0.allowsIntermediates(count: 1) }, in: self, at: now)
+        // Any other obstacle, such as an overdue CRL further up, may end.
+        return chains.filter { $0.allowsIntermediates(count: 1) }.allSatisfy {
+            sent.obstacle(on: $0, in: self, at: now) == .listMissing(issuer: sent.identity)
+        }
     }
 
     /// Whether anything suggests that the clients of a CA use a certificate from `issuer` that is not trusted.

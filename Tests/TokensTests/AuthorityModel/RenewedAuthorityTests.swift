@@ -107,6 +107,21 @@ struct RenewedAuthorityTests {
         #expect(pki.cluster.status(of: issuing)?.acceptedUntil == TwoTiers.validity.upperBound)
     }
 
+    @Test("an overdue CRL further up does not allow the removal of an issuing CA")
+    mutating func removalBelowOverdueList() throws {
+        let lowest = try ModelSigner("lowest")
+        let certificate = try pki.issuing.issue(to: lowest, serial: 3, validity: later, isAuthority: true)
+        pki.cluster.trust(pki.issuingCertificate, as: "middle", overdue: .warn)
+        pki.cluster.trust(certificate, as: "lowest")
+        try pki.cluster.importList(
+            pki.root.list(number: 1, validity: TwoTiers.start...TwoTiers.start + 9), of: pki.rootCertificate)
+        try pki.cluster.importList(pki.issuing.list(number: 1, validity: later), of: pki.issuingCertificate)
+        try pki.cluster.importList(lowest.list(number: 1, validity: later), of: certificate)
+        pki.cluster.history.now += 60
+        #expect(
+            pki.cluster.view.removal(ofAuthority: certificate.fingerprint, at: pki.cluster.now).successors.count == 1)
+    }
+
     @Test("the advice to renew a CA repeats its restrictions")
     mutating func advice() throws {
         pki.cluster.apply(
