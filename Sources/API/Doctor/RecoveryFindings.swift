@@ -13,10 +13,12 @@ enum RecoveryFindings {
         }
         let separated: [SecondClusterMember] = member.view.state.secondClusterMembers
         var findings: [Finding] = secondCluster(separated)
+        let hasNewAuthority: Bool = member.view.state.cluster?.hasReplacedAuthoritySinceRebuild ?? false
         findings += running.map { other in
-            previous(other, isInSecondCluster: separated.contains { $0.name == other.name })
+            if hasNewAuthority, other.isVerifier, !other.isSuperseded { return stranded(other.name, isRunning: true) }
+            return previous(other, isInSecondCluster: separated.contains { $0.name == other.name })
         }
-        findings += silent.map(notFollowed)
+        findings += silent.map { hasNewAuthority ? stranded($0, isRunning: false) : notFollowed($0) }
         if let copy = member.laterCopy { findings.append(laterCopy(copy)) }
         findings += unconfirmed(in: member.view.state) + kept(member.keptExports)
         if member.view.state.settings.stalenessPolicy == .refuse {
@@ -97,8 +99,18 @@ enum RecoveryFindings {
         Finding(
             check: StateCheck.previousMember, outcome: .warning,
             detail: "the verifier \(name) has not followed the restore or recovery",
-            advice: "wait for it to follow automatically; if it has not within a minute, start it with an address of "
-                + "this cluster in --peer, or run credence cluster remove \(ShellWord.quoted(name))",
+            advice: "wait for it to follow automatically; if it has not within a minute, restart it with an address of "
+                + "this cluster in its option peer; if it must not return, run credence cluster remove \(ShellWord.quoted(name))",
+            alarm: "a-verifier-has-not-followed")
+    }
+
+    private static func stranded(_ name: String, isRunning: Bool) -> Finding {
+        Finding(
+            check: StateCheck.previousMember, outcome: isRunning ? .failure : .warning,
+            detail: "the verifier \(name) cannot follow, because the cluster CA that it trusts was replaced"
+                + (isRunning ? "; it is running, and may accept tokens that are revoked here" : ""),
+            advice: "stop it, run credence member wipe on it, and start it with a new join token; "
+                + "if it must not return, run credence cluster remove \(ShellWord.quoted(name))",
             alarm: "a-verifier-has-not-followed")
     }
 

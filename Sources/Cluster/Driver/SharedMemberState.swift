@@ -11,6 +11,7 @@ final class SharedMemberState: Sendable {
     let logger: Logger
     /// Why this member cannot load the cluster's server certificate.
     let serverCertificateProblem: Mutex<String?> = Mutex(nil)
+    let hasReportedUnprovenSuccessor: Atomic<Bool> = Atomic(false)
     /// The peers from the join response.
     let bootstrapPeers: [Peer]
     /// The addresses from `--peer`, at which any member may be listening.

@@ -4,7 +4,9 @@ import HTTP
 import HTTPTypes
 import Intake
 import JOSE
+import Logging
 import Raft
+import Synchronization
 import TLS
 import TrustStore
 
@@ -32,8 +34,21 @@ struct SuccessorQuery: Sendable {
         let received: Received? = await send(to: address, timeout: timeout) { proof in
             request(to: address, facts, proof: proof)
         }
-        guard let received, received.proof.accepts(received.response) else { return nil }
-        return received.response
+        guard let received else { return nil }
+        if received.proof.accepts(received.response) { return received.response }
+        reportUnproven(received.response, at: address)
+        return nil
+    }
+
+    /// Logs once that a verifier cannot check its successor, as after a restore that replaced the cluster CA.
+    private func reportUnproven(_ response: SuccessorResponse, at address: String) {
+        let isSameCopy: Bool = response.testCopyID == member.view.state.cluster?.testCopyID
+        guard member.isVerifier, isSameCopy, !response.proofs.isEmpty,
+            !member.shared.hasReportedUnprovenSuccessor.exchange(true, ordering: .relaxed)
+        else { return }
+        member.logger.warning(
+            "cannot follow a cluster that claims to be restored from this one, because it has another cluster CA; if it is the successor, stop this verifier, run `credence member wipe`, and start it with a new join token",
+            metadata: ["address": "\(address)"])
     }
 
     /// Returns the member at this address if it proves that it accepts this cluster's tokens, and belongs to a second

@@ -52,7 +52,8 @@ struct DeclareGoneCommand: Verb {
         Terminal.error(
             "WARNING: these members have not reported to this cluster, so they were not declared gone: "
                 + "\(Table.cell(.strings(remaining))). They may still accept tokens, so no revocation is confirmed "
-                + "everywhere. If they have stopped, run: credence cluster declare-gone \(arguments)"
+                + "everywhere. Restart each running verifier with an address of this cluster in its option peer. "
+                + "If they have stopped, run: credence cluster declare-gone \(arguments)"
         )
     }
 }

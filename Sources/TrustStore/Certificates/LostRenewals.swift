@@ -13,6 +13,14 @@ package struct RebuildRecord: Sendable, Equatable, Record {
     }
 }
 
+extension ClusterRecord {
+    /// Whether the cluster no longer has the CA that it had when it was last restored or recovered.
+    package var hasReplacedAuthoritySinceRebuild: Bool {
+        guard let earlier: [UInt8] = rebuild?.authority else { return false }
+        return earlier != caCertificate && earlier != formerAuthority?.certificate
+    }
+}
+
 /// A certificate that a client presents for renewal, and for which the state has no `IssuedCertificateRecord`. Either
 /// it expired long ago, or a restore lost its renewal. The proposer has checked the CA's signature of a lost one.
 package struct UnrecordedCertificate: Sendable, Equatable, Record {
