@@ -43,4 +43,13 @@ package enum Notice {
     package static func previousClaims(ofClient id: String) -> String {
         "The client's existing tokens keep their previous claims until they expire. To revoke them, run `credence revoke --kind owner --unseen \(id)`"
     }
+
+    /// Proxies limit the size of a response's headers.
+    private static let hostsShownMax: Int = 10
+
+    package static func droppedServerHosts(_ hosts: [String]) -> String {
+        let more: String = hosts.count > hostsShownMax ? " and \(hosts.count - hostsShownMax) more" : ""
+        return "The new certificate no longer covers \(hosts.prefix(hostsShownMax).joined(separator: ", "))\(more). "
+            + "If clients use such a host, as for a load balancer, restart this member with it in the option service-address, and reset the certificate again."
+    }
 }

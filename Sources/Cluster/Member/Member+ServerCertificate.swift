@@ -28,11 +28,15 @@ extension Member {
     }
 
     /// Goes back to a certificate of the cluster's CA, with a new key and the names of the issuer URL, the service addresses and all members.
-    package func resetServerCertificate(by actor: TrustStore.Actor, requestID: RequestID? = nil) async throws(ProposeError) {
+    ///
+    /// - Returns: The hosts that the previous certificate of that CA covered and this one does not, except those of removed members.
+    @discardableResult
+    package func resetServerCertificate(by actor: TrustStore.Actor, requestID: RequestID? = nil) async throws(ProposeError) -> [String] {
         // It is asked for when a member has just joined, of which this one may not have heard yet.
         try await readBarrier()
         guard let cluster = view.state.cluster else { throw .noLeader }
         let new: SetServerCertificate
+        var dropped: [String] = []
         do {
             let custody = identity.custody
             let authority = try Certificate(der: cluster.caCertificate)
@@ -41,6 +45,10 @@ extension Member {
             let leaf = try Founding.makeServerCertificate(
                 key.publicKey, named: Founding.ServerNames(in: view.state, serviceAddresses: serviceAddresses), authority: authority,
                 authorityKey, now: time.roughSeconds)
+            if !cluster.isServerCertificateOperators, let previous = try cluster.serverCertificate.first.map(Certificate.init(der:)) {
+                let removed = Founding.ServerNames(advertise: view.state.removedMembers.values.flatMap(\.addresses)).hosts(missingFrom: leaf)
+                dropped = Founding.ServerNames(of: previous).hosts(missingFrom: leaf).filter { !removed.contains($0) }
+            }
             new = SetServerCertificate(
                 chain: [leaf.der, authority.der], sealedKey: try custody.seal(key.pkcs8(), for: .serverKey), isOperators: false,
                 fingerprint: leaf.fingerprint)
@@ -48,5 +56,6 @@ extension Member {
             throw .keyUnavailable("cannot issue a certificate: \(error)")
         }
         _ = try await propose(new, by: actor, requestID: requestID)
+        return dropped
     }
 }

@@ -148,6 +148,8 @@ struct Founding {
             ipAddresses = certificate.ipAddresses.compactMap(Self.text)
         }
 
+        func hosts(missingFrom certificate: Certificate) -> [String] { (dnsNames + ipAddresses).filter { !certificate.names(host: $0) } }
+
         mutating func add(_ other: ServerNames) {
             dnsNames += other.dnsNames.filter { !dnsNames.contains($0) }
             ipAddresses += other.ipAddresses.filter { !ipAddresses.contains($0) }

@@ -19,8 +19,8 @@ enum ServerCertificateEndpoints {
         },
         .delete(path, reset) { (exchange) async throws in
             let requestID = try exchange.requestID
-            try await exchange.member.resetServerCertificate(by: exchange.actor, requestID: requestID)
-            return .sync(.object([:]))
+            let dropped = try await exchange.member.resetServerCertificate(by: exchange.actor, requestID: requestID)
+            return Answer.sync(.object([:])).noting(Notice.droppedServerHosts(dropped), if: !dropped.isEmpty)
         },
     ]
 
