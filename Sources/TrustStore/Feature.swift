@@ -146,6 +146,8 @@ package enum Feature: Sendable {
     case restoredAuthorities
     /// A trust store entry needs the first CRL from its CA's URL, even if it names a removed certificate of that CA.
     case requiredListsForAllEntries
+    /// The entries of one API request share an ID.
+    case linkedEntries
 
     package var level: Int64 {
         switch self {
@@ -170,7 +172,7 @@ package enum Feature: Sendable {
             .servingRemovedMembers:
             7
         case .revokedNames, .welcomeDials, .stagedRevocationLists, .authorityRevocationLists, .longSerials,
-            .renewalEvidence, .restoredAuthorities, .requiredListsForAllEntries:
+            .renewalEvidence, .restoredAuthorities, .requiredListsForAllEntries, .linkedEntries:
             8
         }
     }

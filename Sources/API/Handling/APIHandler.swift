@@ -8,6 +8,7 @@ import Notation
 import Raft
 import Synchronization
 import Tokens
+import TrustStore
 
 /// Every request of one request loop: finds its endpoint, learns who calls, waits for the index the
 /// caller asked for, checks the scope, runs the endpoint, and turns the result into one answer.
@@ -274,6 +275,6 @@ extension APIHandler {
         return Exchange(
             member: member, view: view, caller: knownCaller ?? caller(of: call, view), access: call.route.endpoint.access, request: call.request,
             parameters: call.route.parameters, query: call.query, conditions: call.conditions, workspace: workspace,
-            settings: settings)
+            settings: settings, link: call.route.endpoint.isChange ? String(RequestID.random().low, radix: 36) : nil)
     }
 }

@@ -33,10 +33,13 @@ final class Exchange: Sendable {
     let settings: APISettings
     /// True if an earlier attempt of this request has passed its `If-Match`.
     let hasMetCondition: Bool
+    /// The value for `Actor.request`. Nil if the request changes nothing.
+    let link: String?
 
     init(
         member: Member, view: MemberView, caller: Caller, access: Access, request: IncomingRequest, parameters: [String: String],
-        query: QueryParameters, conditions: Conditions, workspace: LoopBound<Workspace>, settings: APISettings, hasMetCondition: Bool = false
+        query: QueryParameters, conditions: Conditions, workspace: LoopBound<Workspace>, settings: APISettings, hasMetCondition: Bool = false,
+        link: String? = nil
     ) {
         self.member = member
         self.view = view
@@ -49,13 +52,15 @@ final class Exchange: Sendable {
         self.workspace = workspace
         self.settings = settings
         self.hasMetCondition = hasMetCondition
+        self.link = link
     }
 
     /// The same request, with the given values replaced.
     func with(view: MemberView? = nil, caller: Caller? = nil, hasMetCondition: Bool? = nil) -> Exchange {
         Exchange(
             member: member, view: view ?? self.view, caller: caller ?? self.caller, access: access, request: request, parameters: parameters,
-            query: query, conditions: conditions, workspace: workspace, settings: settings, hasMetCondition: hasMetCondition ?? self.hasMetCondition)
+            query: query, conditions: conditions, workspace: workspace, settings: settings, hasMetCondition: hasMetCondition ?? self.hasMetCondition,
+            link: link)
     }
 
     /// The value of `If-Match`, if it remains to be checked.
@@ -139,6 +144,7 @@ final class Exchange: Sendable {
         var actor = Actor(id: caller.id, method: caller.method, address: request.connection.peerText,
             trace: caller.trace(in: view.tokens, at: member.time.roughSeconds))
         actor.role = caller.actingRole.map(ActingRole.init)
+        if state.supports(.linkedEntries) { actor.request = link }
         return actor
     }
 

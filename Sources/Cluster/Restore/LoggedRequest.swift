@@ -2,14 +2,15 @@ import HashTreeCollections
 import Raft
 import TrustStore
 
-/// Finds the entries that one command has written. The log does not link them, so this follows `AccessRevocation`.
+/// Finds the entries that one command has written. From feature level 8, those of one request share `Actor.request`.
 ///
-/// The revocations of an owner and of its certificates share a group. The group of its descendants extends that ID.
+/// For older entries, it guesses from the steps of `AccessRevocation`. The revocations of an owner and of its certificates share a group. The group of its descendants extends that ID.
 struct LoggedRequest {
     /// A longer pause between two batches means that they belong to different lists.
     private static let batchGapMillisecondsMax: Int64 = 2_000
 
     private let actor: String
+    private var link: String?
     /// The state before the request.
     private let state: TrustState
     /// The latest entry, if it is a full batch of a list of tokens.
@@ -44,7 +45,7 @@ struct LoggedRequest {
 
     private enum Relation {
         case part, other
-        /// It is a part if another one follows.
+        /// It is dropped too if another part follows.
         case possiblePart
     }
 
@@ -52,6 +53,7 @@ struct LoggedRequest {
         self.state = state
         fullBatch = Self.isFullBatch(first.change) ? first : nil
         actor = first.actor.id
+        link = first.actor.request
         group = Self.group(of: first.change)
         mayOpenGroup = group == nil && (first.change is Revoke || first.change is RevokeToken)
         noteSubject(of: first.change)
@@ -59,11 +61,18 @@ struct LoggedRequest {
 
     private mutating func take(_ command: Command) -> Relation {
         let change: any Change = command.change
-        guard command.actor.id == actor else { return .other }
-        if continuesList(command) {
+        let isLinked: Bool = link != nil && command.actor.request == link
+        // The CLI divides a very long list among several requests.
+        if isLinked || (command.actor.id == actor && continuesList(command)) {
+            link = command.actor.request
             fullBatch = Self.isFullBatch(change) ? command : nil
             return .part
         }
+        if link != nil {
+            // Everything up to the last part is dropped, so another request's revocation ends the search.
+            return command.mayRemoveAccess || change is BeginRevocationList ? .other : .possiblePart
+        }
+        guard command.actor.id == actor else { return .other }
         if mayOpenGroup, change is RevokeDescendants { group = Self.group(of: change) }
         mayOpenGroup = false
         if let removal = change as? RemoveOAuthClient, isRevoked(client: removal.id) { return .part }

@@ -10,6 +10,8 @@ package struct Actor: Sendable, Equatable {
     package var trace = IssuanceTrace()
     /// Set if the caller is not an administrator and acts through a role.
     package var role: ActingRole?
+    /// The same for all entries of one API request. Set only with `Feature.linkedEntries`.
+    package var request: String?
 
     package init(id: String, method: String, address: String?, trace: IssuanceTrace = IssuanceTrace()) {
         self.trace = trace
@@ -28,5 +30,6 @@ extension Actor: Record {
         visit("address", &address, .text)
         visit("trace", &trace, absent: IssuanceTrace())
         visit("role", &role)
+        visit("request", &request, .key)
     }
 }
