@@ -28,6 +28,8 @@ struct TrustHistory {
     private(set) var state = TrustState()
     private var rows: [StateCollection: [String: [UInt8]]] = [:]
     private var index: UInt64 = 0
+    /// The first one has the index 1.
+    private(set) var commands: [Command] = []
     /// Unix seconds.
     var now: Int64
 
@@ -57,7 +59,9 @@ struct TrustHistory {
         let proposal = TrustStore.Proposal(
             requestID: RequestID(high: 1, low: index), proposedAfter: LogIndex(index - 1),
             actor: actor.recorded(for: body, atFeatureLevel: state.featureLevel), change: body)
-        let transition = state.applying(Command(proposal, stampedAtMilliseconds: now * 1_000), at: LogIndex(index))
+        let command = Command(proposal, stampedAtMilliseconds: now * 1_000)
+        commands.append(command)
+        let transition = state.applying(command, at: LogIndex(index))
         state = transition.state
         for change in transition.changes { rows[change.collection, default: [:]][change.key] = change.value }
         return transition.outcome

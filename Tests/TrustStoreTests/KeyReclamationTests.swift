@@ -89,7 +89,7 @@ struct KeyReclamationTests {
         everything.isReversible = true
         log.apply(everything)
         log.apply(WithdrawRevocation(id: undoID), after: Self.month)
-        #expect(ForgetAPIKeys(tokenIDs: ids).repetition(in: log.state).changes.isEmpty)
+        #expect(!log.state.namedTokens.values.contains(where: log.state.isRevoked(apiKey:)))
         everything.keepsAPIKeys = false
         everything.target = .everything(before: Fixtures.startSeconds)
         log.apply(everything)

@@ -1,3 +1,4 @@
+import Crypto
 import HashTreeCollections
 import Notation
 import Raft
@@ -150,14 +151,33 @@ struct RestoredStateTests {
         #expect(replayed.undone.map(\.index) == [7, 8])
     }
 
-    @Test("a restore that grants nothing repeats lasting suspensions, and reports a narrowed key")
+    /// The state after `--audit-export`, or the reason for its refusal.
+    private func exported(_ history: History, after index: Int) throws -> Result<TrustState, StartError> {
+        var later = LaterEntries(after: UInt64(index), chain: history.chains[index])
+        try history.export(into: &later)
+        let backup = try history.backup(at: index)
+        var rebuilding = try Rebuilding(
+            after: backup, hardState: HardState(), RebuildCluster(origin: .backup, member: Fixtures.member(99)))
+        do {
+            _ = try AuditExportReview(
+                later, after: backup, in: &rebuilding,
+                custody: KeyCustody(dataKey: SecretBytes(count: 32), clusterID: "c"))
+        } catch let error as StartError {
+            return .failure(error)
+        }
+        return .success(rebuilding.state)
+    }
+
+    private func isRefused(_ result: Result<TrustState, StartError>, at index: Int) -> Bool {
+        guard case .failure(let error) = result else { return false }
+        return error.description.contains("cannot repeat entry \(index),")
+    }
+
+    @Test("a restore that grants nothing repeats lasting suspensions, and fails for a narrowed key")
     func laterEdits() throws {
         let history = History(Self.start + APIKeyCommandTests.changes + APIKeyCommandTests.edits)
-        var later = LaterEntries(after: 5, chain: history.chains[5])
-        try history.export(into: &later)
-        let found = try LaterRevocations(later, after: history.logs[5].state, now: Fixtures.startSeconds)
-        #expect(found.changes.map { ($0 as? SuspendSubject)?.subject } == ["bob"])
-        #expect(found.omittedRestrictions.map(\.index) == [6])
+        #expect(try exported(history, after: 6).get().suspensions(after: nil).map(\.subject) == ["bob"])
+        #expect(try isRefused(exported(history, after: 5), at: 6))
     }
 
     @Test(
@@ -171,10 +191,7 @@ struct RestoredStateTests {
         let new = NewAuthority(
             fingerprint: Fixtures.fingerprint("b"), certificate: certificate, name: "new", listURL: url)
         let history = History(Self.start + [old, new])
-        var later = LaterEntries(after: 3, chain: history.chains[3])
-        try history.export(into: &later)
-        let found = try LaterRevocations(later, after: history.logs[3].state, now: Fixtures.startSeconds)
-        #expect(found.omittedRestrictions.map(\.index) == (url == nil ? [] : [4]))
+        #expect(try isRefused(exported(history, after: 3), at: 4) == (url != nil))
     }
 
     @Test("a limit outside the export, a gap and an oversized export are refused")

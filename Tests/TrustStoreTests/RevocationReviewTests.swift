@@ -430,6 +430,37 @@ struct RevocationReviewTests {
         #expect(try review([batch, byID], until: 2, gapMilliseconds: 4_000).review.mistakeEnd == 3)
     }
 
+    @Test("a revocation that is extended after the mistake lasts as long in the restored state")
+    func extendedRevocation() throws {
+        let end = max(WallClock.nowSeconds(), Fixtures.startSeconds) + Fixtures.hour
+        let ends = [end, end + Fixtures.hour].map { RevokeToken(tokenID: "a", expiresAt: $0, reason: nil) }
+        for keeps in [true, false] {
+            let kept = try review([ends[0], Fixtures.certificate("a"), ends[1]], until: 3, keeps: keeps)
+            #expect(kept.state.revokedTokens["a"]?.expiresAt == ends[keeps ? 1 : 0].expiresAt)
+            #expect(kept.review.undone.count == (keeps ? 0 : 1))
+        }
+    }
+
+    @Test("linked entries belong to the mistake after any pause, until another request takes access away")
+    func linkedEntries() {
+        func lastEntry(_ requests: [(link: String, change: any Change)]) -> UInt64 {
+            let entries = requests.enumerated().map { position, request in
+                var actor = Fixtures.actor
+                actor.request = request.link
+                let proposal = Proposal(
+                    requestID: .random(), proposedAfter: .zero, actor: actor, change: request.change)
+                let command = Command(proposal, stampedAtMilliseconds: Fixtures.start + Int64(position) * 60_000)
+                return Entry(
+                    index: LogIndex(UInt64(position + 1)), term: Term(1), kind: .command, payload: command.encode())
+            }
+            return LoggedRequest.lastEntry(beginningAt: LogIndex(1), in: entries[...], after: TrustState()).rawValue
+        }
+        let revocation = revocations[0]
+        #expect(lastEntry([("a", revocation), ("a", revocation), ("b", revocation)]) == 2)
+        #expect(lastEntry([("a", revocation), ("b", Keys.created(1)), ("a", revocation), ("c", Keys.created(2))]) == 3)
+        #expect(lastEntry([("a", revocation), ("b", revocation), ("a", revocation)]) == 1)
+    }
+
     @Test("the review of one history says nothing about the entries after a rebuild in another")
     func reviewedHistories() throws {
         var log = Log.founded()

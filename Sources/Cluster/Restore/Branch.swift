@@ -24,6 +24,8 @@ struct Branch {
     /// The index of each certificate's last forced renewal, by its first fingerprint.
     private var forcedRenewals: [String: LogIndex] = [:]
     private var interim = InterimRecords()
+    /// Nil until a command follows dropped entries.
+    private var repeats: RepeatedCommands?
     /// The last entry that only a backup has.
     private var lastSkipped: LogIndex = .zero
 
@@ -35,13 +37,22 @@ struct Branch {
         end = fork
     }
 
-    mutating func follow(_ entries: some Sequence<Entry>, after start: Replay) throws(StartError) {
+    /// - Parameter observe: Receives each accepted command.
+    mutating func follow(
+        _ entries: some Sequence<Entry>, after start: Replay, observe: (Command, LogIndex) -> Void = { _, _ in }
+    ) throws(StartError) {
         var replay: Replay = start
         for entry in entries {
             let previous: TrustState = replay.state.forReaders
             let batch: StateMachine.Batch = try replay.apply([entry])
             for applied in batch.commands {
                 guard case .done(let result) = applied.outcome else { continue }
+                observe(applied.command, entry.index)
+                if droppedThrough > commonIndex, entry.index > droppedThrough {
+                    if repeats == nil { repeats = RepeatedCommands(on: fork.state) }
+                    repeats?.take(applied.command, at: entry.index)
+                }
+                interim.noteRevocations(repeatedBy: applied.command.change, at: entry.index, in: previous)
                 if applied.command.mayRemoveAccess { interim.note(batch.changes, at: entry.index, in: previous) }
                 if let renewal = applied.command.change as? RenewCertificate, renewal.terms.isForced,
                     let record = replay.state.certificates[result.id]
@@ -74,8 +85,12 @@ struct Branch {
         guard lastDroppedIndex > commonIndex else { return nil }
         return comparison(from: fork, since: commonIndex, to: resumption)
     }
-    /// Those after the dropped entries.
-    var remainder: RevocationComparison { comparison(from: resumption, since: lastDroppedIndex, to: end) }
+    /// Those after the dropped entries, and then those that repeat a dropped one.
+    var remainder: [RevocationComparison] {
+        let later: RevocationComparison = comparison(from: resumption, since: lastDroppedIndex, to: end)
+        guard let repeats else { return [later] }
+        return [later, RevocationComparison(before: fork.state, after: repeats.state, sinceIndex: droppedThrough)]
+    }
 
     private func comparison(from start: Point, since index: LogIndex, to last: Point) -> RevocationComparison {
         RevocationComparison(

@@ -31,9 +31,11 @@ package struct RebuildPlan: Sendable {
     package let untrackedVerifiers: [String]
     /// The secrets that are replaced, because they cannot be decrypted or must not be used again.
     package var replacedSecrets: [EncryptedSecret] = []
+    /// The hosts for which the server certificate is replaced.
+    package var addedServerHosts: [String] = []
     /// The outcome of repeating the revocations and removals from after the backup. Nil unless this is a restore with
     /// `--audit-export`.
-    package var repeated: RepeatedRevocations?
+    package var repeated: AuditExportReview?
     /// What becomes of the revocations that are not replayed. Nil for a recovery.
     package var review: RevocationReview?
 

@@ -5,6 +5,30 @@ import Tokens
 import TrustStore
 
 extension Rebuilding {
+    /// Two edits of one record can overwrite each other, so a comparison is repeated.
+    private static let passesMax: Int = 4
+
+    func missing(_ comparison: RevocationComparison) -> [MissingRevocation] {
+        // An entry's time is never earlier than that of the previous entry.
+        comparison.missing(in: state, now: max(WallClock.nowSeconds(), state.appliedAtMilliseconds / 1_000))
+    }
+
+    /// Applies the remedies of a comparison, and returns the texts of those that took effect.
+    @discardableResult mutating func repeatRevocations(
+        of comparison: RevocationComparison, where isWanted: (MissingRevocation) -> Bool = { _ in true }
+    ) -> [String] {
+        let first: [MissingRevocation] = missing(comparison).filter { $0.hasRemedy && isWanted($0) }
+        var remaining: [MissingRevocation] = first
+        for _ in 0..<Self.passesMax where !remaining.isEmpty {
+            let tried: [String] = remaining.map(\.text)
+            remedy(remaining)
+            remaining = missing(comparison).filter { $0.hasRemedy && isWanted($0) }
+            if remaining.map(\.text) == tried { break }
+        }
+        let failed = Set(remaining.map(\.text))
+        return first.map(\.text).filter { !failed.contains($0) }
+    }
+
     /// Adds the changes that put these revocations into effect. Compare again afterwards, because the state can reject some.
     mutating func remedy(_ missing: [MissingRevocation]) {
         var tokens: [(token: RevokeTokens.Token, reason: String?)] = []
@@ -21,9 +45,9 @@ extension Rebuilding {
                 attempt(TokenView(state: state, keys: keys).removal(of: record, expecting: nil))
             case .authorityRemoval(let fingerprint):
                 removeAuthority(fingerprint)
-            case .revocationList(let contents, let serials, let authority):
-                storeList(contents, serials: serials, ofAuthority: authority)
-            case .manual:
+            case .revocationList(let list):
+                store(list)
+            case .manual, .impossible:
                 break
             }
         }
@@ -55,16 +79,15 @@ extension Rebuilding {
         attempt(removal.commands(removing: record))
     }
 
-    /// The certificates that the active CRL lists stay revoked.
-    private mutating func storeList(
-        _ list: RevocationListContents, serials: [PackedSerials], ofAuthority holder: String
-    ) {
-        var contents: RevocationListContents = list
-        var combined: [PackedSerials] = serials
+    /// The certificates that the active CRL lists stay revoked, unless the other history has released them.
+    private mutating func store(_ list: MissingRevocation.List) {
+        let holder: String = list.authority
+        var contents: RevocationListContents = list.contents
+        var combined: [PackedSerials] = list.serials
         var retainedFor: String?
         if let active: RevocationListRecord = state.revocationList(ofAuthority: holder) {
             if contents.covers(active.contents), !contents.followsRestore {
-                combined = serials.union(state.serials(of: active).groups)
+                combined = list.serials.union(state.serials(of: active).groups.subtracting(list.released))
             } else {
                 retainedFor = state.authorities[holder]?.identity
             }

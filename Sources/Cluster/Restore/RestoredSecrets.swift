@@ -75,6 +75,17 @@ struct RestoredSecrets {
         return before.filter { !remaining.contains($0) && isReportedToOperator($0) }
     }
 
+    /// Replaces a server certificate of the cluster CA that lacks one of these addresses. Returns the hosts that it adds.
+    func cover(_ addresses: [String], in rebuilding: inout Rebuilding) throws -> [String] {
+        guard !addresses.isEmpty, let current: ClusterRecord = rebuilding.state.cluster,
+            !current.isServerCertificateOperators,
+            let der: [UInt8] = current.serverCertificate.first
+        else { return [] }
+        let missing: [String] = Founding.ServerNames(advertise: addresses).hosts(missingFrom: try Certificate(der: der))
+        if !missing.isEmpty { try replaceServerCertificate(in: &rebuilding, adding: addresses) }
+        return missing
+    }
+
     /// The loss of a token is reported only if it is a join token for ephemeral verifiers, which use it at every start.
     private func isReportedToOperator(_ secret: EncryptedSecret) -> Bool {
         switch secret.kind {
@@ -181,10 +192,12 @@ struct RestoredSecrets {
         return !hasIssuer || serverKey == nil || isCompromised(.serverCertificate)
     }
 
-    private func replaceServerCertificate(in rebuilding: inout Rebuilding) throws {
+    private func replaceServerCertificate(in rebuilding: inout Rebuilding, adding addresses: [String] = []) throws {
         let key: PrivateKey = try PrivateKey.generate(.p256)
+        var names = Founding.ServerNames(advertise: addresses)
+        names.add(Founding.ServerNames(following: try Certificate(der: serverLeaf), in: rebuilding.state))
         let leaf: Certificate = try Founding.makeServerCertificate(
-            key.publicKey, named: Founding.ServerNames(following: Certificate(der: serverLeaf), in: rebuilding.state),
+            key.publicKey, named: names,
             authority: authority, authorityKey, now: WallClock.nowSeconds())
         try rebuilding.add(
             SetServerCertificate(

@@ -2,7 +2,7 @@ import HashTreeCollections
 import Raft
 import TrustStore
 
-/// The rules by which every kind of restore derives a later revocation from a later state.
+/// Derives the changes that repeat a revocation from a later state.
 extension TrustState {
     /// The broad revocations that were created after an entry and have not been undone, in log order.
     func broadRevocations(after index: LogIndex) -> [BroadRevocationRecord] {

@@ -1,4 +1,3 @@
-import EventLoop
 import HashTreeCollections
 import Raft
 import TrustStore
@@ -19,13 +18,12 @@ package struct RevocationReview: Sendable {
     package private(set) var repeated: [String] = []
     /// The revocations that are not in effect afterwards.
     package private(set) var undone: [String] = []
+    /// The elements of `undone` that only the mistake has made.
+    package private(set) var mistaken: Set<String> = []
     /// The last entry of the mistake. Nil if the files have no change after `--until`.
     package private(set) var mistakeEnd: UInt64?
     /// False if the feature level is too low for `ReviewHistory`.
     package private(set) var isRecorded: Bool = true
-
-    /// Two edits of one record can overwrite each other, so the comparison is repeated. What remains is named as undone.
-    private static let passesMax: Int = 4
 
     /// A branch, and what the restore needs to record its review.
     private struct Subject {
@@ -47,15 +45,19 @@ package struct RevocationReview: Sendable {
         let subjects: [Subject] = try Self.subjects(request, history, mistakeEnd: mistakeEnd, scratch: scratch)
         guard !subjects.isEmpty else { return }
         if request.keepsRevocations {
-            let dropped: [MissingRevocation] = subjects.compactMap(\.branch.dropped).flatMap {
-                Self.missing($0, in: rebuilding.state)
-            }
+            let dropped: [MissingRevocation] = subjects.compactMap(\.branch.dropped).flatMap(rebuilding.missing)
             let droppedFacts = Set(dropped.map(\.fact))
-            for subject in subjects { repeatRevocations(of: subject.branch, except: droppedFacts, in: &rebuilding) }
+            for comparison in subjects.flatMap(\.branch.remainder) {
+                // An earlier attempt may have copied the dropped revocations into its own history.
+                repeated += rebuilding.repeatRevocations(of: comparison) {
+                    $0.isOriginal || !droppedFacts.contains($0.fact)
+                }
+            }
             // The successor of a retired key is in the other history. Without a key, the cluster could not issue tokens.
             try RestoredSecrets.createMissingKeys(like: history.kept.state, with: custody, in: &rebuilding)
         }
-        undone = Self.undone(of: subjects, in: rebuilding.state)
+        undone = Self.undone(of: subjects, in: rebuilding)
+        mistaken = Self.mistaken(among: subjects, in: rebuilding).intersection(undone)
         for subject in subjects where subject.isCommitted {
             try record(subject, isComplete: request.keepsRevocations, in: &rebuilding)
         }
@@ -107,46 +109,28 @@ package struct RevocationReview: Sendable {
         return subjects
     }
 
-    // MARK: - Repeating and naming
+    // MARK: - Naming and recording
 
-    /// - Parameter droppedFacts: An earlier attempt may have copied these into its own history.
-    private mutating func repeatRevocations(
-        of branch: Branch, except droppedFacts: Set<String>, in rebuilding: inout Rebuilding
-    ) {
-        let comparison: RevocationComparison = branch.remainder
-        func missing() -> [MissingRevocation] {
-            Self.missing(comparison, in: rebuilding.state).filter {
-                $0.hasRemedy && ($0.isOriginal || !droppedFacts.contains($0.fact))
-            }
+    /// Only an export tells the mistake from the other changes between two backups.
+    private static func mistaken(among subjects: [Subject], in rebuilding: Rebuilding) -> Set<String> {
+        guard let dropped: RevocationComparison = subjects.first(where: { $0.path == nil })?.branch.dropped else {
+            return []
         }
-        let first: [MissingRevocation] = missing()
-        var remaining: [MissingRevocation] = first
-        for _ in 0..<Self.passesMax where !remaining.isEmpty {
-            let tried: [String] = remaining.map(\.text)
-            rebuilding.remedy(remaining)
-            remaining = missing()
-            if remaining.map(\.text) == tried { break }
-        }
-        let failed = Set(remaining.map(\.text))
-        repeated += first.map(\.text).filter { !failed.contains($0) }
+        let laterFacts = Set(subjects.flatMap(\.branch.remainder).flatMap(rebuilding.missing).map(\.fact))
+        return Set(rebuilding.missing(dropped).filter { !laterFacts.contains($0.fact) }.map(\.text))
     }
 
-    private static func undone(of subjects: [Subject], in state: TrustState) -> [String] {
+    private static func undone(of subjects: [Subject], in rebuilding: Rebuilding) -> [String] {
         var facts: Set<String> = []
         var texts: [String] = []
         for subject in subjects {
-            texts += missing(subject.branch.whole, in: state).filter { facts.insert($0.fact).inserted }.map(\.text)
+            texts += rebuilding.missing(subject.branch.whole).filter { facts.insert($0.fact).inserted }.map(\.text)
             guard let last: LogIndex = subject.branch.unknownThrough, let path = subject.path else { continue }
             texts.append(
                 "any removals and edits in the entries \(subject.branch.commonIndex.next) to \(last) of \(path), "
                     + "because no backup is old enough to find them")
         }
         return texts
-    }
-
-    private static func missing(_ comparison: RevocationComparison, in state: TrustState) -> [MissingRevocation] {
-        // An entry's time is never earlier than that of the previous entry.
-        comparison.missing(in: state, now: max(WallClock.nowSeconds(), state.appliedAtMilliseconds / 1_000))
     }
 
     /// - Parameter isComplete: False if only the dropped entries are settled, so that another restore may apply the rest.

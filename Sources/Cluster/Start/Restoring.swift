@@ -30,6 +30,8 @@ package struct Restoring: Sendable {
     package var until: ReplayLimit?
     /// If true, only the revocations and removals among `laterEntries` are applied.
     package var onlyRemovesAccess: Bool = false
+    /// The server certificate is replaced if it lacks one of these, unless it is the operator's own.
+    package var serverAddresses: [String] = []
     package var review = RevocationReview.Request()
 
     package init(
@@ -134,9 +136,10 @@ package struct Restoring: Sendable {
         var rebuilding = try Rebuilding(
             after: history.kept, hardState: HardState(), RebuildCluster(origin: .backup, member: member, revokeBefore: keepsAPIKeys ? nil : revokeBefore))
         let replaced = try secrets.install(in: &rebuilding)
-        var repeated: RepeatedRevocations?
+        let addedHosts = try secrets.cover(serverAddresses, in: &rebuilding)
+        var repeated: AuditExportReview?
         if let laterEntries, onlyRemovesAccess {
-            repeated = try RepeatedRevocations(laterEntries, after: history.kept.state, in: &rebuilding, custody: secrets.custody)
+            repeated = try AuditExportReview(laterEntries, after: history.kept, in: &rebuilding, custody: secrets.custody)
         }
         if let revokeBefore, keepsAPIKeys { try rebuilding.revokeJWTs(issuedUntil: revokeBefore) }
         let review = try RevocationReview(review, after: history, hasLimit: until != nil, in: &rebuilding, custody: secrets.custody, scratch: scratch)
@@ -149,6 +152,7 @@ package struct Restoring: Sendable {
         var plan = RebuildPlan(history, rebuilding)
         (plan.replacedSecrets, plan.repeated) = (replaced, repeated)
         plan.review = review
+        plan.addedServerHosts = addedHosts
         return (rebuilding, plan)
     }
 

@@ -42,13 +42,6 @@ package struct RemoveAuthority: AppliedChange, ConditionalChange {
         if state.supports(.certificateLabels) { displayName = state.authorities[fingerprint]?.name }
     }
 
-    func repetition(in state: TrustState) -> Repetition {
-        var removal: RemoveAuthority = self
-        removal.expectedVersion = nil
-        removal.displayName = nil
-        return Repetition(changes: [removal])
-    }
-
     func subject(_ result: CommandResult?) -> Subject { Subject("authorities", fingerprint) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {

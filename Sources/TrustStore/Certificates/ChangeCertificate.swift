@@ -88,12 +88,6 @@ package struct ChangeCertificate: AppliedChange {
         return losesProjects || losesRenewal
     }
 
-    func repetition(in state: TrustState) -> Repetition {
-        var edit: ChangeCertificate = self
-        edit.replacement = nil
-        return Repetition(lost: edit)
-    }
-
     func remnant(in state: TrustState) -> TrustChangeRecord? {
         guard recordsTrace, replacement?.fingerprint != fingerprint else { return nil }
         return state.certificates[fingerprint]?.remnant

@@ -13,8 +13,6 @@ package struct RemoveAddToken: AppliedChange {
 
     mutating func fields(_ visit: inout some FieldVisitor) { visit("id", &id, .key) }
 
-    func repetition(in state: TrustState) -> Repetition { .implied }
-
     func subject(_ result: CommandResult?) -> Subject { Subject("certificates") }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {

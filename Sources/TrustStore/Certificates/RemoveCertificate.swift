@@ -34,8 +34,6 @@ package struct RemoveCertificate: AppliedChange {
         if state.supports(.certificateLabels) { displayName = state.certificates[fingerprint]?.name }
     }
 
-    func repetition(in state: TrustState) -> Repetition { .implied }
-
     func remnant(in state: TrustState) -> TrustChangeRecord? { state.certificates[fingerprint]?.remnant }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("certificates", fingerprint) }

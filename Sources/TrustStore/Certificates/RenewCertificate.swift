@@ -45,8 +45,6 @@ package struct RenewCertificate: AppliedChange {
 
     func checkWhole() throws(CommandRefusal) { try Check.serial(serial) }
 
-    func repetition(in state: TrustState) -> Repetition { .implied }
-
     func subject(_ result: CommandResult?) -> Subject { Subject("certificates", fingerprint) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {

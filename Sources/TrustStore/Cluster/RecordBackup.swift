@@ -37,8 +37,6 @@ package struct RecordBackup: AppliedChange {
         visit("key_protection", &keyProtection, shown: true)
     }
 
-    func repetition(in state: TrustState) -> Repetition { .implied }
-
     func subject(_ result: CommandResult?) -> Subject { Subject("snapshot") }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {

@@ -64,8 +64,6 @@ package struct RevokeDescendants: AppliedChange {
         if let since = sources.map(\.since).min(), since > 0 { writer.put("since", since) }
     }
 
-    func repetition(in state: TrustState) -> Repetition { Repetition(changes: [self]) }
-
     func subject(_ result: CommandResult?) -> Subject { Subject("revocations", result?.id) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {

@@ -85,6 +85,11 @@ package struct ChangeIssuer: AppliedChange, ConditionalChange {
         before.issuers[name] != nil && after.issuers[name] != nil
     }
 
+    func summarize(to writer: inout RecordWriter) {
+        if let authorities { writer.put("ca_count", Int64(authorities.count)) }
+        if let keys { writer.putIssuerKeys(keys) }
+    }
+
     func subject(_ result: CommandResult?) -> Subject { Subject("issuers", name) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {

@@ -53,7 +53,9 @@ extension IssuerRule: Record {
         visit("match", &match, .matches, shown: true)
         visit("scopes", &scopes, .scopes, shown: true)
         visit("projects", &projects, .projects, shown: true)
-        visit("version", &version, .range(1...Self.newestVersion), absent: 1, since: Feature.issuerExtensions.level)
+        visit(
+            "version", &version, .range(1...Self.newestVersion), shown: true, absent: 1,
+            since: Feature.issuerExtensions.level)
         visit("audiences", &audiences, .rolePatterns, shown: true, since: Feature.clientAudiences.level)
     }
 }

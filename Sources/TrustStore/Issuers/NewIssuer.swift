@@ -91,6 +91,11 @@ package struct NewIssuer: AppliedChange {
         }
     }
 
+    func summarize(to writer: inout RecordWriter) {
+        if let authorities { writer.put("ca_count", Int64(authorities.count)) }
+        if !keys.isEmpty { writer.putIssuerKeys(keys) }
+    }
+
     func subject(_ result: CommandResult?) -> Subject { Subject("issuers", name) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
@@ -115,5 +120,13 @@ package struct NewIssuer: AppliedChange {
     private func isIssuer(of cluster: ClusterRecord) -> Bool {
         if issuer == cluster.issuer || issuer == cluster.foundingIssuer { return true }
         return cluster.formerIssuers.contains { $0.issuer == issuer }
+    }
+}
+
+extension RecordWriter {
+    /// A key need not have an ID.
+    mutating func putIssuerKeys(_ keys: [IssuerKey]) {
+        put("key_count", Int64(keys.count))
+        put("key_ids", keys.compactMap(\.keyID))
     }
 }

@@ -17,8 +17,6 @@ package struct RemoveIssuer: AppliedChange, ConditionalChange {
         visit("expected_version", &expectedVersion, since: Self.conditionLevel)
     }
 
-    func repetition(in state: TrustState) -> Repetition { Repetition(changes: [RemoveIssuer(name: name)]) }
-
     func subject(_ result: CommandResult?) -> Subject { Subject("issuers", name) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {

@@ -22,8 +22,6 @@ package struct RemoveIssuerRule: AppliedChange, ConditionalChange {
         visit("expected_version", &expectedVersion, since: 6)
     }
 
-    func repetition(in state: TrustState) -> Repetition { Repetition(changes: [RemoveIssuerRule(name, of: issuer)]) }
-
     func subject(_ result: CommandResult?) -> Subject { Subject("issuers", issuer) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {

@@ -13,8 +13,6 @@ package struct RemoveImportedKey: AppliedChange {
 
     mutating func fields(_ visit: inout some FieldVisitor) { visit("id", &id, .key, shown: true) }
 
-    func repetition(in state: TrustState) -> Repetition { .implied }
-
     func subject(_ result: CommandResult?) -> Subject { Subject("keys", id) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {

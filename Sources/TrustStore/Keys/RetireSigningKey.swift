@@ -19,8 +19,6 @@ package struct RetireSigningKey: AppliedChange {
         visit("retiring_seconds", &retiringSeconds, .span, shown: true)
     }
 
-    func repetition(in state: TrustState) -> Repetition { .implied }
-
     func subject(_ result: CommandResult?) -> Subject { Subject("keys", kid) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {

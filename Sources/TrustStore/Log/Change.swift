@@ -15,9 +15,6 @@ protocol AppliedChange: Change, Record {
     /// What the change means for access and for trust.
     var facts: ChangeFacts { get }
 
-    /// What a restore from an earlier backup does with the change. By default, the change is lost.
-    func repetition(in state: TrustState) -> Repetition
-
     /// The record that keeps a credential identifiable after this change has deleted or redeemed it.
     func remnant(in state: TrustState) -> TrustChangeRecord?
     /// The resource that the change affects, for events.
@@ -65,7 +62,6 @@ extension AppliedChange {
     static var refusesFirst: Bool { false }
 
     var recordsTrace: Bool { false }
-    func repetition(in state: TrustState) -> Repetition { Repetition(lost: self) }
     func remnant(in state: TrustState) -> TrustChangeRecord? { nil }
 
     func summarize(to writer: inout RecordWriter) {}

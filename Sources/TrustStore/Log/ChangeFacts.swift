@@ -43,17 +43,6 @@ struct ChangeFacts {
     }
 }
 
-/// How a restore treats a change that was made after its backup. It repeats what removes access, and grants nothing.
-package struct Repetition {
-    /// The restore has the same effect, or derives it from the difference between the two states.
-    static var implied: Repetition { Repetition() }
-
-    /// The changes that the restore applies in place of the original. They refer to no versions or roles.
-    package var changes: [any Change] = []
-    /// The part that is not repeated. If it removed access, the restore is refused.
-    package var lost: (any Change)?
-}
-
 extension Command {
     /// Whether the command can remove access, judged without a state.
     package var mayRemoveAccess: Bool {
@@ -93,9 +82,6 @@ extension Command {
         case .certificate: state.certificates[result.id]?.isRestricted != true
         }
     }
-
-    /// - Parameter state: the state before the command.
-    package func repetition(in state: TrustState) -> Repetition { change.applied.repetition(in: state) }
 }
 
 extension [String] {

@@ -25,8 +25,6 @@ package struct NoteRequest: AppliedChange {
         visit("values", &values, .keys(0...Self.valuesMax), max: Self.valuesMax)
     }
 
-    func repetition(in state: TrustState) -> Repetition { .implied }
-
     func subject(_ result: CommandResult?) -> Subject { Subject("audit") }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult { step.done(values.joined(separator: " ")) }

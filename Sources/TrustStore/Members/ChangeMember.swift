@@ -44,8 +44,6 @@ package struct ChangeMember: AppliedChange {
         visit("failure_domain", &failureDomain, .text, shown: true)
     }
 
-    func repetition(in state: TrustState) -> Repetition { .implied }
-
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster/members") }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {

@@ -13,12 +13,6 @@ package struct RemoveJoinToken: AppliedChange {
 
     mutating func fields(_ visit: inout some FieldVisitor) { visit("id", &id, .key) }
 
-    func repetition(in state: TrustState) -> Repetition {
-        // A restore removes all join tokens except those for ephemeral verifiers, so only their removal is repeated.
-        let isEphemeral = state.joinTokens[id]?.admission.isEphemeral == true
-        return isEphemeral ? Repetition(changes: [self]) : .implied
-    }
-
     func remnant(in state: TrustState) -> TrustChangeRecord? { state.remnant(named: state.joinTokens[id]?.memberName) }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster") }

@@ -84,9 +84,6 @@ package struct Revoke: AppliedChange {
         if keepsAPIKeys { writer.put("keeps_api_keys", true) }
     }
 
-    /// A restore from an earlier backup keeps the effect of this change without repeating it.
-    func repetition(in state: TrustState) -> Repetition { .implied }
-
     func remnant(in state: TrustState) -> TrustChangeRecord? {
         switch target {
         case .subject(let name, _): state.remnant(ofOwner: name)

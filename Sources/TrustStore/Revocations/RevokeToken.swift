@@ -34,11 +34,6 @@ package struct RevokeToken: AppliedChange {
         visit("origin_role_id", &originRoleID, .key, since: Feature.roleShares.level)
     }
 
-    /// A restore from an earlier backup repeats the revocation, without the subject and the role.
-    func repetition(in state: TrustState) -> Repetition {
-        Repetition(changes: [RevokeToken(tokenID: tokenID, expiresAt: expiresAt, reason: reason)])
-    }
-
     func remnant(in state: TrustState) -> TrustChangeRecord? {
         state.authorities.isEmpty ? nil : state.remnant(named: state.namedTokens[tokenID]?.name)
     }

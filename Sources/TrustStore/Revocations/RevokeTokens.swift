@@ -55,9 +55,6 @@ package struct RevokeTokens: AppliedChange {
         writer.put("reason", reason)
     }
 
-    /// A restore from an earlier backup repeats the change, without the subjects.
-    func repetition(in state: TrustState) -> Repetition { Repetition(changes: [RevokeTokens(tokens, reason: reason)]) }
-
     func subject(_ result: CommandResult?) -> Subject { Subject("revocations") }
 
     func tokenSubjects(in state: TrustState) -> [String] {

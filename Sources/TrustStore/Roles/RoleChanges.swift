@@ -130,9 +130,6 @@ package struct RemoveRole: AppliedChange {
         visit("expected_version", &expectedVersion)
     }
 
-    /// A restore from an earlier backup keeps the effect of this change without repeating it.
-    func repetition(in state: TrustState) -> Repetition { .implied }
-
     func subject(_ result: CommandResult?) -> Subject { Subject("roles", name) }
 
     /// The result's ID is that of the removed role.

@@ -28,6 +28,14 @@ package struct APIKeyEdit: Sendable, Equatable, Record {
         subject = record.subject
     }
 
+    var onlyDisablingOrEnabling: APIKeyEdit {
+        var edit = APIKeyEdit()
+        edit.id = id
+        edit.subject = subject
+        edit.isDisabled = isDisabled
+        return edit
+    }
+
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("id", &id, .key, shown: "token_id")
         visit("subject", &subject, .text, shown: true)

@@ -69,17 +69,6 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
             || new.exchangeFrom != old.exchangeFrom || new.claims != old.claims
     }
 
-    /// A restore repeats a rotation, without its overlap. Changes to other fields are lost.
-    func repetition(in state: TrustState) -> Repetition {
-        guard let secret else { return Repetition(lost: self) }
-        let rotation = ChangeOAuthClient(id: id, secret: NewSecret(hash: secret.hash, formerSeconds: 0))
-        var remainder: ChangeOAuthClient = self
-        remainder.secret = nil
-        remainder.expectedVersion = nil
-        let isRotationOnly: Bool = remainder == ChangeOAuthClient(id: id)
-        return Repetition(changes: [rotation], lost: isRotationOnly ? nil : remainder)
-    }
-
     func subject(_ result: CommandResult?) -> Subject { Subject("clients", id) }
 
     var recordsTrace: Bool { secret != nil }

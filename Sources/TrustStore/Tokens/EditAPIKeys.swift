@@ -16,6 +16,12 @@ package struct EditAPIKeys: AppliedChange, ConditionalTokenChange {
         self.reason = reason
     }
 
+    /// The change without its other fields and its condition. Nil if it neither disables nor enables a key.
+    package var onlyDisablingOrEnabling: EditAPIKeys? {
+        let switches: [APIKeyEdit] = edits.filter { $0.isDisabled != nil }.map(\.onlyDisablingOrEnabling)
+        return switches.isEmpty ? nil : EditAPIKeys(switches, reason: reason)
+    }
+
     /// Divides the edits among changes that each fit into one log entry.
     package static func parts(of edits: [APIKeyEdit]) -> [EditAPIKeys] {
         // A comma follows each encoded edit.

@@ -28,13 +28,6 @@ package struct ForgetAPIKeys: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("tokens") }
 
-    /// A restore from an earlier backup revokes the keys by their IDs, so that no undo brings them back.
-    func repetition(in state: TrustState) -> Repetition {
-        let keys: [NamedTokenRecord] = tokenIDs.compactMap { state.namedTokens[$0] }.filter(state.isRevoked(apiKey:))
-        guard !keys.isEmpty else { return .implied }
-        return Repetition(changes: [RevokeTokens(keys.map { .init(id: $0.id, expiresAt: nil) }, reason: nil)])
-    }
-
     /// Checks each key again, because its revocation may have been undone since the leader selected it.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         for id in tokenIDs {

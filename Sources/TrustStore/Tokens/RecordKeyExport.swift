@@ -14,8 +14,6 @@ package struct RecordKeyExport: AppliedChange {
         visit("count", &count, .range(0...Int64.max), shown: true)
     }
 
-    func repetition(in state: TrustState) -> Repetition { .implied }
-
     func subject(_ result: CommandResult?) -> Subject { Subject("tokens") }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult { step.done("") }

@@ -54,7 +54,7 @@ package struct RecordToken: AppliedChange {
         visit("key_id", &keyID, apiKey == nil ? .key : nil)
         visit("issued_at", &issuedAt, .time)
         visit("expires_at", &expiresAt, .time, shown: true)
-        visit("certificate_fingerprint", &certificateFingerprint, .fingerprint)
+        visit("certificate_fingerprint", &certificateFingerprint, .fingerprint, shown: true)
         visit("origin_claims", &originClaims, max: Self.originClaimsBytesMax, since: 3)
         visit("audiences", &audiences, shown: "audience", max: StateLimits.audiencesMax, since: 3)
         visit("api_key", &apiKey, since: Feature.apiKeys.level)

@@ -25,15 +25,6 @@ package struct RemoveNamedToken: AppliedChange, ConditionalTokenChange {
 
     mutating func nameSubject(in state: TrustState) { tokenSubject = state.namedTokens[id]?.subject }
 
-    /// A restore from an earlier backup revokes the token in a separate change, because the backup may not have its
-    /// record.
-    func repetition(in state: TrustState) -> Repetition {
-        Repetition(changes: [
-            RevokeToken(tokenID: id, expiresAt: state.namedTokens[id]?.expiresAt, reason: reason),
-            RemoveNamedToken(id: id, reason: reason),
-        ])
-    }
-
     /// The record that keeps the token identifiable after its deletion. Only a token with the admin scope or a role's
     /// scope leaves one behind.
     func remnant(in state: TrustState) -> TrustChangeRecord? {

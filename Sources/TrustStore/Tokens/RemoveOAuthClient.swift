@@ -19,9 +19,6 @@ package struct RemoveOAuthClient: AppliedChange, ConditionalChange {
         visit("expected_version", &expectedVersion, since: Self.conditionLevel)
     }
 
-    /// A restore from an earlier backup repeats the removal without the version check.
-    func repetition(in state: TrustState) -> Repetition { Repetition(changes: [RemoveOAuthClient(id: id)]) }
-
     /// The record that keeps the client identifiable after its deletion. Only a client with the admin scope or a role's
     /// scope leaves one behind.
     func remnant(in state: TrustState) -> TrustChangeRecord? {

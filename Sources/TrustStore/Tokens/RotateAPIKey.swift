@@ -42,11 +42,6 @@ package struct RotateAPIKey: AppliedChange, ConditionalTokenChange {
 
     mutating func nameSubject(in state: TrustState) { keySubject = state.namedTokens[id]?.subject }
 
-    /// A restore repeats the rotation without its overlap.
-    func repetition(in state: TrustState) -> Repetition {
-        Repetition(changes: [RotateAPIKey(id: id, hash: hash, prefix: prefix, lastFour: lastFour, overlapSeconds: 0)])
-    }
-
     func subject(_ result: CommandResult?) -> Subject { Subject("tokens", id) }
 
     /// The issue time stays, so a rotation never escapes a revocation of the subject.

@@ -24,9 +24,6 @@ package struct SuspendSubject: AppliedChange {
         before.suspension(of: subject) == nil && after.suspension(of: subject) != nil
     }
 
-    /// A restore from an earlier backup keeps the effect of this change without repeating it.
-    func repetition(in state: TrustState) -> Repetition { .implied }
-
     func subject(_ result: CommandResult?) -> Subject { Subject("subjects/suspended") }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {

@@ -44,7 +44,7 @@ enum LaterAuditExport {
     }
 
     /// Describes the result of `--audit-export`, which repeats only the later revocations and removals.
-    static func report(_ repeated: RepeatedRevocations) -> [String] {
+    static func report(_ repeated: AuditExportReview) -> [String] {
         var lines: [String] = ["Applied again from the audit export: \(list(repeated.counts))."]
         if !repeated.lostCounts.isEmpty {
             lines.append(
@@ -54,7 +54,8 @@ enum LaterAuditExport {
         if repeated.counts["rotate_api_key"] != nil || repeated.counts["change_oauth_client"] != nil {
             lines.append("The overlaps of rotated secrets end now. Use --replay to keep them.")
         }
-        return lines + repeated.failures.map { "WARNING: could not apply \(Table.printable($0))" }
+        lines += repeated.undone.map { "UNDONE, unless you use --replay: \(Table.printable($0))" }
+        return lines + repeated.failures.map { "WARNING: could not apply this change: \(Table.printable($0))" }
     }
 
     private static func list(_ counts: [String: Int]) -> String {

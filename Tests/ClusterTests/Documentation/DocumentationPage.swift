@@ -31,7 +31,7 @@ struct DocumentationPage {
 
     static let all: [String] =
         ["README.md", "CONTRIBUTING.md", "SECURITY.md", "CHANGELOG.md"]
-        + ["Tests/README.md", "Tests/Released/README.md", "Sources/Storage/DESIGN.md", "Sources/TrustStore/DESIGN.md", "Sources/Tokens/Authorities/DESIGN.md"]
+        + ["Tests/README.md", "Tests/Released/README.md", "Sources/Storage/DESIGN.md", "Sources/TrustStore/DESIGN.md", "Sources/Tokens/Authorities/DESIGN.md", "Sources/Cluster/Restore/DESIGN.md"]
         + ((try? Files.all(below: "\(root)/docs")) ?? []).filter { $0.hasSuffix(".md") }.map { "docs" + $0.dropFirst("\(root)/docs".count) }.sorted()
 
     var boxes: [Box] {

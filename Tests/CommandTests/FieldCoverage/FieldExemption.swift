@@ -41,11 +41,6 @@ struct FieldExemption {
             FieldExemption("type", in: .restore, reason: immutable),
             FieldExemption("name summary", in: .restore, reason: displayOnly),
             FieldExemption("summary", in: .audit, reason: freeText),
-            FieldExemption(
-                "crl_ca", in: .restore,
-                reason: .gap("The CRL's server is verified with the replaced CAs, unless the URL changed too.")),
-            FieldExemption(
-                "crl_refresh_seconds", in: .restore, reason: .gap("Revocations arrive at the previous interval.")),
         ],
         "certificate": [
             recorded(
@@ -56,8 +51,6 @@ struct FieldExemption {
             FieldExemption("certificate", in: .audit, .restore, reason: shownAsFingerprint),
             FieldExemption("type", in: .restore, reason: immutable),
             FieldExemption("summary", in: .restore, reason: displayOnly),
-            FieldExemption(
-                "name", in: .restore, reason: .gap("Roles renew and revoke the certificate by its previous name.")),
             FieldExemption(
                 "role_id is_renewed_through_role",
                 reason: .notNeeded("It is set together with a new fingerprint, or with `renews_for_seconds`.")),
@@ -75,7 +68,6 @@ struct FieldExemption {
             FieldExemption("secret_hash", in: .export, .apply, .audit, reason: secret),
             FieldExemption("former_secret earlier_secrets", reason: rotation),
             FieldExemption("name", in: .restore, reason: displayOnly),
-            FieldExemption("token_type", in: .restore, reason: .gap("The client gets tokens of its previous type.")),
         ],
         "role": [
             recorded("created_at created_by trace version"),
@@ -87,26 +79,14 @@ struct FieldExemption {
             recorded(
                 "skipped_keys fetched_at fetch created_at created_by trace source_version version narrowed_version"),
             FieldExemption("name", in: .apply, reason: identifier),
-            FieldExemption("issuer", in: .restore, reason: immutable),
             FieldExemption("rules", in: .apply, reason: .notNeeded("A new issuer gets them in an edit.")),
             FieldExemption("source", in: .export, .apply, reason: .notNeeded("It follows from `keys` and `keys_url`.")),
-            FieldExemption("authorities keys", in: .audit, reason: .gap("The entry does not show that they changed.")),
-            FieldExemption(
-                "source keys_url discovery_url authorities refresh_seconds", in: .restore,
-                reason: .gap("The keys are fetched as before, also from a server that is no longer trusted.")),
-            FieldExemption("client_id login_scopes", in: .restore, reason: .gap("Sign-in uses its previous settings.")),
-        ],
-        "issuer rule": [
-            FieldExemption(
-                "version", in: .audit, reason: .gap("The entry of a new rule does not show how its patterns match."))
         ],
         "token": [
             recorded("key_id issued_at created_at created_by trace status_index last_used_on origin_claims"),
             FieldExemption("name", in: .restore, reason: displayOnly),
             FieldExemption("api_key", reason: .notNeeded("Its fields are a resource of their own here.")),
             FieldExemption("certificate_fingerprint", in: .restore, reason: immutable),
-            FieldExemption(
-                "certificate_fingerprint", in: .audit, reason: .gap("The entry does not show that the token is bound.")),
         ],
         "API key": [
             recorded("awaits_current complete"),

@@ -61,13 +61,8 @@ enum SuspensionEndpoints {
             throw .notFound(
                 "no stored token has this subject, so nothing was changed; check the spelling, or add --unseen")
         }
-        let needsChange: Bool
-        if isSuspended {
-            // Each role has its own hold on a subject, and so do the administrators.
-            needsChange = !holds.contains { $0.roleID == acting.caller.actingRole?.id }
-        } else {
-            needsChange = !holds.isEmpty
-        }
+        // A repeated suspension is logged, so that it stays if a restore undoes the first one.
+        let needsChange: Bool = isSuspended || !holds.isEmpty
         let isRetry: Bool = try await exchange.earlierResult() != nil
         if !isRetry {
             // Without the note, a retry would reverse what another caller has done since.

@@ -55,9 +55,13 @@ extension TrustedCertificateRecord {
     fileprivate var originalFingerprint: String { renewal?.former.first ?? firstFingerprint }
 }
 
-extension AuthorityRecord {
+extension NewAuthority {
     /// The CA's name and key. A certificate that cannot be parsed has no relatives.
     var identity: String { (try? Certificate(der: certificate))?.issuerIdentity ?? fingerprint }
+}
+
+extension AuthorityRecord {
+    var identity: String { NewAuthority(fingerprint: fingerprint, certificate: certificate, name: name).identity }
 }
 
 extension TrustState {

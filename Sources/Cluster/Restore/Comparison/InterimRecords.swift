@@ -15,6 +15,8 @@ struct InterimRecords {
         case role(RoleRecord)
         case issuer(IssuerRecord)
         case importedKey(id: String)
+        /// The revocation of this token may have been extended, which keeps its index.
+        case revocation(tokenID: String)
     }
 
     private var records: [(index: LogIndex, record: Record)] = []
@@ -24,6 +26,18 @@ struct InterimRecords {
         for key in Set(changes.map(\.key)).sorted() {
             records += Self.records(withKey: key, in: state).map { (index, $0) }
         }
+    }
+
+    /// - Parameter state: The state before the entry.
+    mutating func noteRevocations(repeatedBy change: any Change, at index: LogIndex, in state: TrustState) {
+        let ids: [String] =
+            switch change {
+            case let list as RevokeTokens: list.tokens.map(\.id)
+            case let single as RevokeToken: [single.tokenID]
+            case let removal as RemoveNamedToken: [removal.id]
+            default: []
+            }
+        records += ids.filter(state.revokedTokens.contains).map { (index, .revocation(tokenID: $0)) }
     }
 
     /// Only the records that these entries changed.
@@ -55,4 +69,5 @@ struct InterimRecords {
     var roles: [RoleRecord] { records.compactMap { if case .role(let old) = $0.record { old } else { nil } } }
     var issuers: [IssuerRecord] { records.compactMap { if case .issuer(let old) = $0.record { old } else { nil } } }
     var importedKeyIDs: [String] { records.compactMap { if case .importedKey(let id) = $0.record { id } else { nil } } }
+    var revokedTokenIDs: [String] { records.compactMap { if case .revocation(let id) = $0.record { id } else { nil } } }
 }

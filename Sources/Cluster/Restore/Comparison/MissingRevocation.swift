@@ -11,10 +11,20 @@ struct MissingRevocation {
         case token(RevokeTokens.Token, reason: String?)
         case certificateRemoval(fingerprint: String)
         case authorityRemoval(fingerprint: String)
-        /// A CRL for the trusted CA with this fingerprint.
-        case revocationList(RevocationListContents, serials: [PackedSerials], authority: String)
+        case revocationList(List)
         /// Repeating the change could also grant access, so an operator must decide.
         case manual
+        /// No change can create the revocation in the restored state.
+        case impossible
+    }
+
+    struct List {
+        /// The fingerprint of the CA certificate under which it is stored.
+        let authority: String
+        let contents: RevocationListContents
+        let serials: [PackedSerials]
+        /// The serial numbers that the CA has listed earlier, and no longer lists.
+        let released: [PackedSerials]
     }
 
     /// For example: `the role backend was removed`. Two histories that take away the same access have the same fact.
@@ -37,7 +47,14 @@ struct MissingRevocation {
         return revocation
     }
 
-    var hasRemedy: Bool { if case .manual = remedy { false } else { true } }
+    var hasRemedy: Bool {
+        switch remedy {
+        case .manual, .impossible: false
+        case .changes, .token, .certificateRemoval, .authorityRemoval, .revocationList: true
+        }
+    }
+
+    var needsDecision: Bool { if case .manual = remedy { true } else { false } }
 
     var text: String { origin.map { "\(fact) at \(RFC3339.text($0.time)) by \($0.author)" } ?? fact }
 

@@ -1,8 +1,7 @@
 import HashTreeCollections
-import Raft
 import TrustStore
 
-/// Compares the trust store, the trusted CAs and their CRLs.
+/// Compares the trust store and the trusted CAs.
 extension RevocationComparison {
     func certificateRestrictions(in target: TrustState) -> [MissingRevocation] {
         let keptEntries = CertificateRelatives(in: target, of: before)
@@ -28,6 +27,10 @@ extension RevocationComparison {
                 var edit = ChangeCertificate(fingerprint: kept.fingerprint)
                 edit.isRenewable = false
                 missing.append(MissingRevocation("\(name) lost the right to renew", change: edit))
+            }
+            // Roles select certificates by name.
+            if Self.isLost(\.name, old: old, new: new, kept: kept) {
+                missing.append(MissingRevocation("\(name) was renamed to \(new.name)", .manual))
             }
         }
         return missing
@@ -65,11 +68,48 @@ extension RevocationComparison {
             }
             if let source = newListSource(of: old, in: target) {
                 var edit = ChangeAuthority(fingerprint: kept.fingerprint, listURL: source.listURL)
-                edit.listServerAuthorities = source.listServerAuthorities
+                // A setting that the earlier state has already may come from a dropped mistake.
+                let isRenewal: Bool = source.fingerprint != old.fingerprint
+                if isRenewal || source.listServerAuthorities != old.listServerAuthorities {
+                    edit.listServerAuthorities =
+                        source.listServerAuthorities ?? kept.listServerAuthorities.map { _ in [] }
+                }
+                if isRenewal || source.listRefreshSeconds != old.listRefreshSeconds {
+                    edit.listRefreshSeconds = source.listRefreshSeconds
+                }
                 // Replacing a URL could cut the CA off from its revocations.
                 let remedy: MissingRevocation.Remedy = kept.listURL == nil ? .changes([edit]) : .manual
                 missing.append(MissingRevocation("\(name) got the CRL URL \(source.listURL ?? "")", remedy))
             }
+            missing += Self.fetchSettings(old: old, new: new, kept: kept)
+        }
+        return missing
+    }
+
+    /// A CRL has its own signature, so these settings grant no access.
+    private static func fetchSettings(old: AuthorityRecord, new: AuthorityRecord, kept: AuthorityRecord)
+        -> [MissingRevocation]
+    {
+        func interval(_ record: AuthorityRecord) -> Int64 {
+            record.listRefreshSeconds ?? AuthorityRecord.listRefreshSecondsDefault
+        }
+        // Another certificate of the CA has settings of its own.
+        guard new.fingerprint == old.fingerprint else { return [] }
+        var missing: [MissingRevocation] = []
+        if interval(new) < min(interval(old), interval(kept)) {
+            let edit = ChangeAuthority(fingerprint: kept.fingerprint, listRefreshSeconds: interval(new))
+            missing.append(
+                MissingRevocation("\(name(of: kept)) got the CRL refresh interval \(interval(new))s", change: edit))
+        }
+        // The CAs of a new URL come with that URL.
+        let hasNewURL: Bool = new.listURL != old.listURL && new.listURL != kept.listURL
+        if !hasNewURL, new.listServerAuthorities != old.listServerAuthorities,
+            new.listServerAuthorities != kept.listServerAuthorities
+        {
+            var edit = ChangeAuthority(fingerprint: kept.fingerprint)
+            edit.listServerAuthorities = new.listServerAuthorities ?? []
+            let remedy: MissingRevocation.Remedy = new.listURL == kept.listURL ? .changes([edit]) : .manual
+            missing.append(MissingRevocation("\(name(of: kept)) got other CAs for its CRL server", remedy))
         }
         return missing
     }
@@ -107,59 +147,4 @@ extension RevocationComparison {
     }
 
     static func name(of authority: AuthorityRecord) -> String { "the CA \(authority.fingerprint) (\(authority.name))" }
-
-    // MARK: - CRLs
-
-    func revocationLists(in target: TrustState) -> [MissingRevocation] {
-        guard !target.authorities.isEmpty else { return [] }
-        let lists: [RevocationListRecord] = after.revocationLists.values.filter {
-            $0.isInForce && $0.index > sinceIndex
-        }
-        return lists.sorted { $0.index < $1.index }.compactMap { list in
-            guard let identity: String = after.identity(of: list) else { return nil }
-            let serials: [PackedSerials] = after.serials(of: list).groups
-            var unknown: [PackedSerials] = serials.subtracting(target.serials(revokedBy: identity))
-            if before.lastCommandIndex < list.index {
-                unknown = unknown.subtracting(before.serials(revokedBy: identity))
-            }
-            guard !unknown.isEmpty else { return nil }
-
-            let count: Int = unknown.serialCount
-            let effect: String = "revoked \(count) more \(count == 1 ? "certificate" : "certificates")"
-            let certificates: [AuthorityRecord] = target.authorities(withIdentity: identity)
-            let withList = certificates.first { target.revocationList(ofAuthority: $0.fingerprint) != nil }
-            guard let holder: AuthorityRecord = withList ?? certificates.first else {
-                // A trusted CA above it may accept its clients.
-                let name: String = after.authorities[list.authority].map(Self.name(of:)) ?? "a removed CA"
-                return MissingRevocation("the CRL of \(name), which is not restored, \(effect)", .manual)
-            }
-            var contents: RevocationListContents = list.contents
-            let lost: [PackedSerials] = after.serials(lostBy: identity).subtracting(target.serials(lostBy: identity))
-            if list.retainedFor == nil, !lost.isEmpty { contents.followsRestore = true }
-            contents.followsRestore = contents.followsRestore && target.supports(.restoredAuthorities)
-            let revocation = MissingRevocation(
-                "the CRL of \(Self.name(of: holder)) \(effect)",
-                .revocationList(contents, serials: serials, authority: holder.fingerprint))
-            return revocation.made(by: list.createdBy, at: list.changedAt)
-        }
-    }
-}
-
-extension TrustState {
-    /// The name and key of the CA that signed the CRL.
-    fileprivate func identity(of list: RevocationListRecord) -> String? {
-        list.retainedFor ?? authorities[list.authority]?.identity
-    }
-
-    /// The serial numbers in the active and retained CRLs of one CA.
-    fileprivate func serials(revokedBy issuer: String) -> [PackedSerials] {
-        revocationLists.values.filter { $0.isInForce && identity(of: $0) == issuer }
-            .reduce([]) { $0.union(serials(of: $1).groups) }
-    }
-
-    /// The revocations that a CA lost when it was restored from its own backup.
-    fileprivate func serials(lostBy issuer: String) -> [PackedSerials] {
-        revocationLists.values.filter { $0.isLostByIssuer && $0.retainedFor == issuer }
-            .reduce([]) { $0.union(serials(of: $1).groups) }
-    }
 }

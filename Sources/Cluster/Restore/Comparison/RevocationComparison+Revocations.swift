@@ -9,9 +9,13 @@ extension RevocationComparison {
     func tokenRevocations(in target: TrustState, now: Int64) -> [MissingRevocation] {
         var missing: [MissingRevocation] = []
         let lastCommonPlace = RevocationPlace(index: sinceIndex, ordinal: .max)
-        for record in after.revokedTokens.records(past: lastCommonPlace, newestFirst: false) {
+        let extended: [RevocationRecord] = interim.revokedTokenIDs.compactMap { after.revokedTokens[$0] }.filter {
+            record in
+            before.revokedTokens[record.tokenID].map { $0.expiresAt != record.expiresAt } ?? false
+        }
+        for record in Array(after.revokedTokens.records(past: lastCommonPlace, newestFirst: false)) + extended {
             let hasExpired: Bool = record.expiresAt.map { $0 + TrustState.endedSecondsMin < now } ?? false
-            guard !hasExpired, !target.revokedTokens.contains(record.tokenID), !isCleanup(record) else { continue }
+            guard !hasExpired, !Self.isInEffect(record, in: target), !isCleanup(record) else { continue }
             let stored: NamedTokenRecord? = target.namedTokens[record.tokenID] ?? after.namedTokens[record.tokenID]
             let name: String = stored.map(Self.name(of:)) ?? "the token \(record.tokenID)"
             let token = RevokeTokens.Token(id: record.tokenID, expiresAt: record.expiresAt)
@@ -19,6 +23,13 @@ extension RevocationComparison {
             missing.append(revocation.made(by: record.createdBy, at: record.createdAt))
         }
         return missing
+    }
+
+    private static func isInEffect(_ record: RevocationRecord, in target: TrustState) -> Bool {
+        guard let stored: RevocationRecord = target.revokedTokens[record.tokenID] else { return false }
+        // The target ends the revocation of a stored token with that token.
+        let end: Int64 = record.expiresAt ?? target.namedTokens[record.tokenID]?.expiresAt ?? .max
+        return stored.expiresAt ?? .max >= end
     }
 
     /// The leader revokes the ID of a revoked key when it deletes the record. That may result from a dropped mistake.
@@ -55,7 +66,7 @@ extension RevocationComparison {
                 let changes: [any Change] = equivalent.repeatingChanges
                 let revocation = MissingRevocation(
                     "\(name(of: equivalent.target, in: target)) was revoked",
-                    changes.isEmpty ? .manual : .changes(changes))
+                    changes.isEmpty ? .impossible : .changes(changes))
                 missing.append(revocation.made(by: record.createdBy, at: record.createdAt))
             }
         }

@@ -12,7 +12,7 @@ extension RevocationComparison {
                 !target.isPermanentlyRevoked(apiKey: kept)
             else { continue }
             if let new {
-                missing += Self.endedSecrets(old: old, new: new, kept: kept, hasGap: hasGap, now: now)
+                missing += endedSecrets(old: old, new: new, kept: kept, now: now)
                 missing += Self.edits(old: old, new: new, kept: kept)
             } else if hasExpiredEarly(old) {
                 missing.append(
@@ -29,9 +29,7 @@ extension RevocationComparison {
         old.expiresAt > after.appliedAtMilliseconds / 1_000 && !after.revokedTokens.contains(old.id)
     }
 
-    private static func endedSecrets(
-        old: NamedTokenRecord, new: NamedTokenRecord, kept: NamedTokenRecord, hasGap: Bool, now: Int64
-    )
+    private func endedSecrets(old: NamedTokenRecord, new: NamedTokenRecord, kept: NamedTokenRecord, now: Int64)
         -> [MissingRevocation]
     {
         guard let oldKey = old.apiKey, let newKey = new.apiKey, let keptKey = kept.apiKey else { return [] }
@@ -40,15 +38,18 @@ extension RevocationComparison {
         let lasting: [APIKeyHash] = SecretEnds(keptKey).lasting(beyond: newEnds, shortenedFrom: oldEnds, now: now)
         guard !lasting.isEmpty else {
             let mayHaveEnded: Bool = hasGap && SecretEnds(keptKey).isRival(of: newEnds, after: oldEnds)
-            return mayHaveEnded ? [MissingRevocation("\(name(of: kept)) was rotated", .manual)] : []
+            return mayHaveEnded ? [MissingRevocation("\(Self.name(of: kept)) was rotated", .manual)] : []
         }
         guard lasting.contains(keptKey.hash) else {
             var edit = APIKeyEdit(of: kept)
             edit.endsOverlap = true
-            return [MissingRevocation("a previous secret of \(name(of: kept)) was ended", change: EditAPIKeys([edit]))]
+            return [
+                MissingRevocation("a previous secret of \(Self.name(of: kept)) was ended", change: EditAPIKeys([edit]))
+            ]
         }
         // An overlap would also keep the earlier secrets.
-        let overlap: Int64 = lasting.count == 1 ? newEnds.remainingSeconds(of: keptKey.hash, now: now) : 0
+        let overlap: Int64 =
+            lasting.count == 1 && !grantsNothing ? newEnds.remainingSeconds(of: keptKey.hash, now: now) : 0
         let rotation: [any Change]
         if let prefix = newKey.prefix, let lastFour = newKey.lastFour {
             rotation = [
@@ -59,7 +60,7 @@ extension RevocationComparison {
             // Only an imported secret has no prefix.
             rotation = ImportKeyRotations.parts(of: [ImportKeyRotations.Rotation(of: kept, to: newKey)])
         }
-        return [MissingRevocation("\(name(of: kept)) was rotated", .changes(rotation, trace: new.trace))]
+        return [MissingRevocation("\(Self.name(of: kept)) was rotated", .changes(rotation, trace: new.trace))]
     }
 
     private static func edits(old: NamedTokenRecord, new: NamedTokenRecord, kept: NamedTokenRecord)
@@ -119,7 +120,7 @@ extension RevocationComparison {
             let lasting: [[UInt8]] = SecretEnds(kept).lasting(
                 beyond: SecretEnds(new), shortenedFrom: SecretEnds(old), now: now)
             if !lasting.isEmpty {
-                let remedy: MissingRevocation.Remedy = Self.rotation(ending: lasting, of: kept, to: new, now: now)
+                let remedy: MissingRevocation.Remedy = rotation(ending: lasting, of: kept, to: new, now: now)
                 missing.append(MissingRevocation("the secret of \(name) was rotated", remedy))
             } else if hasGap, SecretEnds(kept).isRival(of: SecretEnds(new), after: SecretEnds(old)) {
                 missing.append(MissingRevocation("the secret of \(name) was rotated", .manual))
@@ -133,11 +134,14 @@ extension RevocationComparison {
             if !Self.haveSameAudiencesAndClaims(old, new), Self.haveSameAudiencesAndClaims(old, kept) {
                 missing.append(MissingRevocation("\(name) got other audiences or claims", .manual))
             }
+            if Self.isLost(\.tokenType, old: old, new: new, kept: kept) {
+                missing.append(MissingRevocation("\(name) got another token type", .manual))
+            }
         }
         return missing
     }
 
-    private static func rotation(
+    private func rotation(
         ending lasting: [[UInt8]], of kept: OAuthClientRecord, to new: OAuthClientRecord, now: Int64
     ) -> MissingRevocation.Remedy {
         guard lasting.contains(kept.secretHash) else {
@@ -145,7 +149,8 @@ extension RevocationComparison {
             let secret = ChangeOAuthClient.NewSecret(hash: kept.secretHash, formerSeconds: 0)
             return .changes([ChangeOAuthClient(id: kept.id, secret: secret)], trace: kept.trace)
         }
-        let overlap: Int64 = lasting.count == 1 ? SecretEnds(new).remainingSeconds(of: kept.secretHash, now: now) : 0
+        let overlap: Int64 =
+            lasting.count == 1 && !grantsNothing ? SecretEnds(new).remainingSeconds(of: kept.secretHash, now: now) : 0
         let secret = ChangeOAuthClient.NewSecret(hash: new.secretHash, formerSeconds: overlap)
         return .changes([ChangeOAuthClient(id: kept.id, secret: secret)], trace: new.trace)
     }

@@ -23,7 +23,7 @@ extension RevocationComparison {
         for old in before.issuers.values.sorted(by: { $0.name < $1.name }) + interim.issuers {
             guard var kept: IssuerRecord = target.issuers[old.name] else { continue }
             let name: String = "the issuer \(old.name)"
-            guard let new: IssuerRecord = after.issuers[old.name] else {
+            guard let new: IssuerRecord = after.issuers[old.name], !replaces(kept, with: new, after: old) else {
                 missing.append(MissingRevocation("\(name) was removed", change: RemoveIssuer(name: old.name)))
                 continue
             }
@@ -45,8 +45,32 @@ extension RevocationComparison {
             if new.reducesAccess(comparedWith: old), new.reducesAccess(comparedWith: kept) {
                 missing.append(MissingRevocation("\(name) got other audiences, rules or claims", .manual))
             }
+            missing += Self.lostSettings(old: old, new: new, kept: kept).map {
+                MissingRevocation("\(name) got \($0)", .manual)
+            }
         }
         return missing
+    }
+
+    /// Whether the history has removed the issuer, and then added another one with its name.
+    private func replaces(_ kept: IssuerRecord, with new: IssuerRecord, after old: IssuerRecord) -> Bool {
+        Self.isLost(\.issuer, old: old, new: new, kept: kept)
+            || (grantsNothing && Self.isLost(\.createdAt, old: old, new: new, kept: kept))
+    }
+
+    /// Each of these can also grant access, because it decides which keys or sign-ins are trusted.
+    private static func lostSettings(old: IssuerRecord, new: IssuerRecord, kept: IssuerRecord) -> [String] {
+        func lost(_ text: String, _ value: (IssuerRecord) -> some Equatable) -> String? {
+            isLost(value, old: old, new: new, kept: kept) ? text : nil
+        }
+        let texts: [String?] = [
+            lost("the key source \(new.source.rawValue)", \.source), lost("another URL for its keys", \.keysURL),
+            lost("another discovery URL", \.discoveryURL), lost("other CAs for its server", \.authorities),
+            lost("the refresh interval \(new.refreshSeconds)s", \.refreshSeconds),
+            lost("another client ID for sign-in", \.clientID),
+            lost("other scopes for sign-in", \.loginScopes),
+        ]
+        return texts.compactMap(\.self)
     }
 
     func keyRemovals(in target: TrustState, now: Int64) -> [MissingRevocation] {
@@ -84,7 +108,7 @@ extension RevocationComparison {
     func clusterChanges(in target: TrustState) -> [MissingRevocation] {
         guard let old = before.cluster, let new = after.cluster, let kept = target.cluster else { return [] }
         func isLost(_ value: (ClusterRecord) -> some Equatable) -> Bool {
-            value(new) != value(old) && value(kept) == value(old)
+            Self.isLost(value, old: old, new: new, kept: kept)
         }
         var texts: [String] = []
         for setting in ClusterSetting.allCases where !ChangeSettings.accessNeutralSettings.contains(setting) {

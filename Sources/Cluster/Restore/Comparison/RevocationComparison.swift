@@ -17,6 +17,8 @@ struct RevocationComparison {
     var interim = InterimRecords()
     /// True if some entries between the two states are in no export, so that `interim` is incomplete.
     var hasGap: Bool = false
+    /// True for `--audit-export`. A rotation then has no overlap, and a CRL releases no certificate.
+    var grantsNothing: Bool = false
 
     /// In the order in which the remedies must be applied. A key is edited before it is revoked, and a CA gets its CRL and
     /// its revocation before it is removed.
@@ -42,6 +44,11 @@ struct RevocationComparison {
         let repeatable = Set(missing.filter(\.hasRemedy).map(\.text))
         var texts: Set<String> = []
         return missing.filter { ($0.hasRemedy || !repeatable.contains($0.text)) && texts.insert($0.text).inserted }
+    }
+
+    /// Whether the history has changed a value, and the target still has the earlier one.
+    static func isLost<Record>(_ value: (Record) -> some Equatable, old: Record, new: Record, kept: Record) -> Bool {
+        value(new) != value(old) && value(kept) == value(old)
     }
 
     /// The elements of `kept` that `old` has and `new` lacks.

@@ -1,0 +1,89 @@
+import HashTreeCollections
+import Raft
+import TrustStore
+
+/// Compares the CRLs. A CRL that revokes nothing new counts too, because the previous one becomes overdue.
+extension RevocationComparison {
+    func revocationLists(in target: TrustState) -> [MissingRevocation] {
+        guard !target.authorities.isEmpty else { return [] }
+        let lists: [RevocationListRecord] = after.revocationLists.values.filter {
+            $0.isInForce && $0.index > sinceIndex
+        }
+        return lists.sorted { $0.index < $1.index }.compactMap { list in
+            guard let identity: String = after.identity(of: list) else { return nil }
+            return missing(list, of: identity, in: target)?.made(by: list.createdBy, at: list.changedAt)
+        }
+    }
+
+    private func missing(_ list: RevocationListRecord, of identity: String, in target: TrustState) -> MissingRevocation?
+    {
+        let serials: [PackedSerials] = after.serials(of: list).groups
+        let unknown: [PackedSerials] = serials.subtracting(target.serials(revokedBy: identity))
+        // If no backup is old enough, `before` has this CRL already.
+        let earlier: [PackedSerials] = before.lastCommandIndex < list.index ? before.serials(revokedBy: identity) : []
+        let count: Int = unknown.subtracting(earlier).serialCount
+        let effect: String = "revoked \(count) more \(count == 1 ? "certificate" : "certificates")"
+        guard let holder: AuthorityRecord = target.holder(for: list, of: identity) else {
+            // A trusted CA above it may accept its clients.
+            let name: String = after.authorities[list.authority].map(Self.name(of:)) ?? "a removed CA"
+            return count == 0 ? nil : MissingRevocation("the CRL of \(name), which is not restored, \(effect)", .manual)
+        }
+        let active: RevocationListContents? = target.revocationList(ofAuthority: holder.fingerprint)?.contents
+        // A CRL that only repeats the revocations of a dropped one is dropped with it.
+        let isRefresh: Bool = unknown.isEmpty && replaces(active, list, of: identity)
+        guard count > 0 || isRefresh else { return nil }
+
+        var contents: RevocationListContents = list.contents
+        let lost: [PackedSerials] = after.serials(lostBy: identity).subtracting(target.serials(lostBy: identity))
+        if list.retainedFor == nil, !lost.isEmpty { contents.followsRestore = true }
+        contents.followsRestore = contents.followsRestore && target.supports(.restoredAuthorities)
+        let released: [PackedSerials] = grantsNothing ? [] : earlier.subtracting(after.serials(revokedBy: identity))
+        return MissingRevocation(
+            "the CRL of \(Self.name(of: holder)) \(isRefresh ? "was renewed" : effect)",
+            .revocationList(
+                MissingRevocation.List(
+                    authority: holder.fingerprint, contents: contents, serials: serials, released: released)))
+    }
+
+    /// Whether a CRL is the CA's current one, and is newer than the target's.
+    private func replaces(_ active: RevocationListContents?, _ list: RevocationListRecord, of identity: String) -> Bool
+    {
+        guard list.retainedFor == nil else { return false }
+        guard let active else {
+            // If the dropped entries brought the first CRL, the CA continues without one.
+            return before.authorities(withIdentity: identity).allSatisfy {
+                before.revocationList(ofAuthority: $0.fingerprint) == nil
+            }
+        }
+        let hasHigherNumber: Bool = list.contents.mayFollow(active) && !active.mayFollow(list.contents)
+        return hasHigherNumber || list.contents.latestUpdateAt > active.latestUpdateAt
+    }
+}
+
+extension TrustState {
+    /// The name and key of the CA that signed the CRL.
+    fileprivate func identity(of list: RevocationListRecord) -> String? {
+        list.retainedFor ?? authorities[list.authority]?.identity
+    }
+
+    /// The certificate under which this state would store a CRL of another state.
+    fileprivate func holder(for list: RevocationListRecord, of identity: String) -> AuthorityRecord? {
+        let certificates: [AuthorityRecord] = authorities(withIdentity: identity)
+        let withList: [AuthorityRecord] = certificates.filter { revocationList(ofAuthority: $0.fingerprint) != nil }
+        return withList.first { $0.fingerprint == list.authority } ?? withList.first ?? certificates.first
+    }
+
+    /// The serial numbers in the active and retained CRLs of one CA.
+    fileprivate func serials(revokedBy issuer: String) -> [PackedSerials] {
+        serials { $0.isInForce && identity(of: $0) == issuer }
+    }
+
+    /// The revocations that a CA lost when it was restored from its own backup.
+    fileprivate func serials(lostBy issuer: String) -> [PackedSerials] {
+        serials { $0.isLostByIssuer && $0.retainedFor == issuer }
+    }
+
+    private func serials(where isIncluded: (RevocationListRecord) -> Bool) -> [PackedSerials] {
+        revocationLists.values.filter(isIncluded).reduce([]) { $0.union(serials(of: $1).groups) }
+    }
+}
