@@ -187,7 +187,7 @@ package enum Terminal {
 
     static var isOutputTerminal: Bool { isatty(STDOUT_FILENO) == 1 }
 
-    static var isErrorTerminal: Bool { isatty(STDERR_FILENO) == 1 }
+    package static var isErrorTerminal: Bool { isatty(STDERR_FILENO) == 1 }
 
     package static var isInteractive: Bool { isatty(STDIN_FILENO) == 1 && isatty(STDERR_FILENO) == 1 }
 

@@ -17,8 +17,16 @@ extension AuditCommand {
                 exported, unless it continues a backup in --since-backup.
                 """)
 
-        @Argument(help: "Output file, which must not exist yet, or a backup directory.", completion: .file()) var file:
-            String
+        @Argument(
+            help:
+                "Output file, which must not exist yet, or a backup directory. With --config, the default is the data directory's name followed by -backups.",
+            completion: .file())
+        var file: String?
+        @Option(
+            help:
+                "Configuration file of a stopped member. It supplies --from-directory, and the backup directory then supplies --since-backup.",
+            completion: .file())
+        var config: String?
         @Option(
             help:
                 "Backup file, or - for standard input. Export only the entries that a restore of this backup needs. For an export of a stopped member into a directory, it can be a directory of backups.",
@@ -41,7 +49,25 @@ extension AuditCommand {
         }
 
         func perform() async throws(CommandFailure) {
-            if BackupDirectory.isNamed(by: file) { return try await exportIntoDirectory() }
+            guard let config else {
+                guard let file else { throw .usage("pass an output file or a backup directory") }
+                return try await export(to: file)
+            }
+            guard fromDirectory == nil else { throw .usage("pass either --config or --from-directory") }
+            let data: String = DataDirectory.choose(try OptionSources(file: config).value("data", nil))
+            let target: String = file ?? (data.hasSuffix("/") ? String(data.dropLast()) : data) + "-backups"
+            guard file != nil || SharedDirectory.exists(target) else {
+                throw .refused(
+                    "\(target) is not a directory; pass this machine's backup directory, or a new one that ends with /")
+            }
+            var settled: Export = self
+            settled.fromDirectory = data
+            if sinceBackup == nil, SharedDirectory.exists(target) { settled.sinceBackup = target }
+            try await settled.export(to: target)
+        }
+
+        private func export(to file: String) async throws(CommandFailure) {
+            if BackupDirectory.isNamed(by: file) { return try await export(intoDirectory: file) }
             guard prefix == nil else { throw .usage("--prefix requires a directory") }
             let backup: Backup? = try givenBackup()
             if let dataDirectory {
@@ -81,7 +107,7 @@ extension AuditCommand {
             return backup
         }
 
-        private func exportIntoDirectory() async throws(CommandFailure) {
+        private func export(intoDirectory file: String) async throws(CommandFailure) {
             guard sinceBackup == nil || dataDirectory != nil else {
                 throw .usage("--since-backup can be combined with a directory only together with --from-directory")
             }

@@ -35,7 +35,9 @@ struct RebuildOptions: ParsableArguments {
         lines += Self.list(
             plan.grants,
             "These replayed changes add an administrator or a source of trust. Check that they are genuine:")
-        lines += plan.review?.explanation(of: plan, keepsRevocations: keepsRevocations) ?? []
+        lines +=
+            plan.review?.explanation(of: plan, keepsRevocations: keepsRevocations, isBrief: Terminal.isErrorTerminal)
+            ?? []
         if let repeated = plan.repeated { lines += LaterAuditExport.report(repeated) }
         lines.append(lostChangesWarning(of: plan))
         if let dropped = Self.text(of: plan.dropped) { lines.append(dropped) }
@@ -47,6 +49,11 @@ struct RebuildOptions: ParsableArguments {
             )
         }
         lines += plan.replacedSecrets.compactMap(Self.consequence)
+        if !plan.addedServerHosts.isEmpty {
+            lines.append(
+                "The server certificate is replaced with one that also covers \(Table.printable(plan.addedServerHosts.joined(separator: ", "))). "
+                    + "Clients that pin it need the new one.")
+        }
         if let cutoff { lines.append(revocationNotice(upTo: cutoff)) }
         if let loss = LossPreview(Body(plan.loss)).text { lines.append(loss) }
         return lines
@@ -106,7 +113,7 @@ struct RebuildOptions: ParsableArguments {
         case .nodeSecret: "The secret of `credence auth create-token` is replaced. Its tokens stop working."
         case .importedKey: "The imported key \(id) is removed. Its tokens stop working."
         case .clusterAuthority:
-            "A cluster CA is replaced. Give your clients the current one (credence cluster certificate --authority). Verifiers may have to join again."
+            "A cluster CA is replaced. Give your clients the current one (credence cluster certificate --authority). A verifier that does not trust it cannot follow, so wipe that verifier and give it a new join token."
         case .serverCertificate:
             "The server certificate is replaced with one from the cluster CA. If you use your own, install it again."
         case .joinToken, .addToken: nil

@@ -2,12 +2,17 @@ import Cluster
 import Commands
 
 extension RevocationReview {
-    /// The undone revocations are never shortened, because each of them gives access.
+    /// Apart from the mistake's own, the undone revocations are never shortened, because each of them gives access.
     private static let repeatedShownMax: Int = 100
     private static let followingShownMax: Int = 10
+    private static let mistakeShownMax: Int = 5
 
-    func explanation(of plan: RebuildPlan, keepsRevocations: Bool) -> [String] {
-        var lines: [String] = keepsRevocations ? explanationOfMistake(in: plan) : []
+    /// - Parameter isBrief: Counts the mistake's own entries and revocations, instead of listing them all.
+    func explanation(of plan: RebuildPlan, keepsRevocations: Bool, isBrief: Bool) -> [String] {
+        var lines: [String] = keepsRevocations ? explanationOfMistake(in: plan, isBrief: isBrief) : []
+        let counted: Set<String> = isBrief && keepsRevocations ? mistaken : []
+        let own: [String] = undone.filter(counted.contains)
+        let others: [String] = undone.filter { !counted.contains($0) }
         if !repeated.isEmpty {
             lines.append("These revocations are not replayed, but will be applied again:")
             lines += Self.items(repeated.prefix(Self.repeatedShownMax))
@@ -15,11 +20,15 @@ extension RevocationReview {
                 lines.append("  and \(repeated.count - Self.repeatedShownMax) more")
             }
         }
-        if !undone.isEmpty {
+        if !own.isEmpty {
+            lines.append("The mistake took this access away, which will be UNDONE (\(own.count) in all):")
+            lines += Self.shortened(Self.items(own[...]), isBrief: isBrief)
+        }
+        if !others.isEmpty {
             let advice: String =
                 keepsRevocations ? "Repeat those that you still need" : "To keep them, add --keep-revocations"
             lines.append("These changes took access away, and will be UNDONE. \(advice):")
-            lines += Self.items(undone[...])
+            lines += Self.items(others[...])
         }
         if !isRecorded, !undone.isEmpty, !plan.isTestCopy {
             lines.append(
@@ -29,7 +38,7 @@ extension RevocationReview {
         return lines
     }
 
-    private func explanationOfMistake(in plan: RebuildPlan) -> [String] {
+    private func explanationOfMistake(in plan: RebuildPlan, isBrief: Bool) -> [String] {
         guard let mistakeEnd else { return [] }
         guard let first: LoggedChange = plan.firstLaterChange else {
             return [
@@ -38,11 +47,18 @@ extension RevocationReview {
         }
         var lines: [String] = ["The mistake, which ends at entry \(mistakeEnd), will be dropped:"]
         let rest: [LoggedChange] = plan.laterRestrictions.filter { $0.index > first.index }
-        lines += ([first] + rest.filter { $0.index <= mistakeEnd }).map(\.line)
+        lines += Self.shortened(([first] + rest.filter { $0.index <= mistakeEnd }).map(\.line), isBrief: isBrief)
         let following: [LoggedChange] = rest.filter { $0.index > mistakeEnd }
         guard !following.isEmpty else { return lines }
         lines.append("If any of the next entries belong to the mistake, pass the last of those to --drop-through:")
         return lines + following.prefix(Self.followingShownMax).map(\.line)
+    }
+
+    private static func shortened(_ lines: [String], isBrief: Bool) -> [String] {
+        guard isBrief, lines.count > mistakeShownMax else { return lines }
+        return lines.prefix(mistakeShownMax) + [
+            "  and \(lines.count - mistakeShownMax) more, which are listed if standard error is not a terminal"
+        ]
     }
 
     private static func items(_ texts: ArraySlice<String>) -> [String] { texts.map { "  " + Table.printable($0) } }

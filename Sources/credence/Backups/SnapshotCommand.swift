@@ -158,7 +158,7 @@ extension SnapshotCommand {
                 revocation in the files is in effect afterwards, or is named as undone.
 
                 Examples:
-                  credence snapshot restore backups/ --config /etc/credence/credence.yaml --keep-revocations
+                  credence snapshot restore backups/ --keep-revocations --start
                   credence snapshot restore credence.backup --config /etc/credence/credence.yaml
                 """)
         @Argument(help: "Backup file, a backup directory, or - for standard input.", completion: .file()) var file: String
@@ -180,6 +180,8 @@ extension SnapshotCommand {
         @Flag(help: "Do not prompt for confirmation.") var yes = false
         @Flag(help: "Restore a copy for testing, which signs with keys of its own. The original members and verifiers ignore the copy, even if they reach it at one of their addresses.")
         var testCopy = false
+        @Flag(help: "Set up and start the systemd service, as `credence init --start` does. The default of --config is then /etc/credence/credence.yaml. A missing keystore passphrase is generated. The server certificate is replaced if it lacks an address in advertise, peer or service-address.")
+        var start: Bool = false
 
         func perform() async throws(CommandFailure) {
             let before = try rebuild.cutoff()
@@ -189,17 +191,57 @@ extension SnapshotCommand {
             guard until == nil || catalog != nil || !rebuild.replay.isEmpty else { throw .usage("--until requires --replay, or a directory") }
             guard auditExport == nil || catalog == nil else { throw .usage("--audit-export cannot be combined with a directory") }
             try checkRevocationOptions(hasLaterFiles: catalog != nil || !rebuild.replay.isEmpty)
+            guard !start || !testCopy else { throw .usage("--start cannot be combined with --test-copy; start a copy with `credence serve`") }
+            guard !start || keystorePassphraseFile == nil else { throw .usage("with --start, put the keystore passphrase into /etc/credence/passphrase instead of passing --keystore-passphrase-file") }
+            var configured = self
+            if start { configured.member.config = member.config ?? Init.systemConfig }
+            try await configured.run(catalog, before: before)
+        }
+
+        private func run(_ catalog: RestoreSource?, before: Int64?) async throws(CommandFailure) {
             let (directory, sources) = try member.resolve()
             var settled = try settled(by: sources)
-            try Offline.checkOwner(of: directory, "snapshot restore")
-            try Passphrase.checkOneReadsStandardInput(file, settled.keystorePassphraseFile, snapshotPassphraseFile)
-            let choice = try catalog?.chooseAndReport(until: limit(), accepting: acceptedLoss)
-            if let choice {
-                settled.file = choice.backup.path
-                settled.rebuild.replay = choice.parts.map(\.span.path)
+            let service = try service(in: directory, advertise: settled.advertise, sources)
+            try service?.stopIfEmpty()
+            var notes: [String] = []
+            try BorrowedDirectory.using(directory) { () throws(CommandFailure) in
+                try Passphrase.checkOneReadsStandardInput(file, settled.keystorePassphraseFile, snapshotPassphraseFile)
+                let choice = try catalog?.chooseAndReport(until: limit(), accepting: acceptedLoss)
+                if let choice {
+                    settled.file = choice.backup.path
+                    settled.rebuild.replay = choice.parts.map(\.span.path)
+                }
+                if start, !acceptLoss, let unread = choice?.unreadWarning { throw .refused("\(unread), or add --accept-loss") }
+                let readsUnitPassphrase = !sources.isInFile("keystore-passphrase-file")
+                if let service, readsUnitPassphrase, try settled.encrypts() { settled.keystorePassphraseFile = try service.passphraseFile() }
+                try BackupSpool.reading(settled.file) { (path) throws(CommandFailure) in
+                    notes = try settled.restore(path, choice, into: directory, before: before, serverAddresses: service?.serverAddresses ?? [])
+                }
             }
-            try BackupSpool.reading(settled.file) { (path) throws(CommandFailure) in try settled.restore(path, choice, into: directory, before: before) }
+            for note in notes { Terminal.error(note) }
+            guard let service else { return Terminal.error("restore complete; start the member with: \(member.serveCommand(directory))") }
+            try await service.start()
+            Terminal.error("restore complete; the member is ready")
         }
+
+        /// Nil without --start.
+        private func service(in directory: String, advertise settled: [String], _ sources: OptionSources) throws(CommandFailure) -> RestoredService? {
+            guard start, let config = member.config else { return nil }
+            // The service has neither the flags nor the environment of this command.
+            func option(_ name: String, flag: String?, otherwise value: String?) -> (name: String, value: String)? {
+                (flag ?? (sources.isInFile(name) ? nil : value)).map { (name, $0) }
+            }
+            let options = [
+                option("data", flag: member.data.map(FilePaths.absolute), otherwise: FilePaths.absolute(directory)),
+                option("name", flag: name, otherwise: try sources.value("name", nil)),
+                option("listen", flag: listen.given, otherwise: try sources.value("listen", nil)),
+                option("advertise", flag: advertise.isEmpty ? nil : settled.joined(separator: ","), otherwise: settled.joined(separator: ",")),
+                option("encrypt-keystore", flag: encryptKeystore, otherwise: try sources.value("encrypt-keystore", nil)),
+            ]
+            return try RestoredService(config: config, dataDirectory: directory, advertise: settled, options: options.compactMap(\.self), sources: sources)
+        }
+
+        private func encrypts() throws(CommandFailure) -> Bool { try ServeSettings.flag("encrypt-keystore", encryptKeystore) ?? true }
 
         /// --until alone gives up everything that follows it.
         private var acceptedLoss: RestoreSource.AcceptedLoss {
@@ -236,12 +278,15 @@ extension SnapshotCommand {
             return settled
         }
 
+        /// Returns what the operator must read afterwards.
+        ///
         /// - Parameter choice: The files that were chosen from a directory.
-        private func restore(_ file: String, _ choice: BackupCatalog.Choice?, into directory: String, before: Int64?) throws(CommandFailure) {
+        private func restore(_ file: String, _ choice: BackupCatalog.Choice?, into directory: String, before: Int64?, serverAddresses: [String]) throws(CommandFailure) -> [String] {
             let backup: Backup
             do throws(BackupFault) { backup = try Backup.check(file) } catch { throw .refused(error.description) }
             if let failure = RevokeBefore.slowClock(for: rebuild.revokeIssuedBefore, behind: backup.madeAt) { throw failure }
-            let encrypts = try ServeSettings.flag("encrypt-keystore", encryptKeystore) ?? true
+            let encrypts = try encrypts()
+            let unreadWarnings = choice?.unreadWarning.map { ["WARNING: \($0)"] } ?? []
             let limit = try limit()
             var later = LaterEntries(after: backup)
             var review = RevocationReview.Request()
@@ -264,6 +309,7 @@ extension SnapshotCommand {
             (restoring.laterEntries, restoring.until, restoring.onlyRemovesAccess) = (later, limit, auditExport != nil)
             restoring.keepsAPIKeys = rebuild.keepsAPIKeys
             restoring.review = review
+            restoring.serverAddresses = serverAddresses
             var objection: CommandFailure?
             let plan: RebuildPlan
             do throws(StartError) {
@@ -271,18 +317,19 @@ extension SnapshotCommand {
                     objection = RevokeBefore.slowClock(for: rebuild.revokeIssuedBefore, behind: plan.replayedCount > 0 ? plan.changedAt : 0)
                     guard objection == nil else { return false }
                     if plan.isTestCopy, !testCopy { Terminal.error("WARNING: these files come from a test copy, so the restored cluster is a test copy too") }
-                    for line in rebuild.explanation(of: plan, cutoff: before, keepsRevocations: keepRevocations) { Terminal.error(line) }
+                    for line in rebuild.explanation(of: plan, cutoff: before, keepsRevocations: keepRevocations) + unreadWarnings { Terminal.error(line) }
                     if !yes, !Terminal.ask("Restore?") { objection = .refused("cancelled; nothing was changed") }
                     return objection == nil
                 }
             } catch {
                 throw objection ?? .refused(error.description)
             }
-            if let step = RebuildOptions.nextStep(after: plan) { Terminal.error(step) }
+            let nextSteps = [RebuildOptions.nextStep(after: plan)].compactMap(\.self)
             guard plan.repeated?.failures.isEmpty ?? true else {
+                for step in nextSteps { Terminal.error(step) }
                 throw .refused("the backup was restored in \(directory), but some later revocations were not; start the member, and repeat those in the warnings above, or restore again with --replay")
             }
-            Terminal.error("restore complete; start the member with: \(member.serveCommand(directory))")
+            return nextSteps
         }
 
         private func backupPassphrase(_ backup: Backup, in file: String, keystore: SecretBytes?) throws(CommandFailure) -> SecretBytes? {

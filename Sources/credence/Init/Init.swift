@@ -53,7 +53,7 @@ struct Init: Verb {
     var preseed: String?
     @Option(help: "Write the initial admin token to this file (mode 0600) instead of printing it.", completion: .file()) var saveToken: String?
     @Option(help: "Write the certificate of the cluster CA to this file. Clients need it to verify the members.", completion: .file()) var saveCa: String?
-    @Flag(help: "Enable and start the systemd service, and wait until the member is ready.") var start: Bool = false
+    @Flag(help: "Enable and start the systemd service, and wait until the member is ready. If /etc/credence/backup.passphrase exists, also enable the backup timer.") var start: Bool = false
 
     /// How long a configuration with a cluster secret makes `init` wait for the other members.
     private static let peerWaitMax: Duration = .seconds(10)
@@ -180,10 +180,10 @@ struct Init: Verb {
         return options.filter { $0.name != "keystore-passphrase-file" || $0.value != Self.systemPassphrase }
     }
 
-    private static let systemConfig = "/etc/credence/credence.yaml"
+    static let systemConfig = "/etc/credence/credence.yaml"
     private static let systemPassphrase = "/etc/credence/passphrase"
 
-    private static func isForUnit(_ config: String) -> Bool {
+    static func isForUnit(_ config: String) -> Bool {
         config == systemConfig && ["/usr/lib/systemd/system/credence.service", "/lib/systemd/system/credence.service", "/etc/systemd/system/credence.service"].contains { PrivateFile.exists($0) }
     }
 

@@ -223,7 +223,7 @@ struct InitAnswers {
             guard !PrivateFile.exists(data + "/keystore.json") else {
                 throw .refused("\(data) already contains a keystore, which a new passphrase would not protect; pass the keystore's own options, or change its passphrase with `credence member rekey`")
             }
-            return SecretBytes(Array((Hex.encode(SecureRandom.bytes(32)) + "\n").utf8))
+            return SecretBytes(Passphrase.generated())
         }
     }
 
@@ -280,4 +280,9 @@ extension InitAnswers {
         if let host = target?.host, host.hasPrefix("127.") || host == "::1" || host == "localhost" { return address }
         return "[::]:\(target?.port ?? port)"
     }
+}
+
+extension Passphrase {
+    /// The contents of a new passphrase file.
+    static func generated() -> [UInt8] { Array((Hex.encode(SecureRandom.bytes(32)) + "\n").utf8) }
 }

@@ -4,31 +4,36 @@ import EventLoop
 import JOSE
 import Notation
 
-/// The systemd service that `init --start` starts.
+/// The systemd service that `--start` starts.
 struct MemberService {
     private static let readinessTimeout: Duration = .seconds(120)
     private static let readinessInterval: Duration = .milliseconds(200)
     /// At each start, systemd gives this directory and its contents to the service's user, unless that user owns it.
-    private static let stateDirectory: String = "/var/lib/credence"
+    static let stateDirectory: String = "/var/lib/credence"
 
     let configPath: String
     let dataDirectory: String
 
-    /// Checks that the service will run this member, before anything is changed.
-    func check() throws(CommandFailure) {
+    func checkUnit() throws(CommandFailure) {
         let findsConfig = "systemctl show --property ExecStart credence | grep -qF -- \(ShellWord.quoted(configPath))"
         guard ShellCommand.run(findsConfig) == .succeeded else {
             throw .usage(
                 "--start needs a systemd service named credence that reads \(configPath); install the package and run this command as root, or omit --start"
             )
         }
-        let isRunning: Bool = ShellCommand.run("systemctl is-active --quiet credence") == .succeeded
-        guard let member = StoredMember(in: dataDirectory) else {
-            if isRunning {
-                throw .refused("the service credence is running with another data directory; stop it first")
-            }
-            return
-        }
+    }
+
+    private var isRunning: Bool { ShellCommand.run("systemctl is-active --quiet credence") == .succeeded }
+
+    /// For a data directory without a member.
+    func checkIsStopped() throws(CommandFailure) {
+        if isRunning { throw .refused("the service credence is running with another data directory; stop it first") }
+    }
+
+    /// Checks that the service will run a new member, before anything is changed.
+    func check() throws(CommandFailure) {
+        try checkUnit()
+        guard let member = StoredMember(in: dataDirectory) else { return try checkIsStopped() }
         let wasStarted: Bool = isRunning || Terminal.owner(of: dataDirectory) != Terminal.userID
         guard wasStarted else { return }
         let origin: String =
@@ -41,9 +46,11 @@ struct MemberService {
         )
     }
 
+    func stop() throws(CommandFailure) { try run("systemctl stop credence", otherwise: "nothing was changed") }
+
     /// A service that was started without a member keeps restarting, and owns the empty data directory.
     func releaseDirectory() throws(CommandFailure) {
-        try run("systemctl stop credence", otherwise: "nothing was changed")
+        try stop()
         guard dataDirectory == Self.stateDirectory, !DataDirectory.holdsMember(dataDirectory) else { return }
         // The caller checks the owner.
         _ = Terminal.takeOwnership(of: dataDirectory)
@@ -52,7 +59,7 @@ struct MemberService {
     /// Returns when the member accepts tokens.
     func start() async throws(CommandFailure) {
         let advice =
-            "the member is set up, so do not run `credence init` again. See `journalctl -u credence` for the cause"
+            "the member is set up, so do not run this command again. See `journalctl -u credence` for the cause"
         try run("systemctl enable --quiet --now credence", otherwise: advice)
         let deadline: MonotonicInstant = .now() + Self.readinessTimeout
         while let reason: String = await reasonForNotReady() {
@@ -61,6 +68,18 @@ struct MemberService {
             }
             try? await Task.sleep(for: Self.readinessInterval)
         }
+        scheduleBackups()
+    }
+
+    /// The passphrase of the backups shows that the operator wants them on this machine.
+    private func scheduleBackups() {
+        guard RestoreDefaults(config: configPath).backupPassphraseFile != nil else { return }
+        let command: String = "systemctl enable --quiet --now credence-backup.timer && systemctl start credence-backup"
+        guard ShellCommand.run(command) == .succeeded else {
+            return Terminal.error(
+                "WARNING: the member is ready, but its backups are not running; see `journalctl -u credence-backup`")
+        }
+        Terminal.error("Saved a first backup, and enabled the backup timer.")
     }
 
     /// No other member can check the address of a first member. The cluster's certificate and join tokens depend on it.

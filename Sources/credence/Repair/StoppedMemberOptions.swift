@@ -20,7 +20,9 @@ struct StoppedMemberOptions: ParsableArguments {
 
     /// The command that starts this member.
     func serveCommand(_ directory: String) -> String {
-        "credence serve --data \(ShellWord.quoted(directory))"
+        let isOfService: Bool = directory == MemberService.stateDirectory && Init.isForUnit(config ?? Init.systemConfig)
+        if isOfService { return "systemctl enable --now credence" }
+        return "credence serve --data \(ShellWord.quoted(directory))"
             + (config.map { " --config \(ShellWord.quoted($0))" } ?? "")
     }
 }

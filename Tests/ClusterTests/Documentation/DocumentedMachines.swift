@@ -80,6 +80,11 @@ struct DocumentedMachines {
         cat >"$FOLDER/bin/credence" <<'END'
         #!/usr/bin/env bash
         # A member in the foreground leaves its process id. One that is set up listens on its own address only: all machines are one.
+        # The operator confirms each plan.
+        case "$*" in
+            "snapshot restore "*--start*) set -- "$@" --yes --config "$FOLDER/$MACHINE/etc/credence.yaml" ;;
+            "member recover "* | "member wipe "*) [[ $* = *--yes* ]] || set -- "$@" --yes ;;
+        esac
         case "${1-}-$MACHINE" in
             serve-*) echo $$ >>"$FOLDER/pids"; exec "$CREDENCE_UNDER_TEST" "$@" >>"$FOLDER/$MACHINE.log" 2>&1 </dev/null ;;
             init-m*) exec "$CREDENCE_UNDER_TEST" "$@" --listen "127.0.0.${MACHINE#m}:@port@" --config "$FOLDER/$MACHINE/etc/credence.yaml" ;;
@@ -94,10 +99,10 @@ struct DocumentedMachines {
             "start credence-backup")
                 mkdir -p "$home/data-backups"
                 BACKUP_DIRECTORY=$home/data-backups KEEP_DAYS=7 CREDENTIALS_DIRECTORY=$home/etc exec @root@/cluster/systemd/backup save ;;
-            "enable --now credence-backup.timer") exit 0 ;;
+            "enable --now credence-backup.timer" | "enable --quiet --now credence-backup.timer") exit 0 ;;
             "show --property ExecStart credence") exec echo "credence serve --config $home/etc/credence.yaml" ;;
             "is-active --quiet credence") exec test -s "$home.pid" ;;
-            "enable --now credence credence-backup.timer" | *" credence") ;;
+            *" credence") ;;
             *) exit 5 ;;
         esac
         stop() {
@@ -153,6 +158,7 @@ struct DocumentedMachines {
             for source in "$FOLDER"/m*/data-backups; do cp -r "$source" "$1/$(basename "${source%/*}")"; done
             cp "$FOLDER/m1/etc/backup.passphrase" "$FOLDER/$MACHINE/etc/"
             echo "advertise: 127.0.0.${MACHINE#m}:@port@" >>"$FOLDER/$MACHINE/etc/credence.yaml"
+            echo "peer: 127.0.0.6:@port@,127.0.0.7:@port@" >>"$FOLDER/$MACHINE/etc/credence.yaml"
         }
         sudo() { [ "$1 $2" = "-u credence" ] && "${@:3}"; }
         printed() {

@@ -12,6 +12,8 @@ final class BackupCatalog {
         let unusedHistories: [UnusedHistory]
         /// The warnings about files with later entries, which no other file has.
         let losses: [String]
+        /// A sentence about the subdirectories that were not searched, if there are any.
+        var unreadWarning: String?
 
         /// Whether the files have everything up to the limit. A limit beyond their last index is refused later.
         func reaches(_ limit: ReplayLimit) -> Bool {

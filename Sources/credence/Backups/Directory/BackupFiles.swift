@@ -17,6 +17,8 @@ struct BackupFiles {
     var exportPaths: [String] = []
     /// The backups and exports of which nothing can be read.
     private(set) var unusable: [DamagedFile] = []
+    /// Why each subdirectory that may have newer files was not searched.
+    private(set) var unreadDirectories: [String] = []
     private var skipped: [String] = []
     private var unrelatedPaths: [String] = []
 
@@ -33,7 +35,7 @@ struct BackupFiles {
                 if next.depth < depth, pending.count <= Self.directoriesMax {
                     pending.append((subdirectory, next.depth + 1))
                 } else {
-                    skipped.append("skipped the directory \(subdirectory), because there are too many subdirectories")
+                    skip(directory: subdirectory, because: "there are too many subdirectories")
                 }
             }
         }
@@ -53,6 +55,11 @@ struct BackupFiles {
         path.hasPrefix(directory + "/") && path.dropFirst(directory.count + 1).contains("/")
     }
 
+    private mutating func skip(directory path: String, because reason: String) {
+        skipped.append("skipped the directory \(path): \(reason)")
+        unreadDirectories.append("\(path) (\(reason))")
+    }
+
     /// Adds the files of a directory, and returns its subdirectories.
     private mutating func search(_ path: String) throws(CommandFailure) -> [String] {
         let fileNames: [String]
@@ -62,7 +69,7 @@ struct BackupFiles {
             directoryNames = try SharedDirectory.directoryNames(in: path)
         } catch {
             guard path != directory else { throw .cannot("list \(path)", because: error) }
-            skipped.append("skipped the directory \(path): \(error.reason)")
+            skip(directory: path, because: error.reason)
             return []
         }
         for name in fileNames {

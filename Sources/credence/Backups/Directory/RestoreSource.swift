@@ -42,7 +42,8 @@ struct RestoreSource {
         for warning in catalog.warnings where !refused.contains(warning) {
             Terminal.error("WARNING: \(Table.printable(warning))")
         }
-        let choice: BackupCatalog.Choice = try result.get()
+        var choice: BackupCatalog.Choice = try result.get()
+        choice.unreadWarning = Self.warning(unread: files.unreadDirectories)
         guard refused.isEmpty else {
             throw catalog.areUnreadArchives(refused) ? Self.failure(unread: refused) : Self.failure(losing: refused)
         }
@@ -57,6 +58,15 @@ struct RestoreSource {
                     "The changes after entry \(history.commonIndex) in \(history.lastPath) are not replayed."))
         }
         return choice
+    }
+
+    private static func warning(unread directories: [String]) -> String? {
+        guard let first: String = directories.first else { return nil }
+        let more: String = directories.count > 1 ? " and \(directories.count - 1) more" : ""
+        return Table.printable(
+            "the directory \(first)\(more) was NOT SEARCHED. If it has newer files, their changes are LOST, and the credentials "
+                + "that they revoke are ACCEPTED AGAIN. Make it readable or move its files up, and restore from all files"
+        )
     }
 
     /// Ordinarily, the files from before the newest backup need not be read.
