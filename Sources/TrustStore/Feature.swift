@@ -148,6 +148,8 @@ package enum Feature: Sendable {
     case requiredListsForAllEntries
     /// The entries of one API request share an ID.
     case linkedEntries
+    /// A repeated suspension is logged, so that it stays if a restore undoes the first one.
+    case repeatedSuspensions
 
     package var level: Int64 {
         switch self {
@@ -172,7 +174,7 @@ package enum Feature: Sendable {
             .servingRemovedMembers:
             7
         case .revokedNames, .welcomeDials, .stagedRevocationLists, .authorityRevocationLists, .longSerials,
-            .renewalEvidence, .restoredAuthorities, .requiredListsForAllEntries, .linkedEntries:
+            .renewalEvidence, .restoredAuthorities, .requiredListsForAllEntries, .linkedEntries, .repeatedSuspensions:
             8
         }
     }

@@ -12,6 +12,7 @@ enum LifecycleEvent {
     static func event(_ index: LogIndex, _ command: Command, _ outcome: CommandOutcome?, location: String) -> Event? {
         // The changes of a request have their own events.
         if command.change is NoteRequest { return nil }
+        if (command.change as? SuspendSubject)?.isRepetition == true { return nil }
         var result: CommandResult?
         switch outcome {
         case .refused: return nil

@@ -50,7 +50,7 @@ enum SuspensionEndpoints {
         if case .token(let own) = exchange.caller, isSuspended, own.subject.hasSameBytes(as: subject) {
             throw .conflict("this is your own subject, and you could not resume it; use another credential")
         }
-        let change: any Change =
+        var change: any Change =
             isSuspended ? SuspendSubject(subject, reason: body.reason) : ResumeSubject(subject, reason: body.reason)
         let acting: Exchange = try await RoleAccess(exchange: exchange).acting(.revoke, making: [change])
         let holds: [Hold] = view.state.suspension(of: subject)?.holds ?? []
@@ -61,8 +61,14 @@ enum SuspensionEndpoints {
             throw .notFound(
                 "no stored token has this subject, so nothing was changed; check the spelling, or add --unseen")
         }
-        // A repeated suspension is logged, so that it stays if a restore undoes the first one.
-        let needsChange: Bool = isSuspended || !holds.isEmpty
+        // Each role has its own hold on a subject, and so do the administrators.
+        let isHeld: Bool = holds.contains { $0.roleID == acting.caller.actingRole?.id }
+        var needsChange: Bool = isSuspended ? !isHeld : !holds.isEmpty
+        if isHeld, var repetition = change as? SuspendSubject, view.state.supports(.repeatedSuspensions) {
+            repetition.isRepetition = true
+            change = repetition
+            needsChange = true
+        }
         let isRetry: Bool = try await exchange.earlierResult() != nil
         if !isRetry {
             // Without the note, a retry would reverse what another caller has done since.
