@@ -18,9 +18,10 @@ enum BorrowedDirectory {
                     + "sudo -u \(user) credence member wipe --data \(ShellWord.quoted(path))")
         }
         let directory: String = ShellWord.quoted(FilePaths.absolute(path) + "/.")
-        let giveBack: String = "chown -hR \(owner) \(directory)"
+        let contents: String = "find \(directory) -name lost+found -prune -o"
+        let giveBack: String = "\(contents) -exec chown -h \(owner) {} +"
         // The owner must not redirect root's writes through a link.
-        let take: String = "chown -hR 0 \(directory) && test -z \"$(find \(directory) -type l)\""
+        let take: String = "\(contents) -exec chown -h 0 {} + && test -z \"$(\(contents) -type l -print)\""
         do throws(CommandFailure) {
             guard ShellCommand.run(take) == .succeeded else {
                 throw .refused("root cannot take over \(path), or it contains a symbolic link; move the directory away")
