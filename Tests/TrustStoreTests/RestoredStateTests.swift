@@ -173,6 +173,17 @@ struct RestoredStateTests {
         return error.description.contains("cannot repeat entry \(index),")
     }
 
+    @Test("a restore that grants nothing removes a rule that was added again with other terms")
+    func replacedRule() throws {
+        var narrower = Fixtures.rule
+        narrower.projects = ["other"]
+        let changes: [any Change] = [
+            Fixtures.issuer(), AddIssuerRule(Fixtures.rule, to: "github"), RemoveIssuerRule("deploy", of: "github"),
+            AddIssuerRule(narrower, to: "github"),
+        ]
+        #expect(try exported(History(Self.start + changes), after: 4).get().issuers["github"]?.rules == [])
+    }
+
     @Test("a restore that grants nothing repeats lasting suspensions, and fails for a narrowed key")
     func laterEdits() throws {
         let history = History(Self.start + APIKeyCommandTests.changes + APIKeyCommandTests.edits)

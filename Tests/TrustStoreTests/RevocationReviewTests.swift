@@ -251,6 +251,21 @@ struct RevocationReviewTests {
         #expect(lists.map { state.serials(of: $0).groups.map(\.bytes) } == [[[2]], [[1, 3]]])
     }
 
+    @Test("a newer CRL revokes a certificate again that the restored history has released")
+    func revokedAfterRelease() throws {
+        var world = try World()
+        try world.importList(number: "1", [[1], [2]])
+        let fork = world.log.state
+        var restored = world
+        try restored.importList(number: "2", [[2]])
+        try world.importList(number: "3", [[1], [2]])
+        var rebuilding = try makeRebuilding(of: restored.log.state)
+        rebuilding.repeatRevocations(
+            of: RevocationComparison(before: fork, after: world.log.state, sinceIndex: fork.lastCommandIndex))
+        let list = try #require(rebuilding.state.revocationList(ofAuthority: Fixtures.fingerprint("c")))
+        #expect(rebuilding.state.serials(of: list).groups.map(\.bytes) == [[1, 2]])
+    }
+
     @Test("a key that both histories rotated keeps the restored secret, and loses the common one")
     func rotatedTwice() throws {
         var world = try World()

@@ -38,7 +38,6 @@ struct FieldExemption {
             FieldExemption("fingerprint", in: .export, .apply, reason: derived),
             FieldExemption("certificate", in: .apply, reason: identifier),
             FieldExemption("certificate", in: .audit, .restore, reason: shownAsFingerprint),
-            FieldExemption("type", in: .restore, reason: immutable),
             FieldExemption("name summary", in: .restore, reason: displayOnly),
             FieldExemption("summary", in: .audit, reason: freeText),
         ],
@@ -49,7 +48,6 @@ struct FieldExemption {
             FieldExemption("renewal history", reason: .notNeeded("A renewal sets it, together with the fingerprint.")),
             FieldExemption("fingerprint", in: .export, .apply, reason: derived),
             FieldExemption("certificate", in: .audit, .restore, reason: shownAsFingerprint),
-            FieldExemption("type", in: .restore, reason: immutable),
             FieldExemption("summary", in: .restore, reason: displayOnly),
             FieldExemption(
                 "role_id is_renewed_through_role",

@@ -98,40 +98,27 @@ struct RecoveryModelTests {
         }
 
         mutating func check(_ authority: Int) {
-            var isListMistaken = false
-            if case .importList(authority, _, _) = mistake { isListMistaken = true }
-            for client in Oracle.clients where Oracle.authority(of: client) == authority {
-                check(client, isListMistaken: isListMistaken)
-            }
+            for client in Oracle.clients where Oracle.authority(of: client) == authority { check(client: client) }
             guard let record = view.state.authorities[history.authorities[authority].fingerprint] else {
                 return require(intended.removedAuthorities.contains(authority), "the CA \(authority) is gone")
             }
             require(!intended.removedAuthorities.contains(authority), "the CA \(authority) is trusted again")
             for setting in Oracle.Setting.allCases { check(setting, of: record, authority) }
-            guard !isListMistaken, let list = later.lists[authority] else { return }
+            guard let list = later.lists[authority] else { return }
             if list.listed == kept.lists[authority]?.listed ?? [] { counts["routine CRL", default: 0] += 1 }
             let number = view.currentList(ofAuthority: record.fingerprint)?.contents.latestNumber
             require(number == String(list.number, radix: 16), "the CA \(authority) has the CRL \(number ?? "none")")
         }
 
-        /// A later CRL repeats a mistaken one, so it decides only about the other certificates.
-        private mutating func check(_ client: Int, isListMistaken: Bool) {
+        private mutating func check(client: Int) {
             guard let certificate = history.clients[client] else { return }
             let works = view.refusal(of: certificate, at: now) == nil
             if intended.isRevokedInCluster(client: client) {
                 return require(!works, "the client \(client) works again")
             }
-            let hasLaterList = later.lists[Oracle.authority(of: client)] != nil
-            if isListMistaken, hasLaterList {
-                let isPartOfMistake = kept.isListed(client: client) != mistaken.isListed(client: client)
-                let isRevoked = intended.isListed(client: client)
-                if isRevoked, isPartOfMistake {
-                    return require(
-                        !works || isNamed(Oracle.authority(of: client)), "the client \(client) works unnoticed")
-                }
-                if isRevoked { return require(!works, "the client \(client) works again") }
-                if kept.isListed(client: client) { return }
-            }
+            // The mistake may be the only CRL that says how a hold ended.
+            let isReleasedByMistake = kept.isListed(client: client) && !mistaken.isListed(client: client)
+            if isReleasedByMistake, !intended.isListed(client: client) { return }
             if kept.isListed(client: client), !intended.isListed(client: client) {
                 counts["released hold", default: 0] += 1
             }
@@ -159,10 +146,9 @@ struct RecoveryModelTests {
                 has(value) || isNamed(authority, about: setting), "\(setting) of the CA \(authority) is lost unnoticed")
         }
 
-        private func isNamed(_ authority: Int, about setting: Oracle.Setting? = nil) -> Bool {
+        private func isNamed(_ authority: Int, about setting: Oracle.Setting) -> Bool {
             let words: [String] =
                 switch setting {
-                case nil: ["more certificate"]
                 case .projects: ["was restricted"]
                 case .overdue: ["require a current CRL"]
                 case .url: ["CRL URL"]

@@ -15,6 +15,10 @@ extension RevocationComparison {
                 missing.append(MissingRevocation("\(name) was removed or replaced", removal))
                 continue
             }
+            if Self.isLost(\.type, old: old, new: new, kept: kept) {
+                missing.append(MissingRevocation("\(name) was added again with another type", removal))
+                continue
+            }
             if distrustsKey(of: old, new: new), target.certificateEntry(everNamed: new.fingerprint) == nil {
                 missing.append(MissingRevocation("\(name) was replaced, and its key may have leaked", removal))
                 continue
@@ -126,7 +130,12 @@ extension RevocationComparison {
     /// The old certificate of a renewed CA stays, unless it was revoked or the target has the new one too.
     func authorityRemovals(in target: TrustState) -> [MissingRevocation] {
         commonAuthorities(with: target).compactMap { old, kept in
-            guard after.authorities[old.fingerprint] == nil else { return nil }
+            if let new: AuthorityRecord = after.authorities[old.fingerprint] {
+                guard Self.isLost(\.type, old: old, new: new, kept: kept) else { return nil }
+                return MissingRevocation(
+                    "\(Self.name(of: kept)) was added again with another type",
+                    .authorityRemoval(fingerprint: kept.fingerprint))
+            }
             let isRevoked: Bool = after.broadRevocations[RevocationTarget.name(ofCertificate: old.fingerprint)] != nil
             if let renewed = renewal(of: old), target.authorities[renewed.fingerprint] == nil, !isRevoked { return nil }
             return MissingRevocation(

@@ -21,17 +21,19 @@ extension RevocationComparison {
         let unknown: [PackedSerials] = serials.subtracting(target.serials(revokedBy: identity))
         // If no backup is old enough, `before` has this CRL already.
         let earlier: [PackedSerials] = before.lastCommandIndex < list.index ? before.serials(revokedBy: identity) : []
-        let count: Int = unknown.subtracting(earlier).serialCount
+        let holder: AuthorityRecord? = target.holder(for: list, of: identity)
+        let active: RevocationListContents? = holder.flatMap { target.revocationList(ofAuthority: $0.fingerprint) }?
+            .contents
+        let isLatest: Bool = replaces(active, list, of: identity)
+        // The CA's latest CRL applies as a whole. In any other, the earlier revocations may have been released since.
+        let count: Int = (isLatest ? unknown : unknown.subtracting(earlier)).serialCount
         let effect: String = "revoked \(count) more \(count == 1 ? "certificate" : "certificates")"
-        guard let holder: AuthorityRecord = target.holder(for: list, of: identity) else {
+        guard let holder else {
             // A trusted CA above it may accept its clients.
             let name: String = after.authorities[list.authority].map(Self.name(of:)) ?? "a removed CA"
             return count == 0 ? nil : MissingRevocation("the CRL of \(name), which is not restored, \(effect)", .manual)
         }
-        let active: RevocationListContents? = target.revocationList(ofAuthority: holder.fingerprint)?.contents
-        // A CRL that only repeats the revocations of a dropped one is dropped with it.
-        let isRefresh: Bool = unknown.isEmpty && replaces(active, list, of: identity)
-        guard count > 0 || isRefresh else { return nil }
+        guard count > 0 || isLatest else { return nil }
 
         var contents: RevocationListContents = list.contents
         let lost: [PackedSerials] = after.serials(lostBy: identity).subtracting(target.serials(lostBy: identity))
@@ -39,7 +41,7 @@ extension RevocationComparison {
         contents.followsRestore = contents.followsRestore && target.supports(.restoredAuthorities)
         let released: [PackedSerials] = grantsNothing ? [] : earlier.subtracting(after.serials(revokedBy: identity))
         return MissingRevocation(
-            "the CRL of \(Self.name(of: holder)) \(isRefresh ? "was renewed" : effect)",
+            "the CRL of \(Self.name(of: holder)) \(count == 0 ? "was renewed" : effect)",
             .revocationList(
                 MissingRevocation.List(
                     authority: holder.fingerprint, contents: contents, serials: serials, released: released)))

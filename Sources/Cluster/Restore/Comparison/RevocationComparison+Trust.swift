@@ -35,8 +35,12 @@ extension RevocationComparison {
                     ? ChangeIssuer(name: old.name, keys: remaining) : SetIssuerKeys(remaining, of: kept)
                 missing.append(MissingRevocation("\(name) withdrew \(keys.count) of its keys", change: edit))
             }
-            let rules: [String] = Self.withdrawn(
-                from: old.rules.map(\.name), in: new.rules.map(\.name), keptIn: kept.rules.map(\.name))
+            let changed: [IssuerRule] = Self.withdrawn(from: old.rules, in: new.rules, keptIn: kept.rules)
+            // `--audit-export` fails for an edit, so a changed rule was removed and added again.
+            let rules: [String] =
+                grantsNothing
+                ? changed.map(\.name)
+                : Self.withdrawn(from: old.rules.map(\.name), in: new.rules.map(\.name), keptIn: kept.rules.map(\.name))
             for rule in rules {
                 let removal = RemoveIssuerRule(rule, of: old.name)
                 missing.append(MissingRevocation("the rule \(rule) of \(name) was removed", change: removal))
