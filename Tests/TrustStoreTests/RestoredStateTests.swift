@@ -205,6 +205,20 @@ struct RestoredStateTests {
         #expect(try isRefused(exported(history, after: 3), at: 4) == (url != nil))
     }
 
+    @Test(
+        "the old certificate of a renewed CA stays only if the new one has its type",
+        arguments: [TrustedCertificateType.client, .metrics])
+    func renewedWithType(type: TrustedCertificateType) throws {
+        let founding = try Founding(
+            id: Fixtures.memberID(1), name: "m1", advertise: ["10.0.0.1:8443"], now: Fixtures.startSeconds)
+        let old = NewAuthority(
+            fingerprint: Fixtures.fingerprint("a"), certificate: founding.command.caCertificate, name: "old")
+        var new = NewAuthority(fingerprint: Fixtures.fingerprint("b"), certificate: old.certificate, name: "new")
+        new.type = type
+        let history = History(Self.start + [old, RemoveAuthority(fingerprint: old.fingerprint), new])
+        #expect(try exported(history, after: 3).get().authorities.isEmpty == (type == .metrics))
+    }
+
     @Test("a limit outside the export, a gap and an oversized export are refused")
     func refusals() throws {
         let history = History(Self.start + APIKeyCommandTests.changes)

@@ -251,6 +251,17 @@ struct RevocationReviewTests {
         #expect(lists.map { state.serials(of: $0).groups.map(\.bytes) } == [[[2]], [[1, 3]]])
     }
 
+    @Test("a later CRL applies although the CA's first one was the mistake")
+    func afterMistakenFirstList() throws {
+        var world = try World()
+        try world.importList(number: "1", [[1], [2]])
+        let mistaken = world.log.state
+        try world.importList(number: "2", [[1], [2]])
+        let comparison = RevocationComparison(
+            before: mistaken, after: world.log.state, sinceIndex: mistaken.lastCommandIndex)
+        #expect(comparison.missing(in: world.backup, now: 0).map(\.hasRemedy) == [true])
+    }
+
     @Test("a newer CRL revokes a certificate again that the restored history has released")
     func revokedAfterRelease() throws {
         var world = try World()

@@ -127,7 +127,7 @@ extension RevocationComparison {
         }
     }
 
-    /// The old certificate of a renewed CA stays, unless it was revoked or the target has the new one too.
+    /// The old certificate of a renewed CA stays, unless it was revoked, the new one has another type, or the target has that too.
     func authorityRemovals(in target: TrustState) -> [MissingRevocation] {
         commonAuthorities(with: target).compactMap { old, kept in
             if let new: AuthorityRecord = after.authorities[old.fingerprint] {
@@ -137,7 +137,8 @@ extension RevocationComparison {
                     .authorityRemoval(fingerprint: kept.fingerprint))
             }
             let isRevoked: Bool = after.broadRevocations[RevocationTarget.name(ofCertificate: old.fingerprint)] != nil
-            if let renewed = renewal(of: old), target.authorities[renewed.fingerprint] == nil, !isRevoked { return nil }
+            let renewed: AuthorityRecord? = after.authorities(withIdentity: old.identity).first { $0.type == kept.type }
+            if let renewed, target.authorities[renewed.fingerprint] == nil, !isRevoked { return nil }
             return MissingRevocation(
                 "\(Self.name(of: kept)) was removed", .authorityRemoval(fingerprint: kept.fingerprint))
         }

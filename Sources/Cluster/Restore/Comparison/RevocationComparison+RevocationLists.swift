@@ -26,7 +26,8 @@ extension RevocationComparison {
             .contents
         let isLatest: Bool = replaces(active, list, of: identity)
         // The CA's latest CRL applies as a whole. In any other, the earlier revocations may have been released since.
-        let count: Int = (isLatest ? unknown : unknown.subtracting(earlier)).serialCount
+        let isFirst: Bool = holder != nil && active == nil && list.retainedFor == nil
+        let count: Int = (isLatest || isFirst ? unknown : unknown.subtracting(earlier)).serialCount
         let effect: String = "revoked \(count) more \(count == 1 ? "certificate" : "certificates")"
         guard let holder else {
             // A trusted CA above it may accept its clients.
@@ -52,7 +53,7 @@ extension RevocationComparison {
     {
         guard list.retainedFor == nil else { return false }
         guard let active else {
-            // If the dropped entries brought the first CRL, the CA continues without one.
+            // If the dropped entries brought the first CRL, an empty one is dropped with it.
             return before.authorities(withIdentity: identity).allSatisfy {
                 before.revocationList(ofAuthority: $0.fingerprint) == nil
             }
