@@ -227,6 +227,7 @@ extension SnapshotCommand {
         /// Nil without --start.
         private func service(in directory: String, advertise settled: [String], _ sources: OptionSources) throws(CommandFailure) -> RestoredService? {
             guard start, let config = member.config else { return nil }
+            guard try !sources.values("advertise", advertise).isEmpty else { throw .usage("set this machine's address as advertise in \(config), or pass --advertise") }
             // The service has neither the flags nor the environment of this command.
             func option(_ name: String, flag: String?, otherwise value: String?) -> (name: String, value: String)? {
                 (flag ?? (sources.isInFile(name) ? nil : value)).map { (name, $0) }
@@ -337,6 +338,9 @@ extension SnapshotCommand {
             let opens = Inspect.opens(file)
             if let snapshotPassphraseFile { return try Passphrase.read(snapshotPassphraseFile, opens: opens) }
             if let path = RestoreDefaults(config: member.config).backupPassphraseFile, let beside = try? Passphrase.read(path, opens: opens), opens(beside) { return beside }
+            if start, let config = member.config, keystore.map(opens) != true {
+                throw .refused("put the passphrase of the backups into \(FilePaths.directory(of: FilePaths.absolute(config)))/backup.passphrase; that file is missing or has another passphrase")
+            }
             if keystore != nil, let keystorePassphraseFile, !StreamArgument.isInput(keystorePassphraseFile) { return try Passphrase.read(keystorePassphraseFile, opens: opens) }
             if let keystore { return keystore }
             return Terminal.isInteractive ? Terminal.readSecret(prompt: "Backup passphrase: ") : nil

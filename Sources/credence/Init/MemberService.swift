@@ -40,7 +40,9 @@ struct MemberService {
             member.hasJoined ? "has joined a cluster" : "has created, restored or recovered its own cluster"
         // The member may be one of two voters, or have the only copy of the keys.
         throw .refused(
-            "this machine already has the member \(member.name), which \(origin), so nothing was changed. To correct its address or another option, "
+            "this machine already has the member \(member.name), which \(origin), so nothing was changed. "
+                + "If its cluster was restored or recovered without it, do not start it, but run `sudo -u credence credence member wipe --config \(configPath)`. "
+                + "To correct its address or another option, "
                 + "edit \(configPath) and run `systemctl restart credence`. Only if \(member.name) has been removed with "
                 + "`credence cluster remove`, or has created a cluster by mistake, stop the service, delete \(dataDirectory), and run this command again"
         )

@@ -109,12 +109,12 @@ extension MemberCommand {
                 return lines + ["It was superseded, and may have changes that the successor lacks. An export of its audit log stays in \(directory)/\(export)."]
             }
             guard plan.isMember else { return lines }
-            lines.append("WARNING: its log may have the last copy of recent changes. To keep them, first run: credence audit export backups/ --from-directory \(ShellWord.quoted(directory))")
+            lines.append("WARNING: its log may have the last copy of recent changes. Unless you have exported them, first run: credence audit export backups/ --from-directory \(ShellWord.quoted(directory))")
             let others = plan.others.map(Table.printable)
             lines.append(
                 others.isEmpty
                     ? "It is the only member, so the cluster will be lost unless you have a backup (credence snapshot save)."
-                    : "According to its data, it is still in a cluster with \(others.joined(separator: ", ")). Run `credence cluster remove \(ShellWord.quoted(name))` on one of them first, or they will keep counting it as a member.")
+                    : "According to its data, it is still in a cluster with \(others.joined(separator: ", ")). Unless that cluster is being restored or recovered, run `credence cluster remove \(ShellWord.quoted(name))` on one of them first, or they will keep counting it as a member.")
             return lines
         }
     }
