@@ -206,7 +206,7 @@ struct RestoredStateTests {
     }
 
     @Test(
-        "the old certificate of a renewed CA stays only if the new one has its type",
+        "the old certificate of a renewed CA stays only if all new ones have its type",
         arguments: [TrustedCertificateType.client, .metrics])
     func renewedWithType(type: TrustedCertificateType) throws {
         let founding = try Founding(
@@ -215,7 +215,8 @@ struct RestoredStateTests {
             fingerprint: Fixtures.fingerprint("a"), certificate: founding.command.caCertificate, name: "old")
         var new = NewAuthority(fingerprint: Fixtures.fingerprint("b"), certificate: old.certificate, name: "new")
         new.type = type
-        let history = History(Self.start + [old, RemoveAuthority(fingerprint: old.fingerprint), new])
+        let sameType = NewAuthority(fingerprint: Fixtures.fingerprint("c"), certificate: old.certificate, name: "same")
+        let history = History(Self.start + [old, RemoveAuthority(fingerprint: old.fingerprint), new, sameType])
         #expect(try exported(history, after: 3).get().authorities.isEmpty == (type == .metrics))
     }
 

@@ -41,7 +41,7 @@ struct MemberService {
         // The member may be one of two voters, or have the only copy of the keys.
         throw .refused(
             "this machine already has the member \(member.name), which \(origin), so nothing was changed. "
-                + "If its cluster was restored or recovered without it, do not start it, but run `sudo -u credence credence member wipe --config \(configPath)`. "
+                + "If its cluster was restored or recovered without it, stop the service and run `sudo -u credence credence member wipe --config \(configPath)`. "
                 + "To correct its address or another option, "
                 + "edit \(configPath) and run `systemctl restart credence`. Only if \(member.name) has been removed with "
                 + "`credence cluster remove`, or has created a cluster by mistake, stop the service, delete \(dataDirectory), and run this command again"

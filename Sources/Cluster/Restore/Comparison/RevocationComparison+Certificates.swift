@@ -137,8 +137,9 @@ extension RevocationComparison {
                     .authorityRemoval(fingerprint: kept.fingerprint))
             }
             let isRevoked: Bool = after.broadRevocations[RevocationTarget.name(ofCertificate: old.fingerprint)] != nil
-            let renewed: AuthorityRecord? = after.authorities(withIdentity: old.identity).first { $0.type == kept.type }
-            if let renewed, target.authorities[renewed.fingerprint] == nil, !isRevoked { return nil }
+            let keepsType: Bool = after.authorities(withIdentity: old.identity).allSatisfy { $0.type == kept.type }
+            let lacksRenewal: Bool = renewal(of: old).map { target.authorities[$0.fingerprint] == nil } ?? false
+            if lacksRenewal, keepsType, !isRevoked { return nil }
             return MissingRevocation(
                 "\(Self.name(of: kept)) was removed", .authorityRemoval(fingerprint: kept.fingerprint))
         }
