@@ -100,7 +100,10 @@ struct APIKeyRecordTests {
             let kinds = try await served.operate("GET", "/1.0/audit?subject=shop/1")["entries"]?.arrayValue?.compactMap
             { $0["kind"]?.stringValue }
             #expect(
-                kinds == ["record_token", "suspend_subject", "resume_subject", "rotate_api_key", "remove_named_token"])
+                kinds == [
+                    "record_token", "suspend_subject", "suspend_subject", "resume_subject", "rotate_api_key",
+                    "remove_named_token",
+                ])
         }
     }
 

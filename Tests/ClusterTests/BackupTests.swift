@@ -210,7 +210,9 @@ extension ClusterTests {
                 ] {
                     let command = try await Command.run(Binary.path, arguments)
                     #expect(command.exitCode == 1 && command.errorOutput.contains("sudo -u"), "\(command.transcript)")
-                    #expect(command.errorOutput.contains("credence \(arguments[0]) \(arguments[1])"), "\(command.transcript)")
+                    // A restore needs an empty directory, whoever runs it.
+                    let advised = arguments[1] == "restore" ? "member wipe" : "\(arguments[0]) \(arguments[1])"
+                    #expect(command.errorOutput.contains("credence \(advised)"), "\(command.transcript)")
                 }
                 #expect(try Files.all(below: first.data).sorted() == before)
                 #expect(try await Command.run("find", [first.data, "!", "-uid", "65534"]).output.isEmpty)
