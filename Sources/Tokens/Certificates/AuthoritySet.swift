@@ -291,10 +291,10 @@ package final class AuthoritySet: Sendable {
     /// trusted; of several with its name and key the strictest. One that is not trusted but has a trusted one's name is that one
     /// with a new key: its clients get no more by that.
     func conditions(below issuers: [Certificate]) -> (authority: String, strangers: [String])? {
-        conditions(below: issuers.lazy.map { ($0.issuerIdentity, $0.issuerName) })
+        conditions(below: issuers.lazy.map { ($0.issuerIdentity, $0.issuerName) }).map { ($0.authority, $0.untrustedNames) }
     }
 
-    func conditions(below issuers: some Sequence<(identity: String, name: String)>) -> (authority: String, strangers: [String])? {
+    func conditions(below issuers: some Sequence<(identity: String, name: String)>) -> (authority: String, untrustedNames: [String])? {
         var candidates: [Authority] = []
         var strangers: [String] = []
         for (identity, name) in issuers {
