@@ -4,35 +4,85 @@ import EventLoop
 import Notation
 
 /// Lets root restore into the data directory of a wiped member, which still belongs to the service's user.
-enum BorrowedDirectory {
-    /// Runs `work`, and then gives the directory and its files to their earlier owner.
+///
+/// Root owns the directory during the restore, so that the user cannot redirect its writes through a link.
+struct BorrowedDirectory {
+    /// This file has the user's ID, so that a restore that was interrupted can be repeated.
+    private static let markName: String = "borrowed"
+    private static let markBytesMax: Int = 16
+    private static let leftoverNames: Set<String> = [markName, "lock", "snapshots", "lost+found"]
+
+    private let path: String
+    private let owner: UInt32
+
+    /// Runs `work`, and then gives the directory and the new member's files to the earlier owner.
     static func using(_ path: String, _ work: () throws(CommandFailure) -> Void) throws(CommandFailure) {
-        guard Terminal.userID == 0, let owner: UInt32 = Terminal.owner(of: path), owner != 0 else {
+        var borrowed: BorrowedDirectory? = resumed(path)
+        if borrowed == nil { borrowed = try taken(path) }
+        guard let directory = borrowed else {
             try Offline.checkOwner(of: path, "snapshot restore")
             return try work()
         }
-        let user: String = ShellWord.quoted(Terminal.userName(of: owner))
+        do throws(CommandFailure) {
+            try work()
+        } catch {
+            _ = ShellCommand.run(directory.commandToGiveBack)
+            throw error
+        }
+        guard ShellCommand.run(directory.commandToGiveBack) == .succeeded else {
+            throw .refused("the backup was restored, but its files belong to root; run: \(directory.commandToGiveBack)")
+        }
+    }
+
+    private static func resumed(_ path: String) -> BorrowedDirectory? {
+        let mark: String = "\(path)/\(markName)"
+        let owners: [UInt32?] = [Terminal.userID, Terminal.owner(of: path), Terminal.owner(of: mark)]
+        guard owners == [0, 0, 0], !PrivateFile.isLink(mark),
+            let bytes: [UInt8] = try? PrivateFile.read(mark, bytesMax: markBytesMax)
+        else { return nil }
+        return UInt32(String(decoding: bytes, as: UTF8.self)).map { BorrowedDirectory(path: path, owner: $0) }
+    }
+
+    /// Nil unless root runs the command, and another user owns the directory.
+    private static func taken(_ path: String) throws(CommandFailure) -> BorrowedDirectory? {
+        guard Terminal.userID == 0, let owner: UInt32 = Terminal.owner(of: path), owner != 0 else { return nil }
+        try checkIsWiped(path, user: Terminal.userName(of: owner))
+        do throws(FileError) {
+            try PrivateFile.write(Array("\(owner)".utf8), to: "\(path)/\(markName)")
+        } catch {
+            throw .refused("cannot write to \(path): \(error)")
+        }
+        guard Terminal.takeOwnership(of: path) else {
+            try? PrivateFile.remove("\(path)/\(markName)")
+            throw .refused("root cannot become the owner of \(path); move the directory away")
+        }
+        return BorrowedDirectory(path: path, owner: owner)
+    }
+
+    private static func checkIsWiped(_ path: String, user: String) throws(CommandFailure) {
         guard !DataDirectory.holdsMember(path) else {
             throw .refused(
                 "\(path) already contains a member; stop it and export its changes, and then run: "
-                    + "sudo -u \(user) credence member wipe --data \(ShellWord.quoted(path))")
+                    + "sudo -u \(ShellWord.quoted(user)) credence member wipe --data \(ShellWord.quoted(path))")
         }
-        let directory: String = ShellWord.quoted(FilePaths.absolute(path) + "/.")
-        let contents: String = "find \(directory) -name lost+found -prune -o"
-        let giveBack: String = "\(contents) -exec chown -h \(owner) {} +"
-        // The owner must not redirect root's writes through a link.
-        let take: String = "\(contents) -exec chown -h 0 {} + && test -z \"$(\(contents) -type l -print)\""
-        do throws(CommandFailure) {
-            guard ShellCommand.run(take) == .succeeded else {
-                throw .refused("root cannot take over \(path), or it contains a symbolic link; move the directory away")
-            }
-            try work()
+        let names: [String]
+        do throws(FileError) {
+            names = try SharedDirectory.fileNames(in: path) + SharedDirectory.directoryNames(in: path)
         } catch {
-            _ = ShellCommand.run(giveBack)
-            throw error
+            throw .refused(error.description)
         }
-        guard ShellCommand.run(giveBack) == .succeeded else {
-            throw .refused("the backup was restored, but its files belong to root; run: \(giveBack)")
+        guard let other = names.first(where: { !leftoverNames.contains($0) && !$0.hasSuffix(LogExport.suffix) }) else {
+            return
         }
+        throw .refused(
+            "\(path) is owned by \(user), and contains \(Table.printable(other)), which a wipe does not leave; "
+                + "choose another data directory, or move the other files out of it")
+    }
+
+    /// The directory comes last, so that the user cannot add a file before the others have been changed.
+    private var commandToGiveBack: String {
+        let directory: String = ShellWord.quoted(FilePaths.absolute(path) + "/.")
+        let files: String = "find \(directory) -maxdepth 1 -type f -user 0 -exec chown -h \(owner) {} +"
+        return "\(files) && chown \(owner) \(directory) && rm \(directory)/\(Self.markName)"
     }
 }

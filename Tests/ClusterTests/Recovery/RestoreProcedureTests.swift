@@ -69,6 +69,30 @@ extension ClusterTests {
             }
         }
 
+        @Test(
+            "root borrows only a wiped directory, and gives it back after an interrupted attempt",
+            .enabled(if: GuardProgram.isRoot, "only root can give a file away"))
+        func borrowedDirectory() async throws {
+            try await withShell { _, shell in
+                let said = try await shell.run(
+                    Self.preamble + """
+                        credence snapshot save backups/ --key-in-clear 2> /dev/null
+                        mkdir home wiped; touch home/notes wiped/lock; chown -R 65534 home wiped; touch home/roots
+                        restore --data home 2>&1 || stat -c '%n %u' home home/*
+
+                        # The restore waits for its backup.
+                        mkfifo pipe; exec 3<> pipe
+                        credence snapshot restore - --advertise 127.0.0.1:1 --encrypt-keystore false --yes --data wiped <&3 &
+                        until [ $(stat -c %u wiped) = 0 ] || ! kill -0 $!; do sleep 0.05; done
+                        kill -KILL $!; wait $! || true
+                        restore --data wiped 2> /dev/null
+                        echo "left: $(find wiped ! -uid 65534 -o -name borrowed)." wiped/member.json*
+                        """)
+                #expect(said.contains("contains notes") && said.contains("home 65534\nhome/notes 65534\nhome/roots 0"))
+                #expect(said.hasSuffix("left: . wiped/member.json"), "\(said)")
+            }
+        }
+
         @Test("an export takes its directories from the configuration")
         func configuredExport() async throws {
             try await withShell { cluster, shell in
