@@ -12,6 +12,9 @@ struct RestoredService {
     private let text: String
     /// The server certificate must cover these, so that no later step has to replace it.
     let serverAddresses: [String]
+    /// False if the configuration names a passphrase file of its own.
+    let usesUnitPassphrase: Bool
+    private var newPassphraseLine: [UInt8]?
 
     /// Changes nothing.
     ///
@@ -26,28 +29,35 @@ struct RestoredService {
         if !DataDirectory.holdsMember(dataDirectory) { try service.checkIsStopped() }
         let extended: String = try config.adding(options)
         text = ConfigurationFile.forbiddingCreation(in: extended) ?? extended
+        usesUnitPassphrase = !sources.isInFile("keystore-passphrase-file")
         let others: [String] = try sources.values("service-address", []) + sources.values("peer", [])
         serverAddresses = advertise + others.map { AddressText.normalized($0, defaultPort: AddressText.defaultPort) }
     }
 
-    /// The file from which the unit reads the keystore passphrase. If it is missing, this generates one.
-    func passphraseFile() throws(CommandFailure) -> String {
-        let path: String = FilePaths.directory(of: config.path) + "/passphrase"
-        if PrivateFile.exists(path) { return path }
-        do throws(FileError) { try PrivateFile.write(Passphrase.generated(), to: path) } catch {
-            throw .refused("cannot write the passphrase file: \(error)")
-        }
-        Terminal.error("The keystore passphrase is in \(path). Keep a copy elsewhere.")
-        return path
+    /// The keystore passphrase in the unit's file. If that is missing, `configure` creates it.
+    mutating func passphrase() throws(CommandFailure) -> SecretBytes {
+        if PrivateFile.exists(passphrasePath) { return try Passphrase.read(passphrasePath) }
+        let line: [UInt8] = Passphrase.generated()
+        newPassphraseLine = line
+        return SecretBytes(Array(line.dropLast()))
     }
+
+    private var passphrasePath: String { FilePaths.directory(of: config.path) + "/passphrase" }
 
     /// A service without a member keeps restarting, and could open the directory during the restore.
     func stopIfEmpty() throws(CommandFailure) {
         if !DataDirectory.holdsMember(service.dataDirectory) { try service.stop() }
     }
 
-    func start() async throws(CommandFailure) {
-        try config.write(text)
-        try await service.start()
+    /// Runs after the confirmation and before the member is written, so that the service can start any member that exists.
+    func configure() throws(CommandFailure) {
+        try config.write(text, otherwise: "Nothing was restored")
+        guard let newPassphraseLine else { return }
+        do throws(FileError) { try PrivateFile.write(newPassphraseLine, to: passphrasePath) } catch {
+            throw .refused("cannot write the passphrase file: \(error)")
+        }
+        Terminal.error("The keystore passphrase is in \(passphrasePath). Keep a copy elsewhere.")
     }
+
+    func start() async throws(CommandFailure) { try await service.start() }
 }

@@ -212,10 +212,8 @@ extension SnapshotCommand {
                     settled.rebuild.replay = choice.parts.map(\.span.path)
                 }
                 if start, !acceptLoss, let unread = choice?.unreadWarning { throw .refused("\(unread), or add --accept-loss") }
-                let readsUnitPassphrase = !sources.isInFile("keystore-passphrase-file")
-                if let service, readsUnitPassphrase, try settled.encrypts() { settled.keystorePassphraseFile = try service.passphraseFile() }
                 try BackupSpool.reading(settled.file) { (path) throws(CommandFailure) in
-                    notes = try settled.restore(path, choice, into: directory, before: before, serverAddresses: service?.serverAddresses ?? [])
+                    notes = try settled.restore(path, choice, into: directory, before: before, for: service)
                 }
             }
             for note in notes { Terminal.error(note) }
@@ -282,7 +280,8 @@ extension SnapshotCommand {
         /// Returns what the operator must read afterwards.
         ///
         /// - Parameter choice: The files that were chosen from a directory.
-        private func restore(_ file: String, _ choice: BackupCatalog.Choice?, into directory: String, before: Int64?, serverAddresses: [String]) throws(CommandFailure) -> [String] {
+        private func restore(_ file: String, _ choice: BackupCatalog.Choice?, into directory: String, before: Int64?, for service: RestoredService?) throws(CommandFailure) -> [String] {
+            var service = service
             let backup: Backup
             do throws(BackupFault) { backup = try Backup.check(file) } catch { throw .refused(error.description) }
             if let failure = RevokeBefore.slowClock(for: rebuild.revokeIssuedBefore, behind: backup.madeAt) { throw failure }
@@ -301,7 +300,8 @@ extension SnapshotCommand {
             let name = name ?? String(Terminal.hostName.prefix { $0 != "." })
             for line in explanation(backup, directory: directory, name: name) { Terminal.error(line) }
             try Terminal.requireConfirmable(yes: yes)
-            let passphrase = encrypts ? try Passphrase.find(file: keystorePassphraseFile) : nil
+            var passphrase: SecretBytes?
+            if encrypts { passphrase = service?.usesUnitPassphrase == true ? try service?.passphrase() : try Passphrase.find(file: keystorePassphraseFile) }
             var restoring = Restoring(
                 path: file, dataDirectory: directory, name: name,
                 advertise: advertise, encryptsKeystore: encrypts, passphrase: passphrase,
@@ -310,7 +310,7 @@ extension SnapshotCommand {
             (restoring.laterEntries, restoring.until, restoring.onlyRemovesAccess) = (later, limit, auditExport != nil)
             restoring.keepsAPIKeys = rebuild.keepsAPIKeys
             restoring.review = review
-            restoring.serverAddresses = serverAddresses
+            restoring.serverAddresses = service?.serverAddresses ?? []
             var objection: CommandFailure?
             let plan: RebuildPlan
             do throws(StartError) {
@@ -320,6 +320,8 @@ extension SnapshotCommand {
                     if plan.isTestCopy, !testCopy { Terminal.error("WARNING: these files come from a test copy, so the restored cluster is a test copy too") }
                     for line in rebuild.explanation(of: plan, cutoff: before, keepsRevocations: keepRevocations) + unreadWarnings { Terminal.error(line) }
                     if !yes, !Terminal.ask("Restore?") { objection = .refused("cancelled; nothing was changed") }
+                    guard objection == nil else { return false }
+                    do throws(CommandFailure) { try service?.configure() } catch { objection = error }
                     return objection == nil
                 }
             } catch {

@@ -60,13 +60,13 @@ struct ConfigurationFile {
         return (try? SettingsFile.parse(whole, names: OptionSources.names)) == nil ? nil : whole
     }
 
-    func write(_ text: String) throws(CommandFailure) {
+    func write(_ text: String, otherwise advice: String = "The member was initialized; start it with the options that you passed to this command") throws(CommandFailure) {
         let directory = FilePaths.directory(of: path)
         do throws(FileError) {
             if !directory.isEmpty { try PrivateFile.makeDirectory(directory) }
             try PrivateFile.write(Array(text.utf8), to: path, mode: 0o644)
         } catch {
-            throw .refused("cannot write \(path): \(error). The member was initialized; start it with the options that you passed to this command")
+            throw .refused("cannot write \(path): \(error). \(advice)")
         }
     }
 
