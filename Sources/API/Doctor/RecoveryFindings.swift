@@ -109,8 +109,8 @@ enum RecoveryFindings {
             check: StateCheck.previousMember, outcome: isRunning ? .failure : .warning,
             detail: "the verifier \(name) cannot follow, because the cluster CA that it trusts was replaced"
                 + (isRunning ? "; it is running, and may accept tokens that are revoked here" : ""),
-            advice: "stop it, run credence member wipe on it, and start it with a new join token; "
-                + "if it must not return, run credence cluster remove \(ShellWord.quoted(name))",
+            advice: "keep its changes with credence audit export FILE; then stop it, run credence member wipe on it, "
+                + "and start it with a new join token; if it must not return, run credence cluster remove \(ShellWord.quoted(name))",
             alarm: "a-verifier-has-not-followed")
     }
 

@@ -47,7 +47,7 @@ struct SuccessorQuery: Sendable {
             !member.shared.hasReportedUnprovenSuccessor.exchange(true, ordering: .relaxed)
         else { return }
         member.logger.warning(
-            "cannot follow a cluster that claims to be restored from this one, because it has another cluster CA; if it is the successor, stop this verifier, run `credence member wipe`, and start it with a new join token",
+            "cannot follow a cluster that claims to be restored from this one, because it has another cluster CA; if it is the successor, keep the changes of this verifier with `credence audit export FILE`, stop it, run `credence member wipe`, and start it with a new join token",
             metadata: ["address": "\(address)"])
     }
 
