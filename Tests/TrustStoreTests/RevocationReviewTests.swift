@@ -189,6 +189,18 @@ struct RevocationReviewTests {
         #expect(try world.restore(world.log.state).named == [])
     }
 
+    @Test("two CRLs have the same effect only if they revoke the same certificates")
+    func effectOfList() throws {
+        func effects(of serial: UInt8) throws -> [MissingRevocation.Effect] {
+            var world = try World()
+            try world.importList(number: "1", [[serial]])
+            let comparison = RevocationComparison(
+                before: world.backup, after: world.log.state, sinceIndex: world.backup.lastCommandIndex)
+            return comparison.missing(in: world.backup, now: 0).map(\.effect)
+        }
+        #expect(try effects(of: 1) == effects(of: 1) && effects(of: 1) != effects(of: 2))
+    }
+
     @Test("a change that could also grant access is only named")
     func manualChanges() throws {
         var world = try World()

@@ -92,6 +92,10 @@ struct Branch {
         return [later, RevocationComparison(before: fork.state, after: repeats.state, sinceIndex: droppedThrough)]
     }
 
+    func lastingMistake(in target: TrustState) -> [String] {
+        dropped.map { LastingMistake.warnings(about: $0, end: end.state, in: target) } ?? []
+    }
+
     private func comparison(from start: Point, since index: LogIndex, to last: Point) -> RevocationComparison {
         RevocationComparison(
             before: start.state, after: last.state, sinceIndex: index,

@@ -20,6 +20,8 @@ package struct RevocationReview: Sendable {
     package private(set) var undone: [String] = []
     /// The elements of `undone` that only the mistake has made.
     package private(set) var mistaken: Set<String> = []
+    /// What remains of a mistaken CRL.
+    package private(set) var warnings: [String] = []
     /// The last entry of the mistake. Nil if the files have no change after `--until`.
     package private(set) var mistakeEnd: UInt64?
     /// False if the feature level is too low for `ReviewHistory`.
@@ -46,13 +48,14 @@ package struct RevocationReview: Sendable {
         guard !subjects.isEmpty else { return }
         if request.keepsRevocations {
             let dropped: [MissingRevocation] = subjects.compactMap(\.branch.dropped).flatMap(rebuilding.missing)
-            let droppedFacts = Set(dropped.map(\.fact))
+            let droppedEffects = Set(dropped.map(\.effect))
             for comparison in subjects.flatMap(\.branch.remainder) {
                 // An earlier attempt may have copied the dropped revocations into its own history.
                 repeated += rebuilding.repeatRevocations(of: comparison) {
-                    $0.isOriginal || !droppedFacts.contains($0.fact)
+                    $0.isOriginal || !droppedEffects.contains($0.effect)
                 }
             }
+            warnings = Self.tail(among: subjects)?.lastingMistake(in: rebuilding.state) ?? []
             // The successor of a retired key is in the other history. Without a key, the cluster could not issue tokens.
             try RestoredSecrets.createMissingKeys(like: history.kept.state, with: custody, in: &rebuilding)
         }
@@ -111,20 +114,20 @@ package struct RevocationReview: Sendable {
 
     // MARK: - Naming and recording
 
-    /// Only an export tells the mistake from the other changes between two backups.
+    /// The exported entries after `--until`. Only an export tells the mistake from the other changes between two backups.
+    private static func tail(among subjects: [Subject]) -> Branch? { subjects.first { $0.path == nil }?.branch }
+
     private static func mistaken(among subjects: [Subject], in rebuilding: Rebuilding) -> Set<String> {
-        guard let dropped: RevocationComparison = subjects.first(where: { $0.path == nil })?.branch.dropped else {
-            return []
-        }
-        let laterFacts = Set(subjects.flatMap(\.branch.remainder).flatMap(rebuilding.missing).map(\.fact))
-        return Set(rebuilding.missing(dropped).filter { !laterFacts.contains($0.fact) }.map(\.text))
+        guard let dropped: RevocationComparison = tail(among: subjects)?.dropped else { return [] }
+        let laterEffects = Set(subjects.flatMap(\.branch.remainder).flatMap(rebuilding.missing).map(\.effect))
+        return Set(rebuilding.missing(dropped).filter { !laterEffects.contains($0.effect) }.map(\.text))
     }
 
     private static func undone(of subjects: [Subject], in rebuilding: Rebuilding) -> [String] {
-        var facts: Set<String> = []
+        var effects: Set<MissingRevocation.Effect> = []
         var texts: [String] = []
         for subject in subjects {
-            texts += rebuilding.missing(subject.branch.whole).filter { facts.insert($0.fact).inserted }.map(\.text)
+            texts += rebuilding.missing(subject.branch.whole).filter { effects.insert($0.effect).inserted }.map(\.text)
             guard let last: LogIndex = subject.branch.unknownThrough, let path = subject.path else { continue }
             texts.append(
                 "any removals and edits in the entries \(subject.branch.commonIndex.next) to \(last) of \(path), "

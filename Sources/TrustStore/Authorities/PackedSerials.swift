@@ -1,7 +1,7 @@
 import Notation
 
 /// Serial numbers of one length, packed in strictly ascending order.
-package struct PackedSerials: Sendable, Equatable {
+package struct PackedSerials: Sendable, Hashable {
     /// The length of each serial number in bytes.
     package let length: Int
     package private(set) var bytes: [UInt8]

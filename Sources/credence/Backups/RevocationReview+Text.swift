@@ -30,6 +30,7 @@ extension RevocationReview {
             lines.append("These changes took access away, and will be UNDONE. \(advice):")
             lines += Self.items(others[...])
         }
+        lines += warnings.map { "WARNING: " + Table.printable($0) }
         if !isRecorded, !undone.isEmpty, !plan.isTestCopy {
             lines.append(
                 "WARNING: the backup's feature level is too low to record this review. A later restore with "

@@ -30,7 +30,9 @@ struct RecoveryModelTests {
                 break
             }
         }
-        for situation in ["repeated revocation", "routine CRL", "released hold", "later setting"] {
+        for situation in [
+            "repeated revocation", "routine CRL", "released hold", "later setting", "mistaken release", "repeated CRL",
+        ] {
             #expect(counts[situation, default: 0] > 10, "too few undos had a \(situation)")
         }
     }
@@ -47,6 +49,7 @@ struct RecoveryModelTests {
         private let later: Oracle
         private let view: TokenView
         private let undone: [String]
+        private let warnings: [String]
         private let now = WallClock.nowSeconds()
 
         init(_ history: RecoveryHistory, mistake position: Int) throws {
@@ -69,10 +72,12 @@ struct RecoveryModelTests {
                 certificate: [4])
             var rebuilding = try Rebuilding(
                 after: backup, hardState: HardState(), RebuildCluster(origin: .backup, member: member))
-            undone = try RevocationReview(
+            let review = try RevocationReview(
                 request, after: replayed, hasLimit: true, in: &rebuilding,
                 custody: KeyCustody(dataKey: SecretBytes(count: 32), clusterID: "c"), scratch: ""
-            ).undone
+            )
+            undone = review.undone
+            warnings = review.warnings
             view = TokenView(
                 state: rebuilding.state,
                 keys: KeyRing.of(rebuilding.state, unseal: { _ in nil }, unsealImported: { _ in nil }))
@@ -99,6 +104,9 @@ struct RecoveryModelTests {
 
         mutating func check(_ authority: Int) {
             for client in Oracle.clients where Oracle.authority(of: client) == authority { check(client: client) }
+            let hasMistakenList = kept.lists[authority]?.listed != mistaken.lists[authority]?.listed
+            let isWarned = warnings.contains { $0.contains("(ca\(authority))") }
+            require(!isWarned || hasMistakenList, "the plan warns about a CRL that was right")
             guard let record = view.state.authorities[history.authorities[authority].fingerprint] else {
                 return require(intended.removedAuthorities.contains(authority), "the CA \(authority) is gone")
             }
@@ -116,15 +124,27 @@ struct RecoveryModelTests {
             if intended.isRevokedInCluster(client: client) {
                 return require(!works, "the client \(client) works again")
             }
-            // The mistake may be the only CRL that says how a hold ended.
             let isReleasedByMistake = kept.isListed(client: client) && !mistaken.isListed(client: client)
-            if isReleasedByMistake, !intended.isListed(client: client) { return }
+            // A CRL that loses revocations is a mistake that the CA's later CRLs repeat.
+            if isReleasedByMistake, !intended.isListed(client: client) {
+                counts["mistaken release", default: 0] += 1
+                return require(
+                    !works && warns(about: client, "the mistake removed"), "the release of \(client) is not undone")
+            }
+            if !kept.isListed(client: client), mistaken.isListed(client: client), !works {
+                counts["repeated CRL", default: 0] += 1
+                require(warns(about: client, "repeats"), "the client \(client) stays rejected unnoticed")
+            }
             if kept.isListed(client: client), !intended.isListed(client: client) {
                 counts["released hold", default: 0] += 1
             }
             require(
                 works != intended.isListed(client: client),
                 "the client \(client) \(works ? "works again" : "stays rejected")")
+        }
+
+        private func warns(about client: Int, _ words: String) -> Bool {
+            warnings.contains { $0.contains("(ca\(Oracle.authority(of: client)))") && $0.contains(words) }
         }
 
         private mutating func check(_ setting: Oracle.Setting, of record: AuthorityRecord, _ authority: Int) {

@@ -27,14 +27,22 @@ struct MissingRevocation {
         let released: [PackedSerials]
     }
 
-    /// For example: `the role backend was removed`. Two histories that take away the same access have the same fact.
-    let fact: String
+    /// Two histories that take away the same access have the same effect.
+    struct Effect: Hashable {
+        let fact: String
+        /// The fact of a CRL only counts these.
+        let serials: [PackedSerials]
+    }
+
+    /// For example: `the role backend was removed`.
+    var fact: String { effect.fact }
+    let effect: Effect
     let remedy: Remedy
     /// Nil if the state does not record who made the change, and when.
     private(set) var origin: (author: String, time: Int64)?
 
-    init(_ fact: String, _ remedy: Remedy) {
-        self.fact = fact
+    init(_ fact: String, _ remedy: Remedy, serials: [PackedSerials] = []) {
+        effect = Effect(fact: fact, serials: serials)
         self.remedy = remedy
     }
 

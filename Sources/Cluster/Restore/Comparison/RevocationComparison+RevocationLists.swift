@@ -27,12 +27,14 @@ extension RevocationComparison {
         let isLatest: Bool = replaces(active, list, of: identity)
         // The CA's latest CRL applies as a whole. In any other, the earlier revocations may have been released since.
         let isFirst: Bool = holder != nil && active == nil && list.retainedFor == nil
-        let count: Int = (isLatest || isFirst ? unknown : unknown.subtracting(earlier)).serialCount
+        let missing: [PackedSerials] = isLatest || isFirst ? unknown : unknown.subtracting(earlier)
+        let count: Int = missing.serialCount
         let effect: String = "revoked \(count) more \(count == 1 ? "certificate" : "certificates")"
         guard let holder else {
             // A trusted CA above it may accept its clients.
             let name: String = after.authorities[list.authority].map(Self.name(of:)) ?? "a removed CA"
-            return count == 0 ? nil : MissingRevocation("the CRL of \(name), which is not restored, \(effect)", .manual)
+            let fact: String = "the CRL of \(name), which is not restored, \(effect)"
+            return count == 0 ? nil : MissingRevocation(fact, .manual, serials: missing)
         }
         guard count > 0 || isLatest else { return nil }
 
@@ -45,7 +47,8 @@ extension RevocationComparison {
             "the CRL of \(Self.name(of: holder)) \(count == 0 ? "was renewed" : effect)",
             .revocationList(
                 MissingRevocation.List(
-                    authority: holder.fingerprint, contents: contents, serials: serials, released: released)))
+                    authority: holder.fingerprint, contents: contents, serials: serials, released: released)),
+            serials: missing)
     }
 
     /// Whether a CRL is the CA's current one, and is newer than the target's.
@@ -77,7 +80,7 @@ extension TrustState {
     }
 
     /// The serial numbers in the active and retained CRLs of one CA.
-    fileprivate func serials(revokedBy issuer: String) -> [PackedSerials] {
+    func serials(revokedBy issuer: String) -> [PackedSerials] {
         serials { $0.isInForce && identity(of: $0) == issuer }
     }
 
