@@ -217,7 +217,12 @@ struct RestoredStateTests {
         new.type = type
         let sameType = NewAuthority(fingerprint: Fixtures.fingerprint("c"), certificate: old.certificate, name: "same")
         let history = History(Self.start + [old, RemoveAuthority(fingerprint: old.fingerprint), new, sameType])
-        #expect(try exported(history, after: 3).get().authorities.isEmpty == (type == .metrics))
+        let backup = try history.backup(at: 3).state
+        let comparison = RevocationComparison(
+            before: backup, after: try history.backup(at: 6).state, sinceIndex: backup.lastCommandIndex)
+        #expect(comparison.authorityRemovals(in: backup).isEmpty == (type == .client))
+        // The option --audit-export repeats every removal.
+        #expect(try exported(history, after: 3).get().authorities.isEmpty)
     }
 
     @Test("a limit outside the export, a gap and an oversized export are refused")

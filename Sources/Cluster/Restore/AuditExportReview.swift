@@ -26,10 +26,12 @@ package struct AuditExportReview: Sendable {
     init(_ later: LaterEntries, after backup: Replay, in rebuilding: inout Rebuilding, custody: KeyCustody) throws {
         var branch = Branch(from: backup, commonIndex: backup.applied.index, droppedThrough: .zero)
         var omitted: [(index: LogIndex, command: Command)] = []
+        var removals: [MissingRevocation] = []
         var level: Int64 = rebuilding.state.featureLevel
         try branch.follow(later.entries, after: backup) { command, index in
             // Below its own level, the removal of a renewed CA's old certificate would delete the CA's CRL.
             if command.change is RemoveAuthority { level = max(level, command.change.featureLevel) }
+            if let removal: MissingRevocation = Self.removal(by: command.change) { removals.append(removal) }
             if let part: Command = Self.omittedPart(of: command) { omitted.append((index, part)) }
         }
         var comparison: RevocationComparison = branch.whole
@@ -46,6 +48,7 @@ package struct AuditExportReview: Sendable {
         if level > rebuilding.state.featureLevel { _ = rebuilding.attempt(RaiseFeatureLevel(level)) }
         let firstPosition: Int = rebuilding.entries.count
         rebuilding.repeatRevocations(of: comparison)
+        rebuilding.remedy(removals)
         for entry in rebuilding.entries[firstPosition...] {
             counts[try Command(decoding: entry.payload).kind.name, default: 0] += 1
         }
@@ -54,6 +57,18 @@ package struct AuditExportReview: Sendable {
         let remaining: [MissingRevocation] = rebuilding.missing(comparison)
         failures = remaining.filter { !$0.needsDecision }.map(\.text)
         undone = remaining.filter(\.needsDecision).map(\.text)
+    }
+
+    /// These are repeated even if their target was added again, because scripts add it again after the restore.
+    private static func removal(by change: any Change) -> MissingRevocation? {
+        let remedy: MissingRevocation.Remedy
+        switch change {
+        case let removal as RemoveAuthority: remedy = .authorityRemoval(fingerprint: removal.fingerprint)
+        case let removal as RemoveIssuer: remedy = .changes([RemoveIssuer(name: removal.name)])
+        case let removal as RemoveIssuerRule: remedy = .changes([RemoveIssuerRule(removal.name, of: removal.issuer)])
+        default: return nil
+        }
+        return MissingRevocation(change.kind.name, remedy)
     }
 
     /// Nil if the whole command is repeated, or if no user made it.

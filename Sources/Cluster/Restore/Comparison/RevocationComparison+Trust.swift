@@ -23,7 +23,9 @@ extension RevocationComparison {
         for old in before.issuers.values.sorted(by: { $0.name < $1.name }) + interim.issuers {
             guard var kept: IssuerRecord = target.issuers[old.name] else { continue }
             let name: String = "the issuer \(old.name)"
-            guard let new: IssuerRecord = after.issuers[old.name], !replaces(kept, with: new, after: old) else {
+            guard let new: IssuerRecord = after.issuers[old.name],
+                !Self.isLost(\.issuer, old: old, new: new, kept: kept)
+            else {
                 missing.append(MissingRevocation("\(name) was removed", change: RemoveIssuer(name: old.name)))
                 continue
             }
@@ -35,12 +37,8 @@ extension RevocationComparison {
                     ? ChangeIssuer(name: old.name, keys: remaining) : SetIssuerKeys(remaining, of: kept)
                 missing.append(MissingRevocation("\(name) withdrew \(keys.count) of its keys", change: edit))
             }
-            let changed: [IssuerRule] = Self.withdrawn(from: old.rules, in: new.rules, keptIn: kept.rules)
-            // `--audit-export` fails for an edit, so a changed rule was removed and added again.
-            let rules: [String] =
-                grantsNothing
-                ? changed.map(\.name)
-                : Self.withdrawn(from: old.rules.map(\.name), in: new.rules.map(\.name), keptIn: kept.rules.map(\.name))
+            let rules: [String] = Self.withdrawn(
+                from: old.rules.map(\.name), in: new.rules.map(\.name), keptIn: kept.rules.map(\.name))
             for rule in rules {
                 let removal = RemoveIssuerRule(rule, of: old.name)
                 missing.append(MissingRevocation("the rule \(rule) of \(name) was removed", change: removal))
@@ -54,12 +52,6 @@ extension RevocationComparison {
             }
         }
         return missing
-    }
-
-    /// Whether the history has removed the issuer, and then added another one with its name.
-    private func replaces(_ kept: IssuerRecord, with new: IssuerRecord, after old: IssuerRecord) -> Bool {
-        Self.isLost(\.issuer, old: old, new: new, kept: kept)
-            || (grantsNothing && Self.isLost(\.createdAt, old: old, new: new, kept: kept))
     }
 
     /// Each of these can also grant access, because it decides which keys or sign-ins are trusted.
