@@ -21,7 +21,7 @@ extension RevocationReview {
             }
         }
         if !own.isEmpty {
-            lines.append("The mistake took this access away, which will be UNDONE (\(own.count) in all):")
+            lines.append("These changes of the mistake will be UNDONE (\(own.count) in all):")
             lines += Self.shortened(Self.items(own[...]), isBrief: isBrief)
         }
         if !others.isEmpty {

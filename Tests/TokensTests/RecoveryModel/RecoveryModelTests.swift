@@ -131,9 +131,12 @@ struct RecoveryModelTests {
                 return require(
                     !works && warns(about: client, "the mistake removed"), "the release of \(client) is not undone")
             }
-            if !kept.isListed(client: client), mistaken.isListed(client: client), !works {
+            let isListedByMistake = !kept.isListed(client: client) && mistaken.isListed(client: client)
+            if isListedByMistake, !works {
                 counts["repeated CRL", default: 0] += 1
                 require(warns(about: client, "repeats"), "the client \(client) stays rejected unnoticed")
+            } else if isListedByMistake, later.lists[Oracle.authority(of: client)] == nil {
+                require(warns(about: client, "the mistake added"), "the next CRL revokes \(client) unnoticed")
             }
             if kept.isListed(client: client), !intended.isListed(client: client) {
                 counts["released hold", default: 0] += 1

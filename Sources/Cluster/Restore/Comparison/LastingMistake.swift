@@ -1,7 +1,7 @@
 import HashTreeCollections
 import TrustStore
 
-/// Explains what remains of a dropped CRL, because the CA's later CRLs build on it.
+/// Explains what remains of a dropped CRL, because the CA's later and future CRLs build on it.
 enum LastingMistake {
     /// - Parameters:
     ///   - dropped: The states before and after the mistake.
@@ -15,6 +15,7 @@ enum LastingMistake {
             let intended: [PackedSerials] = dropped.before.serials(revokedBy: authority.identity)
             let mistaken: [PackedSerials] = dropped.after.serials(revokedBy: authority.identity)
             let restored: [PackedSerials] = target.serials(revokedBy: authority.identity)
+            let latest: [PackedSerials] = end.serials(revokedBy: authority.identity)
             let name: String = RevocationComparison.name(of: authority)
 
             let added: [PackedSerials] = mistaken.subtracting(intended)
@@ -23,13 +24,16 @@ enum LastingMistake {
                 warnings.append(
                     "a later CRL of \(name) repeats \(repeatedCount) of the mistake's revocations, so they stay in "
                         + "effect. To undo them, correct the CRL at the CA, and import it.")
+            } else if !added.isEmpty, added.subtracting(latest) != added {
+                warnings.append(
+                    "the mistake added \(added.serialCount) of the revocations in the CRL of \(name). Correct the CRL "
+                        + "at the CA, or the next import or fetch revokes those certificates again.")
             }
-            let released: [PackedSerials] =
-                intended.subtracting(mistaken).subtracting(end.serials(revokedBy: authority.identity))
+            let released: [PackedSerials] = intended.subtracting(mistaken).subtracting(latest)
             if !released.isEmpty, end.authorities[authority.fingerprint] != nil {
                 warnings.append(
-                    "the mistake removed \(released.serialCount) of the revocations in the CRL of \(name). They are "
-                        + "restored, but only until the next CRL that lacks them.")
+                    "the mistake removed \(released.serialCount) of the revocations in the CRL of \(name). Revoke those "
+                        + "certificates again at the CA, or the next import or fetch releases them.")
             }
         }
         return warnings
