@@ -57,7 +57,8 @@ struct ReplayedHistory {
             for applied in try replay.apply([entry]).commands {
                 guard case .done = applied.outcome else { continue }
                 let command: Command = applied.command
-                if firstLaterChange == nil, EntrySignificance.of(command, at: entry.index.rawValue).isChange {
+                let isChange: Bool = EntrySignificance.of(command, at: entry.index.rawValue).isChange
+                if firstLaterChange == nil, isChange, (command.change as? SuspendSubject)?.isRepetition != true {
                     firstLaterChange = LoggedChange(command, at: entry.index)
                 }
                 if command.removesAccess(from: before, to: replay.state) {

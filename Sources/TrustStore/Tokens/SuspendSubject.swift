@@ -8,7 +8,7 @@ package struct SuspendSubject: AppliedChange {
     private(set) var subject: String = ""
     private var reason: String?
     /// True if the proposer knows that the hold exists. The entry then has no event, and serves only a restore.
-    package var isRepetition: Bool = false
+    package var isRepetition: Bool?
 
     init() {}
 
@@ -20,7 +20,7 @@ package struct SuspendSubject: AppliedChange {
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("subject", &subject, .text, shown: true)
         visit("reason", &reason, .text, shown: true)
-        visit("is_repetition", &isRepetition, absent: false, since: Feature.repeatedSuspensions.level)
+        visit("is_repetition", &isRepetition, shown: true, since: Feature.repeatedSuspensions.level)
     }
 
     private func narrows(from before: TrustState, to after: TrustState) -> Bool {
