@@ -309,7 +309,7 @@ package enum Terminal {
     }
 
     /// Makes this process's user the owner of a directory, without its contents. Returns false on failure.
-    package static func takeOwnership(of path: String) -> Bool { unsafe chown(path, geteuid(), getegid()) == 0 }
+    package static func takeOwnership(of path: String) -> Bool { unsafe chown(path, geteuid(), gid_t.max) == 0 }
 
     package static func isWritable(_ path: String) -> Bool { unsafe access(path, W_OK) == 0 }
 

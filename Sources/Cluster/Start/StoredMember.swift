@@ -10,11 +10,17 @@ package struct StoredMember: Sendable {
 
     /// Returns nil if the directory has no such member, or if the file cannot be read.
     package init?(in directory: String) {
-        guard let bytes = try? PrivateFile.read(directory + "/member.json", bytesMax: MemberFile.bytesMax),
-            let file = try? MemberFile(JSON(parsing: bytes)), file.phase == .ready
-        else { return nil }
+        guard let file: MemberFile = Self.file(in: directory), file.phase == .ready else { return nil }
         self.directory = directory
         self.file = file
+    }
+
+    /// Whether the directory has the files of an unfinished restore, which the next restore replaces.
+    package static func isBeingRestored(in directory: String) -> Bool { file(in: directory)?.phase == .restoring }
+
+    private static func file(in directory: String) -> MemberFile? {
+        let bytes: [UInt8]? = try? PrivateFile.read(directory + "/member.json", bytesMax: MemberFile.bytesMax)
+        return bytes.flatMap { try? MemberFile(JSON(parsing: $0)) }
     }
 
     package var name: String { file.name }

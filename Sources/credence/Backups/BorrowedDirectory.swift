@@ -10,7 +10,8 @@ struct BorrowedDirectory {
     /// This file has the user's ID, so that a restore that was interrupted can be repeated.
     private static let markName: String = "borrowed"
     private static let markBytesMax: Int = 16
-    private static let leftoverNames: Set<String> = [markName, "lock", "snapshots", "lost+found"]
+    /// The systemd unit saves the first admin token in the directory.
+    private static let leftoverNames: Set<String> = [markName, "admin.token", "lock", "snapshots", "lost+found"]
 
     private let path: String
     private let owner: UInt32
@@ -40,6 +41,9 @@ struct BorrowedDirectory {
         guard owners == [0, 0, 0], !PrivateFile.isLink(mark),
             let bytes: [UInt8] = try? PrivateFile.read(mark, bytesMax: markBytesMax)
         else { return nil }
+        // Another restore may still be running.
+        guard let lock = try? ProcessLock.acquire(directory: path) else { return nil }
+        lock.release()
         return UInt32(String(decoding: bytes, as: UTF8.self)).map { BorrowedDirectory(path: path, owner: $0) }
     }
 
@@ -60,6 +64,7 @@ struct BorrowedDirectory {
     }
 
     private static func checkIsWiped(_ path: String, user: String) throws(CommandFailure) {
+        if StoredMember.isBeingRestored(in: path) { return }
         guard !DataDirectory.holdsMember(path) else {
             throw .refused(
                 "\(path) already contains a member; stop it and export its changes, and then run: "
@@ -75,14 +80,15 @@ struct BorrowedDirectory {
             return
         }
         throw .refused(
-            "\(path) is owned by \(user), and contains \(Table.printable(other)), which a wipe does not leave; "
+            "\(path) is owned by \(user), and contains \(Table.printable(other)); "
                 + "choose another data directory, or move the other files out of it")
     }
 
     /// The directory comes last, so that the user cannot add a file before the others have been changed.
     private var commandToGiveBack: String {
         let directory: String = ShellWord.quoted(FilePaths.absolute(path) + "/.")
-        let files: String = "find \(directory) -maxdepth 1 -type f -user 0 -exec chown -h \(owner) {} +"
-        return "\(files) && chown \(owner) \(directory) && rm \(directory)/\(Self.markName)"
+        let files: String =
+            "find \(directory) -maxdepth 1 -type f -user 0 -exec chown -h \(owner):$(stat -c %g \(directory)) {} +"
+        return "\(files) && chown \(owner) \(directory) && rm -f \(directory)/\(Self.markName)"
     }
 }

@@ -12,47 +12,50 @@ struct RestoredService {
     private let text: String
     /// The server certificate must cover these, so that no later step has to replace it.
     let serverAddresses: [String]
-    /// False if the configuration names a passphrase file of its own.
-    let usesUnitPassphrase: Bool
-    private var newPassphraseLine: [UInt8]?
+    /// False if the keystore is not encrypted, or if the configuration names a passphrase file of its own.
+    private let usesUnitPassphrase: Bool
+    /// True if the data directory has no member that could run.
+    private let isEmpty: Bool
+    /// It is stored only if the file is missing.
+    private let newPassphraseLine: [UInt8] = Passphrase.generated()
 
     /// Changes nothing.
     ///
     /// - Parameter options: The member's options that the configuration lacks, or that a flag has set.
     init(
         config path: String, dataDirectory: String, advertise: [String], options: [(name: String, value: String)],
-        sources: OptionSources
+        encrypts: Bool, sources: OptionSources
     ) throws(CommandFailure) {
         config = ConfigurationFile(path: FilePaths.absolute(path))
         service = MemberService(configPath: config.path, dataDirectory: dataDirectory)
         try service.checkUnit()
-        if !DataDirectory.holdsMember(dataDirectory) { try service.checkIsStopped() }
+        isEmpty = !DataDirectory.holdsMember(dataDirectory) || StoredMember.isBeingRestored(in: dataDirectory)
+        if isEmpty { try service.checkIsStopped() }
         let extended: String = try config.adding(options)
         text = ConfigurationFile.forbiddingCreation(in: extended) ?? extended
-        usesUnitPassphrase = !sources.isInFile("keystore-passphrase-file")
+        usesUnitPassphrase = encrypts && !sources.isInFile("keystore-passphrase-file")
         let others: [String] = try sources.values("service-address", []) + sources.values("peer", [])
         serverAddresses = advertise + others.map { AddressText.normalized($0, defaultPort: AddressText.defaultPort) }
     }
 
-    /// The keystore passphrase in the unit's file. If that is missing, `configure` creates it.
-    mutating func passphrase() throws(CommandFailure) -> SecretBytes {
+    /// The keystore passphrase that the unit will read, or nil if it needs none.
+    func passphrase() throws(CommandFailure) -> SecretBytes? {
+        guard usesUnitPassphrase else { return nil }
         if PrivateFile.exists(passphrasePath) { return try Passphrase.read(passphrasePath) }
-        let line: [UInt8] = Passphrase.generated()
-        newPassphraseLine = line
-        return SecretBytes(Array(line.dropLast()))
+        return SecretBytes(Array(newPassphraseLine.dropLast()))
     }
 
     private var passphrasePath: String { FilePaths.directory(of: config.path) + "/passphrase" }
 
     /// A service without a member keeps restarting, and could open the directory during the restore.
     func stopIfEmpty() throws(CommandFailure) {
-        if !DataDirectory.holdsMember(service.dataDirectory) { try service.stop() }
+        if isEmpty { try service.stop() }
     }
 
     /// Runs after the confirmation and before the member is written, so that the service can start any member that exists.
     func configure() throws(CommandFailure) {
         try config.write(text, otherwise: "Nothing was restored")
-        guard let newPassphraseLine else { return }
+        guard usesUnitPassphrase, !PrivateFile.exists(passphrasePath) else { return }
         do throws(FileError) { try PrivateFile.write(newPassphraseLine, to: passphrasePath) } catch {
             throw .refused("cannot write the passphrase file: \(error)")
         }

@@ -201,7 +201,7 @@ extension SnapshotCommand {
         private func run(_ catalog: RestoreSource?, before: Int64?) async throws(CommandFailure) {
             let (directory, sources) = try member.resolve()
             var settled = try settled(by: sources)
-            let service = try service(in: directory, advertise: settled.advertise, sources)
+            let service = try service(in: directory, advertise: settled.advertise, encrypts: settled.encrypts(), sources)
             try service?.stopIfEmpty()
             var notes: [String] = []
             try BorrowedDirectory.using(directory) { () throws(CommandFailure) in
@@ -223,7 +223,7 @@ extension SnapshotCommand {
         }
 
         /// Nil without --start.
-        private func service(in directory: String, advertise settled: [String], _ sources: OptionSources) throws(CommandFailure) -> RestoredService? {
+        private func service(in directory: String, advertise settled: [String], encrypts: Bool, _ sources: OptionSources) throws(CommandFailure) -> RestoredService? {
             guard start, let config = member.config else { return nil }
             guard try !sources.values("advertise", advertise).isEmpty else { throw .usage("set this machine's address as advertise in \(config), or pass --advertise") }
             // The service has neither the flags nor the environment of this command.
@@ -237,7 +237,7 @@ extension SnapshotCommand {
                 option("advertise", flag: advertise.isEmpty ? nil : settled.joined(separator: ","), otherwise: settled.joined(separator: ",")),
                 option("encrypt-keystore", flag: encryptKeystore, otherwise: try sources.value("encrypt-keystore", nil)),
             ]
-            return try RestoredService(config: config, dataDirectory: directory, advertise: settled, options: options.compactMap(\.self), sources: sources)
+            return try RestoredService(config: config, dataDirectory: directory, advertise: settled, options: options.compactMap(\.self), encrypts: encrypts, sources: sources)
         }
 
         private func encrypts() throws(CommandFailure) -> Bool { try ServeSettings.flag("encrypt-keystore", encryptKeystore) ?? true }
@@ -281,7 +281,6 @@ extension SnapshotCommand {
         ///
         /// - Parameter choice: The files that were chosen from a directory.
         private func restore(_ file: String, _ choice: BackupCatalog.Choice?, into directory: String, before: Int64?, for service: RestoredService?) throws(CommandFailure) -> [String] {
-            var service = service
             let backup: Backup
             do throws(BackupFault) { backup = try Backup.check(file) } catch { throw .refused(error.description) }
             if let failure = RevokeBefore.slowClock(for: rebuild.revokeIssuedBefore, behind: backup.madeAt) { throw failure }
@@ -300,8 +299,8 @@ extension SnapshotCommand {
             let name = name ?? String(Terminal.hostName.prefix { $0 != "." })
             for line in explanation(backup, directory: directory, name: name) { Terminal.error(line) }
             try Terminal.requireConfirmable(yes: yes)
-            var passphrase: SecretBytes?
-            if encrypts { passphrase = service?.usesUnitPassphrase == true ? try service?.passphrase() : try Passphrase.find(file: keystorePassphraseFile) }
+            var passphrase = try service?.passphrase()
+            if encrypts, passphrase == nil { passphrase = try Passphrase.find(file: keystorePassphraseFile) }
             var restoring = Restoring(
                 path: file, dataDirectory: directory, name: name,
                 advertise: advertise, encryptsKeystore: encrypts, passphrase: passphrase,
@@ -341,7 +340,7 @@ extension SnapshotCommand {
             if let snapshotPassphraseFile { return try Passphrase.read(snapshotPassphraseFile, opens: opens) }
             if let path = RestoreDefaults(config: member.config).backupPassphraseFile, let beside = try? Passphrase.read(path, opens: opens), opens(beside) { return beside }
             if start, let config = member.config, keystore.map(opens) != true {
-                throw .refused("put the passphrase of the backups into \(FilePaths.directory(of: FilePaths.absolute(config)))/backup.passphrase; that file is missing or has another passphrase")
+                throw .refused("put the passphrase of the backups into \(FilePaths.directory(of: FilePaths.absolute(config)))/backup.passphrase, which is missing or has another one, or pass --snapshot-passphrase-file")
             }
             if keystore != nil, let keystorePassphraseFile, !StreamArgument.isInput(keystorePassphraseFile) { return try Passphrase.read(keystorePassphraseFile, opens: opens) }
             if let keystore { return keystore }

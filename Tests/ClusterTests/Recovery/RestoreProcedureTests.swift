@@ -57,6 +57,22 @@ extension ClusterTests {
             }
         }
 
+        @Test("a suspension that changes nothing is marked, and is not taken for the mistake")
+        func suspensionBeforeMistake() async throws {
+            try await withShell { _, shell in
+                let said = try await shell.run(
+                    Self.preamble + """
+                        credence token create --api-key --subject ann --audience api > key
+                        credence subject suspend ann; credence snapshot save backups/ --key-in-clear; last > until
+                        credence subject suspend ann; echo wrong | credence revoke tokens - --yes --any-format
+                        credence audit list --format json; credence audit export backups/
+                        restore --until $(cat until) --keep-revocations --data new 2>&1
+                        """)
+                #expect(said.ranges(of: "is_repetition").count == 1, "\(said)")
+                #expect(said.contains(/UNDONE.*\s+the token wrong\s/) && !said.contains("applied again"), "\(said)")
+            }
+        }
+
         @Test("a directory that was not searched is the last line of the plan")
         func unsearchedDirectory() async throws {
             try await withShell { _, shell in
@@ -73,23 +89,33 @@ extension ClusterTests {
             "root borrows only a wiped directory, and gives it back after an interrupted attempt",
             .enabled(if: GuardProgram.isRoot, "only root can give a file away"))
         func borrowedDirectory() async throws {
-            try await withShell { _, shell in
+            try await withShell { cluster, shell in
+                let member = await cluster[0]
+                try await shell.run("credence snapshot save backups/ --key-in-clear")
+                try await cluster.kill(member)
                 let said = try await shell.run(
                     Self.preamble + """
-                        credence snapshot save backups/ --key-in-clear 2> /dev/null
-                        mkdir home wiped; touch home/notes wiped/lock; chown -R 65534 home wiped; touch home/roots
+                        mkdir home; touch home/notes; chown -R 65534 home; touch home/roots
                         restore --data home 2>&1 || stat -c '%n %u' home home/*
 
-                        # The restore waits for its backup.
-                        mkfifo pipe; exec 3<> pipe
-                        credence snapshot restore - --advertise 127.0.0.1:1 --encrypt-keystore false --yes --data wiped <&3 &
-                        until [ $(stat -c %u wiped) = 0 ] || ! kill -0 $!; do sleep 0.05; done
-                        kill -KILL $!; wait $! || true
+                        cp -r \(member.data) wiped; credence member wipe --data wiped --yes 2> /dev/null
+                        touch wiped/admin.token; chown -R 65534:100 wiped; mkfifo keyboard; exec 3<> keyboard
+                        interrupt() {
+                            : > prompt
+                            script -qfec "exec credence snapshot restore backups/ --advertise 127.0.0.1:1 \
+                                --encrypt-keystore false --data wiped" prompt <&3 > /dev/null &
+                            until grep -q 'Restore?' prompt; do kill -0 $! || exit 1; sleep 0.05; done
+                            restore --data wiped 2> /dev/null || echo "second attempt: $(stat -c %u wiped)"
+                            kill -KILL $(cat wiped/lock); wait $! || true
+                        }
+                        # At its next start, systemd gives the directory to the service's user.
+                        interrupt; chown -R 65534:100 wiped; interrupt
                         restore --data wiped 2> /dev/null
-                        echo "left: $(find wiped ! -uid 65534 -o -name borrowed)." wiped/member.json*
+                        echo "left: $(find wiped ! -uid 65534 -o ! -gid 100 -o -name borrowed)." wiped/keystore.json*
                         """)
                 #expect(said.contains("contains notes") && said.contains("home 65534\nhome/notes 65534\nhome/roots 0"))
-                #expect(said.hasSuffix("left: . wiped/member.json"), "\(said)")
+                #expect(said.ranges(of: "second attempt: 0").count == 2, "\(said)")
+                #expect(said.hasSuffix("left: . wiped/keystore.json"), "\(said)")
             }
         }
 
@@ -104,7 +130,8 @@ extension ClusterTests {
                     "credence snapshot save \(member.data)-backups/ --key-in-clear; credence revoke subject late")
                 try await cluster.kill(member)
                 let done = try await shell.attempt(export)
-                #expect(done.exitCode == 0 && !done.errorOutput.contains("whole log"), "\(done.transcript)")
+                let first = done.errorOutput.firstMatch(of: /from index (\d+)/).flatMap { Int($0.1) } ?? 0
+                #expect(done.exitCode == 0 && first > 1, "\(done.transcript)")
                 #expect(
                     try await shell.run("credence snapshot inspect \(member.data)-backups 2>&1").contains(
                         "Chose the export"))
