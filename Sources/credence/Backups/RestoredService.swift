@@ -16,8 +16,9 @@ struct RestoredService {
     private let usesUnitPassphrase: Bool
     /// True if the data directory has no member that could run.
     private let isEmpty: Bool
-    /// It is stored only if the file is missing.
-    private let newPassphraseLine: [UInt8] = Passphrase.generated()
+    private let passphrasePath: String
+    /// Nil unless the unit needs the passphrase file, and that is missing.
+    private let newPassphraseLine: [UInt8]?
 
     /// Changes nothing.
     ///
@@ -34,18 +35,18 @@ struct RestoredService {
         let extended: String = try config.adding(options)
         text = ConfigurationFile.forbiddingCreation(in: extended) ?? extended
         usesUnitPassphrase = encrypts && !sources.isInFile("keystore-passphrase-file")
+        passphrasePath = FilePaths.directory(of: config.path) + "/passphrase"
+        newPassphraseLine = usesUnitPassphrase && !PrivateFile.exists(passphrasePath) ? Passphrase.generated() : nil
         let others: [String] = try sources.values("service-address", []) + sources.values("peer", [])
         serverAddresses = advertise + others.map { AddressText.normalized($0, defaultPort: AddressText.defaultPort) }
     }
 
     /// The keystore passphrase that the unit will read, or nil if it needs none.
     func passphrase() throws(CommandFailure) -> SecretBytes? {
+        if let newPassphraseLine { return SecretBytes(Array(newPassphraseLine.dropLast())) }
         guard usesUnitPassphrase else { return nil }
-        if PrivateFile.exists(passphrasePath) { return try Passphrase.read(passphrasePath) }
-        return SecretBytes(Array(newPassphraseLine.dropLast()))
+        return try Passphrase.read(passphrasePath)
     }
-
-    private var passphrasePath: String { FilePaths.directory(of: config.path) + "/passphrase" }
 
     /// A service without a member keeps restarting, and could open the directory during the restore.
     func stopIfEmpty() throws(CommandFailure) {
@@ -55,9 +56,9 @@ struct RestoredService {
     /// Runs after the confirmation and before the member is written, so that the service can start any member that exists.
     func configure() throws(CommandFailure) {
         try config.write(text, otherwise: "Nothing was restored")
-        guard usesUnitPassphrase, !PrivateFile.exists(passphrasePath) else { return }
-        do throws(FileError) { try PrivateFile.write(newPassphraseLine, to: passphrasePath) } catch {
-            throw .refused("cannot write the passphrase file: \(error)")
+        guard let newPassphraseLine else { return }
+        do throws(FileError) { try PrivateFile.store(newPassphraseLine, at: passphrasePath, replacing: false) } catch {
+            throw .refused("cannot write the passphrase file, so nothing was restored: \(error)")
         }
         Terminal.error("The keystore passphrase is in \(passphrasePath). Keep a copy elsewhere.")
     }
