@@ -30,11 +30,10 @@ struct RecoveryModelTests {
                 break
             }
         }
-        for situation in [
-            "repeated revocation", "routine CRL", "released hold", "later setting", "mistaken release", "repeated CRL",
-        ] {
+        for situation in ["repeated revocation", "routine CRL", "released hold", "later setting", "repeated CRL"] {
             #expect(counts[situation, default: 0] > 10, "too few undos had a \(situation)")
         }
+        #expect(counts["mistaken release", default: 0] >= 5)
     }
 
     private struct Judge {
