@@ -34,9 +34,8 @@ package final class StreamListener: LoopHandle {
     private var pause: LoopTimer?
 
     package static let acceptPause: Duration = .milliseconds(100)
-    /// Accepted before the loop goes on with what else there is. Few, since each may bring a handshake of milliseconds: of a
-    /// crowd the first are done in time, the others wait in the kernel, and those who are connected are served meanwhile.
-    private static let acceptsPerTurnMax = 8
+    /// The loop serves its open connections after it has accepted this many.
+    private static let acceptsPerTurnMax = 64
 
     /// Binds and listens. `onAccept` is called on the loop with each stream, open and paused; a
     /// stream that it does not keep or close stays open without anybody to serve it.

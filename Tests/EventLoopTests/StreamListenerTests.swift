@@ -31,7 +31,7 @@ struct StreamListenerTests {
             while turns.reduce(0, +) < 100 {
                 if await isArrival.next() { turns[turns.count - 1] += 1 } else { turns.append(0) }
             }
-            #expect(turns.max() == 8)
+            #expect(turns.max() == 64)
         }
     }
 

@@ -16,6 +16,7 @@ final class RequestLoop {
     /// Used by handshakes that begin from now on.
     var tlsContext: TLSContext?
     var keepsAlive = true
+    let waitingHandshakes: HandshakeQueue
 
     private(set) lazy var handler: any RequestHandler = makeHandler(loop)
     private let makeHandler: @Sendable (EventLoop) -> any RequestHandler
@@ -39,6 +40,7 @@ final class RequestLoop {
     ) {
         self.loop = loop
         tasks = LoopTasks(on: loop)
+        waitingHandshakes = HandshakeQueue(on: loop)
         self.settings = settings
         budget = BufferBudget(bytesMax: settings.bufferedBytesMax)
         self.onPeer = onPeer
@@ -154,6 +156,7 @@ final class RequestLoop {
         let now = MonotonicInstant.now()
         for connection in connections.values { connection.tick(at: now) }
         for handshake in handshakes.values { handshake.tick(at: now) }
+        waitingHandshakes.removeClosed()
     }
 
     /// Ends the connections whose client holds one of these certificates: idle ones at once, others after the answer in hand.

@@ -11,7 +11,7 @@ final class TLSHandshake {
     private let socket: ByteStream
     /// The socket's peer, or the client that a trusted proxy named.
     private var clientAddress: SocketAddress?
-    /// What has arrived of a possible PROXY header. `ProxyHeader` limits its length.
+    /// What has arrived of a possible PROXY header. `ProxyHeader` limits its length. Afterwards, it has the first bytes for TLS.
     private var preamble: [UInt8] = []
     private var hasProxyHeader = false
     /// The first byte that was passed to TLS.
@@ -45,10 +45,22 @@ final class TLSHandshake {
             (preamble, firstByte) = ([], first[0])
             guard !PlainHTTPRefusal.isRequest(beginningWith: first[0]) else { return refusePlainHTTP() }
             socket.onBytes = tls
-            tls?(first.span)
+            socket.pauseReading()
+            preamble = first
+            owner.waitingHandshakes.add(self)
         }
         stream.onClose = { [self] _ in owner.forget(self) }
         stream.start()
+    }
+
+    var isOpen: Bool { stream.isOpen }
+
+    /// Passes the client's first bytes to TLS, which then computes the key exchange and the signature.
+    func proceed() {
+        guard isOpen else { return }
+        let first: [UInt8] = exchange(&preamble, with: [])
+        socket.resumeReading()
+        socket.onBytes?(first.span)
     }
 
     func tick(at now: MonotonicInstant) {
