@@ -7,6 +7,7 @@ final class Workspace {
     let statusLists = StatusListCache()
     let paths = PathCache()
     var forwardedCertificates = ForwardedCertificateCache()
+    var queries = RecentQueries()
     var strangersTold = UnauthenticatedLog()
     /// For those who ask about tokens, or try to join, without a credential.
     var strangers: RequestRateLimit

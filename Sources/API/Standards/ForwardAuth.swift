@@ -95,12 +95,9 @@ extension APIHandler {
             if head.queryRange == nil && head.range(of: .credenceMinIndex) == nil {
                 return .now(try vouch(request, ForwardAuth.Question(), view, label))
             }
-            let query = try QueryParameters(head)
-            try query.requireOnly(ForwardAuth.parameters)
-            let conditions = try Conditions(head, query)
-            let question = ForwardAuth.Question(
-                expectation: Expectation(scope: try query.value("scope"), audience: try query.value("audience"), project: try query.value("project")),
-                claims: try RequestedClaims(try query.value("claims")), places: try CredentialPlaces(try query.value("from")))
+            let query = try workspace.value.queries.query(of: head)
+            let conditions = try Conditions(head, query.parameters)
+            let question = query.question
             if conditions.areMet(by: view) { return .now(try vouch(request, question, view, label)) }
             // Waiting is for those who hold something that looks like a token, and not at will: who
             // waits holds a place that others need.

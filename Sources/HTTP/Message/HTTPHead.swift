@@ -40,6 +40,10 @@ package struct HTTPHead: Sendable {
     /// Whether the path is this one, byte for byte.
     package func hasPath(_ path: String) -> Bool { lines.bytes.equals(pathRange, path) }
 
+    package func hasBytes(_ expected: [UInt8], at range: Range<Int>) -> Bool {
+        range.count == expected.count && lines.bytes.span.extracting(range).hasSameBytes(as: expected.span)
+    }
+
     /// The value of the first field of that name.
     package func range(of name: HTTPField.Name) -> Range<Int>? {
         let wanted = name.canonicalName
