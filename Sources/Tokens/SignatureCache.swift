@@ -29,6 +29,8 @@ package final class SignatureCache {
     /// A ring of at most `entriesMax` entries: `count` of them from `oldest` on, the rest nil.
     private var slots: [Entry?]
     private var oldest = 0
+    /// The hashes of tokens that `offer` has turned down. Each replaces an earlier one.
+    private var turnedDown: [Int]
     private var slotByHash: [Key: Int] = [:]
     package private(set) var count = 0
     package private(set) var tokenBytes = 0
@@ -43,6 +45,7 @@ package final class SignatureCache {
         self.entriesMax = entriesMax
         self.tokenBytesMax = tokenBytesMax
         slots = Array(repeating: nil, count: entriesMax)
+        turnedDown = Array(repeating: 0, count: entriesMax)
         self.shared = shared
         shared?.register(lookups)
     }
@@ -53,6 +56,16 @@ package final class SignatureCache {
     func verified(_ token: Span<UInt8>, hash: Int) -> VerifiedToken? {
         guard let slot = slotByHash[Key(hash: hash)], let entry = slots[slot] else { return nil }
         return Self.areEqual(entry.token.span, token) ? entry.verified : nil
+    }
+
+    /// A full cache takes a token only when it returns soon. Among many active tokens, most entries would otherwise be
+    /// evicted before their next use. Without the shared cache, that would cost a second check of the signature.
+    func offer(_ token: Span<UInt8>, _ verified: VerifiedToken, hash: Int) {
+        if count == entriesMax, let shared, shared.bytesMax > 0 {
+            let place = Int(hash.magnitude % UInt(entriesMax))
+            guard exchange(&turnedDown[place], with: hash) == hash else { return }
+        }
+        insert(token, verified, hash: hash)
     }
 
     func insert(_ token: Span<UInt8>, _ verified: VerifiedToken, hash: Int) {

@@ -33,7 +33,7 @@ package enum TokenVerifier {
                     verified = try lookup.token()
                 } else {
                     verified = try signatureChecked(token, in: view, at: clock, cache: cache)
-                    cache?.insert(token, verified, hash: hash)
+                    cache?.offer(token, verified, hash: hash)
                 }
             } catch {
                 return .rejected(error)

@@ -235,7 +235,7 @@ package final class VerifiedToken: Sendable {
     /// The claims `scope` and `Allow` are two formats for the scopes. If a token has both, they must list the same scopes.
     /// Otherwise, software that reads only one of them could grant other access than Credence does.
     static func scopes(of claims: JWTClaims, _ faults: inout [TokenFault]) -> ScopeSet {
-        if let scope = claims.scope, let allow = claims.allow, Set(scope) != Set(allow) {
+        if let scope = claims.scope, let allow = claims.allow, scope != allow, Set(scope) != Set(allow) {
             faults.append(.scopesDiffer)
             return ScopeSet([])
         }

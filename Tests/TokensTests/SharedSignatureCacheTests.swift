@@ -29,6 +29,23 @@ struct SharedSignatureCacheTests {
         #expect(statistics.count == 1 && statistics.byteCount <= 64)
     }
 
+    @Test(
+        "a thread's full cache takes a token at its second use, or at its first without the shared cache",
+        arguments: [true, false])
+    func admission(isShared: Bool) throws {
+        let world = try World(.es256)
+        // Each ECDSA signature differs.
+        let tokens = [try world.token(), try world.token()]
+        let thread = SignatureCache(
+            entriesMax: 1, shared: isShared ? shared : SharedSignatureCache(bytesMax: 0, salt: Array(0..<32)))
+        var cached: [Bool] = []
+        for token in [tokens[0], tokens[1], tokens[1]] {
+            #expect(verdict(token, try world.view(), cache: thread).accepted?.subject == "bob")
+            cached.append(thread.verified(token.span) != nil)
+        }
+        #expect(cached == [true, !isShared, true])
+    }
+
     @Test("expiry, revocation, scope and audience are enforced on a hit")
     func rules() throws {
         var world = try World(.es256)
