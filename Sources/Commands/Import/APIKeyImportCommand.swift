@@ -226,34 +226,42 @@ struct APIKeyImportCommand: Verb {
         -> ImportResult
     {
         var keys: APIKeyBatches = all
-        var done: Int = 0
+        var sentCount: Int = 0
+        var batches = PendingBatches<Counts>()
+        let progress = Progress(isDryRun ? "checking" : "importing", of: keys.count)
+        defer { progress.end() }
+        // The member checks one batch while it stores the previous one. Rotations and corrections depend on their order.
+        let areIndependent: Bool = !keys.hasRotatedKeys && !updates
+        while sentCount < keys.count {
+            progress.show(batches.doneCount)
+            let batch: [JSON] = keys.next(countMax: Self.batchCountMax, bytesMax: APIKeyImportFields.bodyBytesMax / 2)
+            sentCount += batch.count
+            let isLast: Bool = sentCount == keys.count
+            // If the first batch fails, nothing must be imported. The last one waits until all are in effect everywhere.
+            let mayOverlap: Bool = areIndependent && batches.doneCount > 0 && !isLast
+            await batches.wait(leaving: mayOverlap ? 1 : 0)
+            guard batches.failure == nil else { break }
+            let request: JSONObject = request(for: batch, isLast: isLast, isDryRun: isDryRun)
+            batches.start(keyCount: batch.count) { () async throws(CommandFailure) in
+                try await remote.postLong("/1.0/tokens/import", request).decoded(as: APIKeyImportResultFields.self)
+            }
+        }
+        await batches.wait(leaving: 0)
+        if var failure: CommandFailure = batches.failure {
+            if batches.doneCount > 0, !isDryRun {
+                let advice = "\(batches.doneCount) of \(keys.count) keys are done; run this command again to continue"
+                failure = CommandFailure(status: failure.status, message: "\(failure.message) (\(advice))")
+            }
+            throw failure
+        }
         var sum = Counts {
             $0.imported = 0
             $0.alreadyStored = 0
             $0.revoked = 0
             $0.expired = 0
         }
-        var part: Counts = sum
-        let progress = Progress(isDryRun ? "checking" : "importing", of: keys.count)
-        defer { progress.end() }
-        while done < keys.count {
-            progress.show(done)
-            let batch: [JSON] = keys.next(countMax: Self.batchCountMax, bytesMax: APIKeyImportFields.bodyBytesMax / 2)
-            let request = request(for: batch, isLast: done + batch.count == keys.count, isDryRun: isDryRun)
-            do throws(CommandFailure) {
-                part = try await remote.postLong("/1.0/tokens/import", request).decoded(
-                    as: APIKeyImportResultFields.self)
-            } catch {
-                guard done > 0, !isDryRun else { throw error }
-                throw CommandFailure(
-                    status: error.status,
-                    message:
-                        "\(error.message) (\(done) of \(keys.count) keys are done; run this command again to continue)")
-            }
-            Self.add(part, to: &sum)
-            done += batch.count
-        }
-        return ImportResult(total: sum, lastResponse: part)
+        for response in batches.responses { Self.add(response, to: &sum) }
+        return ImportResult(total: sum, lastResponse: batches.responses.last ?? sum)
     }
 
     private func request(for batch: [JSON], isLast: Bool, isDryRun: Bool) -> JSONObject {

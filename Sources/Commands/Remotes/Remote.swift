@@ -6,7 +6,7 @@ package import JOSE
 import TLS
 
 /// One member, as a command talks to it.
-package struct Remote {
+package struct Remote: Sendable {
     /// The settings that chose the destination and the credential.
     struct Origin {
         /// Nil unless the destination is a saved remote.
