@@ -41,6 +41,24 @@ CONF
     await haproxy is_listening "${ports[haproxy]}"
 }
 
+# The floor is nginx with a constant response, so it has only the costs of TLS, HTTP and the kernel.
+start_floor() {
+    local pin=(taskset -c "$server_cpus")
+    install_program nginx-light nginx || { cannot "nginx is not installed" && return 1; }
+    need_server_certificate
+    assign_ports floor
+    start_nginx floor <<CONF
+daemon off; pid nginx.pid; events { worker_connections 4096; }
+http {
+    access_log off; client_body_temp_path body; proxy_temp_path proxy; fastcgi_temp_path fastcgi; uwsgi_temp_path uwsgi; scgi_temp_path scgi;
+    keepalive_requests 1000000000; ssl_protocols TLSv1.3; ssl_certificate $work/server.crt; ssl_certificate_key $work/server.key;
+    server { listen 127.0.0.1:${ports[floor]} ssl backlog=1024; return 200; }
+}
+CONF
+    url[floor]="https://127.0.0.1:${ports[floor]}"
+}
+
+# Its cache has room for every token.
 start_envoy() { # jwks-url
     command -v envoy >/dev/null || { cannot "Envoy is not on the PATH" && return 1; }
     need_server_certificate
@@ -78,7 +96,7 @@ static_resources:
                   issuer: $issuer
                   audiences: [$audience]
                   local_jwks: { filename: $work/jwks.json }
-                  jwt_cache_config: { jwt_cache_size: 4096 }
+                  jwt_cache_config: { jwt_cache_size: $((2 * $(largest_token_count) + 4096)) }
                   claim_to_headers: [{ header_name: x-auth-subject, claim_name: sub }]
               rules: [{ match: { prefix: / }, requires: { provider_name: bench } }]
           - name: envoy.filters.http.router
@@ -139,7 +157,7 @@ etcd_status() { # name jq-filter
 start_nginx() { # name
     mkdir -p "$work/$1"
     cat >"$work/$1/nginx.conf"
-    "$(system_program nginx)" -e stderr -p "$work/$1" -c "$work/$1/nginx.conf" -g 'master_process off;' >"$work/$1.log" 2>&1 &
+    "${pin[@]}" "$(system_program nginx)" -e stderr -p "$work/$1" -c "$work/$1/nginx.conf" -g 'master_process off;' >"$work/$1.log" 2>&1 &
     pids[$1]=$! url[$1]="http://127.0.0.1:${ports[$1]}"
     await "$1" is_listening "${ports[$1]}"
 }

@@ -163,3 +163,29 @@ row_keys() {
     interleave "${cases[@]}"
     interleave "record_lookups keys-small $small" "record_lookups credence-keys1 $key_count"
 }
+
+# ---------------------------------------------------------------- import
+
+small_import_count=100000
+
+record_small_import() { # side
+    local began name="$1-import"
+    rm -rf "${work:?}/$name"*
+    if [ "$1" != sqlite ]; then start_member "$1" "$name"; fi
+    began="$(microseconds)"
+    if [ "$1" = sqlite ]; then
+        python3 -B Benchmarks/fill_table.py "$work/keys.csv" "$work/$name.db"
+    else
+        import_keys "$name" "$small_import_count"
+    fi
+    record "importing $small_import_count keys into one member: s" "$1" "$(divide $(($(microseconds) - began)) 1000000 2)"
+    stop_server "$name"
+}
+
+row_import() {
+    local side cases=()
+    step "Importing $small_import_count API keys, beside a Python script that fills an SQLite table"
+    write_keys "$small_import_count"
+    for side in "${credence_sides[@]}" sqlite; do cases+=("record_small_import $side"); done
+    interleave "${cases[@]}"
+}

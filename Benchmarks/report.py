@@ -16,14 +16,17 @@ Results = dict[str, dict[str, list[float]]]
 
 NAMES = {
     "credence": "Credence",
-    "haproxy": "HAProxy",
+    "floor": "nginx (floor)",
     "envoy": "Envoy",
+    "haproxy": "HAProxy",
     "vault": "Vault",
     "etcd": "etcd",
     "postgresql": "PostgreSQL",
+    "sqlite": "SQLite",
     "openssl": "OpenSSL",
     "nginx": "nginx alone",
 }
+COMPARED = ["floor", "envoy", "etcd", "sqlite"]
 VERIFICATION = re.compile(r"verification, (\d+) active: CPU µs per request")
 LABEL_WIDTH, BAR_WIDTH_MAX, LINE_HEIGHT = 110, 460, 24
 
@@ -134,8 +137,9 @@ def main() -> None:
     results_path, chart_path = map(Path, sys.argv[1:])
     results = read(results_path)
     print(table(results))
-    for baseline in baselines(results):
-        print(f"\nCredence divided by {baseline} in the same round. Below 1 is better, except for a rate per second.\n")
+    peers = [side for side in COMPARED if any(side in row for row in results.values())]
+    for baseline in baselines(results) + peers:
+        print(f"\nCredence divided by {NAMES.get(baseline, baseline)} in the same round. Below 1 is better, except for a rate per second.\n")
         print(ratio_table(results, baseline))
     print(f"\nThe value of each round is in {results_path}")
     if groups := verification_medians(results):

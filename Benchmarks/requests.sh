@@ -67,6 +67,8 @@ add_vault_tokens() { # first count
 record_verification() { # side count
     if [ "$1" = vault ]; then
         OWNER="$vault_owner_pattern" present vault /v1/auth/token/lookup-self "$work/vault.tokens" "$2"
+    elif [ "$1" = floor ]; then
+        OWNER='' present floor "$verify_path" "$tokens" "$2"
     else
         present "$1" "$verify_path" "$tokens" "$2"
     fi
@@ -82,6 +84,7 @@ row_verify() {
     if start_haproxy; then sides+=(haproxy); fi
     if start_envoy "${url[credence]}/.well-known/jwks.json"; then sides+=(envoy); fi
     for side in "${sides[@]}"; do check_rejections "$side" "${url[$side]}$verify_path"; done
+    if start_floor; then sides+=(floor); fi
     if start_vault; then
         has_vault=true
         expect_status 403 vault "an unknown token" --header "Authorization: Bearer hvs.unknown" "${url[vault]}/v1/auth/token/lookup-self"
@@ -98,6 +101,10 @@ row_verify() {
         previous="$count"
     done
     warm_signature_caches "$(largest_token_count)"
+    if [ -n "${pids[envoy]-}" ]; then present_each envoy "$verify_path" "$tokens" 0 "$(largest_token_count)"; fi
+    for side in "${sides[@]}"; do
+        record "process after $(largest_token_count) tokens: MiB" "$side" "$(divide "$(resident_kibibytes "$side")" 1024 0)"
+    done
     make_client_tokens
     for side in "${credence_sides[@]}"; do
         trust_client "$side"
