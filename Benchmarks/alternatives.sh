@@ -132,7 +132,9 @@ start_vault() {
 # Three members with TLS on every connection, as in Credence.
 start_etcd() {
     local name names=(etcd1 etcd2 etcd3) peers='' peer
-    if ! install_program etcd-server etcd || ! install_missing nghttp2-client; then cannot "etcd or h2load is not installed" && return 1; fi
+    command -v etcd >/dev/null || install_program etcd-server etcd || { cannot "etcd is not installed" && return 1; }
+    install_missing nghttp2-client || { cannot "h2load is not installed" && return 1; }
+    etcd --version | sed -n 1p
     need_server_certificate
     for name in "${names[@]}"; do
         assign_ports "$name" "$name-peer"
