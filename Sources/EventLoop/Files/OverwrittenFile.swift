@@ -10,6 +10,14 @@ package final class OverwrittenFile {
         file = try FileDescriptor.open(path, O_RDWR)
     }
 
+    /// Unlike `stat`, this does not read the modification time. From Linux 6.13, that would make the next write update
+    /// the inode, which a sync then has to store too.
+    package func byteCount() throws(FileError) -> UInt64 {
+        let end: off_t = lseek(file.number, 0, SEEK_END)
+        guard end >= 0 else { throw .from(errno: errno, operation: "seek", path: path) }
+        return UInt64(end)
+    }
+
     /// The data is durable when this returns.
     package func write(_ bytes: [UInt8], at offset: UInt64) throws(FileError) {
         try file.writeAll(bytes.span, at: offset, path: path)

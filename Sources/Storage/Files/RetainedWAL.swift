@@ -12,6 +12,8 @@ struct RetainedWAL {
 
     let path: String
     private var allocatedBytes: UInt64 = 0
+    /// Stays open, because each write to the log needs the file's size.
+    private var openFile: OverwrittenFile?
 
     init(ofDatabase path: String) { self.path = path + "-wal" }
 
@@ -25,7 +27,9 @@ struct RetainedWAL {
     ///
     /// - Returns: false if the disk is full. A file system that cannot preallocate is not an error.
     mutating func allocate(headroom: UInt64, writeBytes: UInt64) -> Bool {
-        guard headroom > 0, let size = try? FileFacts(of: path).byteCount else { return true }
+        guard headroom > 0 else { return true }
+        if openFile == nil { openFile = try? OverwrittenFile(path) }
+        guard let size: UInt64 = try? openFile?.byteCount() else { return true }
         let needed = size + writeBytes + headroom
         guard needed > allocatedBytes else { return true }
         let end = needed + headroom / Self.stepsPerHeadroom
