@@ -78,7 +78,7 @@ package final class TLSStream: Transport {
         if case .established = state { true } else { false }
     }
 
-    var isHandshaking: Bool {
+    package var isHandshaking: Bool {
         if case .handshaking = state { true } else { false }
     }
 

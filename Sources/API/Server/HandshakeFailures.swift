@@ -49,6 +49,8 @@ final class HandshakeFailures: Sendable {
         case .clientCertificate: "the client certificate has an unsupported or insecure key"
         case .notTLS: "configure the client to use https://"
         case .untrustedProxy: "the PROXY protocol is accepted only from addresses in --trusted-proxy"
+        case .overloaded:
+            "clients open connections faster than this member can serve them; let them keep connections open, or add cores"
         case .invalidProxyHeader, .timeout, .closed, .other: nil
         }
     }

@@ -14,6 +14,8 @@ package struct HandshakeFailure: Sendable {
         case notTLS = "not_tls"
         case untrustedProxy = "untrusted_proxy"
         case invalidProxyHeader = "invalid_proxy_header"
+        /// The member had no time for the handshake.
+        case overloaded
         case timeout, closed, other
     }
 

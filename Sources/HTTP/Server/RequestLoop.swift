@@ -17,6 +17,7 @@ final class RequestLoop {
     var tlsContext: TLSContext?
     var keepsAlive = true
     let waitingHandshakes: HandshakeQueue
+    let regularClients: RegularClients
 
     private(set) lazy var handler: any RequestHandler = makeHandler(loop)
     private let makeHandler: @Sendable (EventLoop) -> any RequestHandler
@@ -33,7 +34,7 @@ final class RequestLoop {
     private static let tick: Duration = .milliseconds(500)
 
     init(
-        loop: EventLoop, settings: HTTPServerSettings, onPeer: (@Sendable (DetachedTLSStream) -> Void)?,
+        loop: EventLoop, settings: HTTPServerSettings, regularClients: RegularClients, onPeer: (@Sendable (DetachedTLSStream) -> Void)?,
         onAcceptFailure: (@Sendable (EventLoopError) -> Void)?,
         onHandshakeFailure: (@Sendable (HandshakeFailure) -> Void)?,
         makeHandler: @escaping @Sendable (EventLoop) -> any RequestHandler
@@ -41,6 +42,7 @@ final class RequestLoop {
         self.loop = loop
         tasks = LoopTasks(on: loop)
         waitingHandshakes = HandshakeQueue(on: loop)
+        self.regularClients = regularClients
         self.settings = settings
         budget = BufferBudget(bytesMax: settings.bufferedBytesMax)
         self.onPeer = onPeer

@@ -6,13 +6,16 @@ internal import TLS
 final class TLSHandshake {
     private let stream: TLSStream
     private let owner: RequestLoop
-    private let deadline: MonotonicInstant
+    private var deadline: HandshakeDeadline
     let beganAt = MonotonicInstant.now()
     private let socket: ByteStream
     /// The socket's peer, or the client that a trusted proxy named.
     private var clientAddress: SocketAddress?
-    /// What has arrived of a possible PROXY header. `ProxyHeader` limits its length. Afterwards, it has the first bytes for TLS.
+    /// What has arrived of a possible PROXY header. `ProxyHeader` limits its length.
     private var preamble: [UInt8] = []
+    /// The bytes that wait in the queue for TLS.
+    private var unread: [UInt8] = []
+    private var passToTLS: ((borrowing Span<UInt8>) -> Void)?
     private var hasProxyHeader = false
     /// The first byte that was passed to TLS.
     private var firstByte: UInt8?
@@ -25,7 +28,7 @@ final class TLSHandshake {
     init(_ stream: ByteStream, context: TLSContext, owner: RequestLoop, until deadline: MonotonicInstant) throws(TLSError) {
         self.stream = try TLSStream(over: stream, context: context)
         self.owner = owner
-        self.deadline = deadline
+        self.deadline = HandshakeDeadline(deadline, waitMax: owner.settings.timeouts.handshakeQueue)
         socket = stream
         clientAddress = stream.peerAddress?.unmapped
         if owner.settings.allowsTLS12 { try self.stream.allowTLS12() }
@@ -38,16 +41,13 @@ final class TLSHandshake {
             case .failure(let error): failed(error)
             }
         }
-        let tls = socket.onBytes
+        passToTLS = socket.onBytes
         socket.onBytes = { [self] bytes in
             preamble.append(bytes)
             guard let first = bytesAfterProxyHeader(), !first.isEmpty else { return }
             (preamble, firstByte) = ([], first[0])
             guard !PlainHTTPRefusal.isRequest(beginningWith: first[0]) else { return refusePlainHTTP() }
-            socket.onBytes = tls
-            socket.pauseReading()
-            preamble = first
-            owner.waitingHandshakes.add(self)
+            enqueue(first.span, priority: isFromRegularClient() ? .urgent : .ordinary)
         }
         stream.onClose = { [self] _ in owner.forget(self) }
         stream.start()
@@ -55,17 +55,33 @@ final class TLSHandshake {
 
     var isOpen: Bool { stream.isOpen }
 
-    /// Passes the client's first bytes to TLS, which then computes the key exchange and the signature.
+    private func isFromRegularClient() -> Bool {
+        guard let host: String = clientAddress?.hostText else { return false }
+        return owner.regularClients.noteConnection(from: host, at: .now())
+    }
+
+    /// Every read waits its turn, because any of them can complete the message that starts the key exchange.
+    private func enqueue(_ bytes: borrowing Span<UInt8>, priority: HandshakeQueue.Priority) {
+        unread.append(bytes)
+        socket.pauseReading()
+        deadline.beginWaiting(at: .now())
+        owner.waitingHandshakes.add(self, priority: priority)
+    }
+
+    /// Passes the waiting bytes to TLS.
     func proceed() {
         guard isOpen else { return }
-        let first: [UInt8] = exchange(&preamble, with: [])
+        deadline.endWaiting(at: .now())
+        let bytes: [UInt8] = exchange(&unread, with: [])
+        socket.onBytes = passToTLS
         socket.resumeReading()
-        socket.onBytes?(first.span)
+        passToTLS?(bytes.span)
+        if stream.isHandshaking { socket.onBytes = { [self] in enqueue($0, priority: .urgent) } }
     }
 
     func tick(at now: MonotonicInstant) {
-        guard now >= deadline, stream.isOpen else { return }
-        if !isRefused, firstByte != nil || !preamble.isEmpty { report(.timeout) }
+        guard let cause: HandshakeFailure.Cause = deadline.failure(at: now), stream.isOpen else { return }
+        if !isRefused, firstByte != nil || !preamble.isEmpty { report(cause) }
         stream.close()
     }
 

@@ -6,6 +6,7 @@ extension HTTPServerSettings {
     static var patient: HTTPServerSettings {
         var settings = HTTPServerSettings()
         settings.timeouts.handshake = .seconds(240)
+        settings.timeouts.handshakeQueue = .seconds(240)
         settings.timeouts.header = .seconds(240)
         settings.timeouts.body = .seconds(240)
         settings.timeouts.idle = .seconds(240)
