@@ -230,16 +230,14 @@ struct APIKeyImportCommand: Verb {
         var batches = PendingBatches<Counts>()
         let progress = Progress(isDryRun ? "checking" : "importing", of: keys.count)
         defer { progress.end() }
-        // The member checks one batch while it stores the previous one. Rotations and corrections depend on their order.
+        // Rotations and corrections depend on their order.
         let areIndependent: Bool = !keys.hasRotatedKeys && !updates
         while sentCount < keys.count {
             progress.show(batches.doneCount)
             let batch: [JSON] = keys.next(countMax: Self.batchCountMax, bytesMax: APIKeyImportFields.bodyBytesMax / 2)
             sentCount += batch.count
             let isLast: Bool = sentCount == keys.count
-            // If the first batch fails, nothing must be imported. The last one waits until all are in effect everywhere.
-            let mayOverlap: Bool = areIndependent && batches.doneCount > 0 && !isLast
-            await batches.wait(leaving: mayOverlap ? 1 : 0)
+            await batches.waitForTurn(isIndependent: areIndependent, isLast: isLast)
             guard batches.failure == nil else { break }
             let request: JSONObject = request(for: batch, isLast: isLast, isDryRun: isDryRun)
             batches.start(keyCount: batch.count) { () async throws(CommandFailure) in
@@ -249,7 +247,9 @@ struct APIKeyImportCommand: Verb {
         await batches.wait(leaving: 0)
         if var failure: CommandFailure = batches.failure {
             if batches.doneCount > 0, !isDryRun {
-                let advice = "\(batches.doneCount) of \(keys.count) keys are done; run this command again to continue"
+                // Two requests can have failed halfway.
+                let advice =
+                    "at least \(batches.doneCount) of \(keys.count) keys are done; run this command again to continue"
                 failure = CommandFailure(status: failure.status, message: "\(failure.message) (\(advice))")
             }
             throw failure
