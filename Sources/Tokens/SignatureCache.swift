@@ -61,7 +61,8 @@ package final class SignatureCache {
     /// A full cache takes a token only when it returns soon. Among many active tokens, most entries would otherwise be
     /// evicted before their next use. Without the shared cache, that would cost a second check of the signature.
     func offer(_ token: Span<UInt8>, _ verified: VerifiedToken, hash: Int) {
-        if count == entriesMax, let shared, shared.bytesMax > 0 {
+        let isFull: Bool = count == entriesMax || tokenBytes + token.count > tokenBytesMax
+        if isFull, let shared, shared.bytesMax > 0 {
             let place = Int(hash.magnitude % UInt(entriesMax))
             guard exchange(&turnedDown[place], with: hash) == hash else { return }
         }
