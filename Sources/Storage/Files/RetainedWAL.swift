@@ -42,6 +42,8 @@ struct RetainedWAL {
         return true
     }
 
+    mutating func close() { openFile = nil }
+
     /// Writes the file's content over itself and syncs it. After a failed fsync, the kernel may consider pages clean that
     /// never reached the disk, so a sync alone would prove nothing.
     func rewrite() throws(FileError) {

@@ -213,6 +213,7 @@ final class SQLiteFile {
     func abandon() throws(StorageError) {
         defer {
             database = nil
+            retainedWAL?.close()
             failure = failure ?? .closed(file: path)
         }
         do { try database?.close() } catch { throw .from(error, file: path) }
