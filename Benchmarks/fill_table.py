@@ -24,7 +24,8 @@ def main() -> None:
     with Path(keys_path).open(newline="", encoding="utf-8") as file, database:
         rows = csv.reader(file)
         next(rows)
-        database.executemany("INSERT INTO keys VALUES (?, ?, ?, ?, ?)", ((bytes.fromhex(row[0]), *row[1:]) for row in rows))
+        records = ((bytes.fromhex(row[0]), *row[1:]) for row in rows)
+        database.executemany("INSERT INTO keys VALUES (?, ?, ?, ?, ?)", records)
     database.close()
 
 

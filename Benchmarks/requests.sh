@@ -102,7 +102,7 @@ row_verify() {
     done
     warm_signature_caches "$(largest_token_count)"
     if [ -n "${pids[envoy]-}" ]; then present_each envoy "$verify_path" "$tokens" 0 "$(largest_token_count)"; fi
-    for side in "${sides[@]}"; do
+    for side in "${credence_sides[@]}" ${pids[envoy]:+envoy}; do
         record "process after $(largest_token_count) tokens: MiB" "$side" "$(divide "$(resident_kibibytes "$side")" 1024 0)"
     done
     make_client_tokens

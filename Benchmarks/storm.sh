@@ -8,7 +8,7 @@ record_storm() { # side name
     taskset -c "$load_cpus" python3 -B Benchmarks/storm.py "${ports[$2]}" "$storm_connections" >"$work/times"
     read -r open new all <"$work/times"
     record "$label: ms for the slowest request on an open connection" "$1" "$open"
-    record "$label: ms for a health check on a new connection" "$1" "$new"
+    record "$label: ms for the slowest health check on a new connection" "$1" "$new"
     record "$label: ms until all have a response" "$1" "$all"
 }
 
