@@ -30,7 +30,7 @@ jobs:
       # Nightly runs, manual runs and releases include the long suite.
       SUITE: ${{ (github.event_name == 'pull_request' || github.event_name == 'push' && github.ref_type == 'branch') && '--ci' || '--all' }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The upgrade tests build the previous releases.
           fetch-depth: 0
@@ -41,11 +41,11 @@ jobs:
           apt-get update
           apt-get install -y --no-install-recommends bzip2 curl
       # The tests install Helm, kube-apiserver, Traefik and actionlint with it.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
           micromamba-binary-path: /usr/local/bin/micromamba
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: ${{ env.CREDENCE_RELEASED }}
           key: released-${{ runner.arch }}-${{ hashFiles('Tests/Released/releases.json') }}
@@ -53,7 +53,7 @@ jobs:
         run: Tests/Scripts/build-released "$CREDENCE_RELEASED"
       - name: Run the tests
         run: .ci/run "$SUITE" --fail-on-skip
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: test-log
@@ -74,12 +74,12 @@ jobs:
       # LeakSanitizer needs ptrace, and ThreadSanitizer may need to turn off address space randomization for its process.
       options: --privileged --init
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: apt-get update
       - run: Tests/Scripts/${{ matrix.script }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: findings-${{ strategy.job-index }}

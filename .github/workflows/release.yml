@@ -18,7 +18,7 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - name: Build the package and the tarball on Debian 12
@@ -33,7 +33,7 @@ jobs:
         run: cluster/release/artifacts "$GITHUB_REF_NAME" smoke-test
       - name: Build the image
         run: cluster/release/artifacts "$GITHUB_REF_NAME" image
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.runner }}
           path: .build-package/credence*
@@ -46,10 +46,10 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           path: .build-package
           merge-multiple: true
