@@ -39,7 +39,7 @@ run_packages=(curl jq openssl)
 # For faults of networks and clocks; without them these faults are left out.
 chaos_packages=(iproute2 nftables faketime)
 # For the Debian package.
-package_packages=(dpkg-dev binutils xz-utils lintian man-db curl openssl)
+package_packages=(dpkg-dev binutils xz-utils lintian man-db curl jq openssl)
 
 # shellcheck source=cluster/toolchain.sh
 source cluster/toolchain.sh

@@ -45,6 +45,10 @@ jobs:
     runs-on: ubuntu-24.04
     permissions:
       contents: write
+      # The attestation needs these.
+      id-token: write
+      attestations: write
+      artifact-metadata: write
     steps:
       - uses: actions/checkout@v7
         with:
@@ -57,6 +61,12 @@ jobs:
         run: |
           cluster/release/artifacts "$GITHUB_REF_NAME" chart
           cluster/release/artifacts "$GITHUB_REF_NAME" index
+      - name: Attest that this workflow built the files from this commit
+        uses: actions/attest@v4
+        with:
+          subject-path: |
+            .build-package/credence*
+            .build-package/SHA256SUMS
       - name: Create a draft release
         env:
           GH_TOKEN: ${{ github.token }}
