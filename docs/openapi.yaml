@@ -14907,6 +14907,18 @@ paths:
           schema:
             type: string
         -
+          name: project
+          in: query
+          description: "Return only the restricted client certificates that have this project."
+          schema:
+            type: string
+        -
+          name: issuers
+          in: query
+          description: "Set to true to name the issuer of each client certificate."
+          schema:
+            type: string
+        -
           name: include_ended
           in: query
           description: "Set to true to list expired and revoked client certificates too."
@@ -17824,6 +17836,14 @@ components:
         administrator:
           type: boolean
           description: "Only for enrollment tokens: whether the new client is a cluster administrator."
+        projects:
+          type: array
+          items:
+            type: string
+          description: "Only for restricted client certificates."
+        issuer_name:
+          type: string
+          description: "Only for client certificates, with issuers=true: the common name of the issuer."
       description: "A trusted item and its expiry time."
     ExpiryPage:
       type: object

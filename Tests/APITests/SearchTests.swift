@@ -96,6 +96,29 @@ struct SearchTests {
         }
     }
 
+    @Test("expiries are filtered by project, and name a certificate's issuer on request")
+    func expiriesByProject() async throws {
+        try await ServedMember.with { served async throws in
+            for (name, isRestricted, project) in [
+                ("till", true, "shop"), ("pump", true, "shops"), ("root", false, "shop"),
+            ] {
+                let pem = try TestClient(name).certificate.pem
+                _ = try await served.operate(
+                    "POST", "/1.0/certificates",
+                    [
+                        "type": "client", "name": .string("entry-\(name)"), "certificate": .string(pem),
+                        "restricted": .bool(isRestricted), "projects": [.string(project)],
+                    ])
+            }
+            let page = try await served.operate("GET", "/1.0/expiries?project=shop&issuers=true")
+            let items = page["items"]?.arrayValue ?? []
+            #expect(page["total"] == 1 && items.map { $0["name"] } == ["entry-till"])
+            #expect(items.first?["projects"] == ["shop"] && items.first?["issuer_name"] == "till")
+            let plain = try await served.operate("GET", "/1.0/expiries?kind=certificate")["items"]?.arrayValue ?? []
+            #expect(plain.map { $0["issuer_name"] } == [nil, nil, nil])
+        }
+    }
+
     @Test("expiries are listed soonest first, with weekly counts and without revoked credentials")
     func expiries() async throws {
         try await ServedMember.with { served async throws in

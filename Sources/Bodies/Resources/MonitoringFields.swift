@@ -75,6 +75,9 @@ package struct ExpiringItemFields: Fields {
         "status", .values(CertificateStatus.self), "Only for client certificates and trusted CAs.")
     package let administrator = OptionalField(
         "administrator", .boolean, "Only for enrollment tokens: whether the new client is a cluster administrator.")
+    package let projects = OptionalField("projects", .strings, "Only for restricted client certificates.")
+    package let issuerName = OptionalField(
+        "issuer_name", .string, "Only for client certificates, with issuers=true: the common name of the issuer.")
 
     package init() {}
 }

@@ -1,4 +1,5 @@
 import Bodies
+import Crypto
 import HashTreeCollections
 import Tokens
 import TrustStore
@@ -26,6 +27,8 @@ struct ExpiringItem: Sendable {
     var status: CertificateStatus?
     /// Set only for an enrollment token.
     var isAdministrator: Bool?
+    /// Set only for a restricted client certificate.
+    var projects: [String]?
 
     struct Renewal: Sendable {
         /// Nil unless the certificate is renewable.
@@ -45,7 +48,13 @@ struct ExpiringItem: Sendable {
         }
     }
 
-    func body(in state: TrustState, at now: Int64) -> Body<ExpiringItemFields> {
+    /// This parses the certificate, which takes much longer than the rest of an item.
+    private func issuerName(in state: TrustState) -> String? {
+        guard kind == .certificate, let record: TrustedCertificateRecord = state.certificates[id] else { return nil }
+        return try? Certificate(der: record.certificate).issuerCommonName
+    }
+
+    func body(in state: TrustState, at now: Int64, namesIssuer: Bool) -> Body<ExpiringItemFields> {
         Body {
             $0.kind = kind.rawValue
             $0.id = id
@@ -61,6 +70,8 @@ struct ExpiringItem: Sendable {
             $0.subject = subject
             $0.status = status?.rawValue
             $0.administrator = isAdministrator
+            $0.projects = projects
+            $0.issuerName = namesIssuer ? issuerName(in: state) : nil
         }
     }
 

@@ -12,10 +12,12 @@ enum ExpiryEndpoint {
             let page = try Page(exchange.query)
             let last: ExpiringItem.Place? = try cursor(of: page)
             let hasTotals: Bool = try flag("totals", in: exchange.query) ?? true
+            let namesIssuers: Bool = try flag("issuers", in: exchange.query) ?? false
             let filter = ExpiryList.Filter(
                 kind: try kind(in: exchange.query), about: try exchange.query.value("about")?.lowercased(),
                 roleIDs: RoleAccess(exchange: exchange).visibleRoles(.certificates, unless: .read).ids,
-                includesEnded: try flag("include_ended", in: exchange.query) ?? false)
+                includesEnded: try flag("include_ended", in: exchange.query) ?? false,
+                project: try exchange.query.value("project"))
             let list = ExpiryList(
                 filter: filter, view: exchange.view.tokens, now: exchange.member.time.roughSeconds,
                 cache: exchange.settings.expiries)
@@ -24,12 +26,14 @@ enum ExpiryEndpoint {
             guard hasTotals else {
                 return try await exchange.list(
                     limit: count, of: { list.candidates(after: last) }, where: list.isListed,
-                    asPage: { describe($0, of: list, limit: page.limit, totals: nil) })
+                    asPage: { describe($0, of: list, limit: page.limit, totals: nil, namesIssuers: namesIssuers) })
             }
             return try await exchange.list {
                 let listed: LazyFilterSequence = list.candidates(after: last).lazy.filter(list.isListed)
                 let totals: ExpiryTotals = list.cache.totals(of: list, at: exchange.view.index)
-                return describe(Array(listed.prefix(count)), of: list, limit: page.limit, totals: totals)
+                return describe(
+                    Array(listed.prefix(count)), of: list, limit: page.limit, totals: totals, namesIssuers: namesIssuers
+                )
             }
         }
     ]
@@ -46,6 +50,10 @@ enum ExpiryEndpoint {
             ),
             EndpointDocument.Parameter(
                 name: "about", summary: "Return only items whose name or ID contains this string."),
+            EndpointDocument.Parameter(
+                name: "project", summary: "Return only the restricted client certificates that have this project."),
+            EndpointDocument.Parameter(
+                name: "issuers", summary: "Set to true to name the issuer of each client certificate."),
             EndpointDocument.Parameter(
                 name: "include_ended", summary: "Set to true to list expired and revoked client certificates too."),
             EndpointDocument.Parameter(
@@ -80,14 +88,14 @@ enum ExpiryEndpoint {
         return place
     }
 
-    private static func describe(_ found: [ExpiringItem], of list: ExpiryList, limit: Int, totals: ExpiryTotals?)
-        -> JSON
-    {
+    private static func describe(
+        _ found: [ExpiringItem], of list: ExpiryList, limit: Int, totals: ExpiryTotals?, namesIssuers: Bool
+    ) -> JSON {
         Body<ExpiryPageFields> {
             // Released clients require both fields.
             $0.total = totals?.count ?? -1
             $0.weeks = totals?.weeks.map { [$0.renewed, $0.other] } ?? []
-            $0.items = found.prefix(limit).map { $0.body(in: list.view.state, at: list.now) }
+            $0.items = found.prefix(limit).map { $0.body(in: list.view.state, at: list.now, namesIssuer: namesIssuers) }
             $0.nextAfter = found.count > limit ? found[limit - 1].place.text : nil
         }.json
     }

@@ -17,6 +17,8 @@ struct ExpiryList: Sendable {
         let roleIDs: Set<String>?
         /// Whether expired and revoked client certificates are listed too.
         var includesEnded: Bool = false
+        /// Selects the restricted client certificates that have this project.
+        var project: String?
 
         func includes(_ kind: ExpiringItem.Kind) -> Bool { self.kind == nil || self.kind == kind }
     }
@@ -45,6 +47,7 @@ struct ExpiryList: Sendable {
     func isListed(_ item: ExpiringItem) -> Bool {
         guard !item.hasEnded else { return false }
         if let about: String = filter.about, !item.isAbout(about) { return false }
+        if let project: String = filter.project, item.projects?.contains(project) != true { return false }
         guard let roleIDs: Set<String> = filter.roleIDs else { return true }
         return item.enrollingRoleID(in: view.state).map(roleIDs.contains) ?? false
     }
@@ -60,7 +63,8 @@ struct ExpiryList: Sendable {
                 may: Self.may(record.access),
                 endsAt: place.end == .max ? nil : place.end, isRenewed: record.renewal != nil || lifetime != nil,
                 renewal: ExpiringItem.Renewal(lifetime: lifetime, hasConflict: record.history?.conflictAt != nil),
-                hasEnded: status == .revoked && !filter.includesEnded, status: status)
+                hasEnded: status == .revoked && !filter.includesEnded, status: status,
+                projects: record.isRestricted ? record.projects : nil)
         }
     }
 
