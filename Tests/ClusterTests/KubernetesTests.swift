@@ -23,7 +23,7 @@ extension ClusterTests {
             return "\(member.directory)/webhook.yaml"
         }
 
-        private func withAPIServer(
+        func withAPIServer(
             asking member: Member, options: [String] = [], _ body: (_ url: String) async throws -> Void
         ) async throws {
             let folder = member.directory
@@ -61,7 +61,7 @@ extension ClusterTests {
             for server in servers { try await server.end(by: .kill) }
         }
 
-        private func post(_ url: String, _ yaml: String, by token: String) async throws -> Answer {
+        func post(_ url: String, _ yaml: String, by token: String) async throws -> Answer {
             let fields = ["--header", "Authorization: Bearer \(token)", "--header", "Content-Type: application/yaml"]
             return try await Member.curl(["--insecure", "--data-binary", "@-", url] + fields, input: yaml)
         }

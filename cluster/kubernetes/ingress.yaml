@@ -1,4 +1,5 @@
 # ingress-nginx verifies each request to an application with a Credence member (docs/guides/proxies.md).
+# ingress-nginx was retired in March 2026, and gets no security fixes. For a new installation, use traefik.yaml.
 #
 # Replace the host, the application's service and port, and the required scope and audience.
 # If Credence runs in another namespace, replace `default` in auth-url.
