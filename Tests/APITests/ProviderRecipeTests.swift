@@ -77,14 +77,17 @@ struct ProviderRecipeTests {
             outsider: ["client_id": "OTHER"]),
         Recipe(
             provider: "GitHub Actions", issuer: "https://token.actions.githubusercontent.com", jwk: ["x5t": "AAAA"],
-            header: ["x5t": "AAAA"], match: ["repository": "org/app", "ref": "refs/heads/*"],
-            claims: ["sub": "repo:org/app:ref:refs/heads/main", "repository": "org/app", "ref": "refs/heads/main"],
-            outsider: ["repository": "other/app"]),
+            header: ["x5t": "AAAA"], match: ["repository_id": "456", "ref": "refs/heads/*"],
+            claims: [
+                "sub": "repo:org@123/app@456:ref:refs/heads/main", "repository": "org/app", "repository_id": "456",
+                "ref": "refs/heads/main",
+            ],
+            outsider: ["repository_id": "789"]),
         Recipe(
             provider: "GitLab", issuer: "https://gitlab.example",
-            match: ["project_path": "org/app", "ref_protected": "true"],
+            match: ["project_id": "456", "ref_protected": "true"],
             claims: [
-                "sub": "project_path:org/app:ref_type:branch:ref:main", "project_path": "org/app",
+                "sub": "project_path:org/app:ref_type:branch:ref:main", "project_id": "456",
                 "ref_protected": "true",
             ],
             outsider: ["ref_protected": "false"]),

@@ -23,7 +23,7 @@ extension IssuerCommand {
 
                     Example:
                       credence issuer rule add github --scope orders:read \\
-                        --match repository=org/app --match 'ref=refs/heads/*'
+                        --match repository_id=456 --match 'ref=refs/heads/*'
                     """)
             @Argument(help: "Name of the issuer.", completion: Completion.names("issuers")) var issuer: String
             @Option(name: [.customLong("match")], help: "Claim to match, as CLAIM=VALUE. Can be repeated.") var matches:
@@ -76,7 +76,7 @@ extension IssuerCommand {
                 var claims = JSONObject()
                 for match in matches {
                     guard let sign = match.firstIndex(of: "="), sign != match.startIndex else {
-                        throw .usage("--match \(match): expected CLAIM=VALUE, for example repository=org/app")
+                        throw .usage("--match \(match): expected CLAIM=VALUE, for example repository_id=456")
                     }
                     let claim = String(match[..<sign])
                     let value = String(match[match.index(after: sign)...])

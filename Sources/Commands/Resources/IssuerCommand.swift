@@ -26,7 +26,7 @@ extension IssuerCommand {
                 Example:
                   credence issuer add github --audience credence.example \\
                     --issuer https://token.actions.githubusercontent.com
-                  credence issuer rule add github --match repository=org/app \\
+                  credence issuer rule add github --match repository_id=456 \\
                     --scope orders:read
                 """)
         @Argument(help: "Name for the issuer. The subjects of its tokens become NAME:SUBJECT.") var name: String

@@ -11,7 +11,7 @@ struct IssuerRuleTestCommand: Verb {
             code 4 if the issuer, audience or subject is wrong, or if no rule matches. With --match, the new rule must match.
 
             Example:
-              credence issuer rule test github - --match repository=org/app
+              credence issuer rule test github - --match repository_id=456
             """)
     @Argument(help: "Name of the issuer.", completion: Completion.names("issuers")) var issuer: String
     @Argument(help: "The sample token, or - to read it from standard input.") var token: String
