@@ -350,7 +350,7 @@ def renewable(desk, cluster):
     assert certificates_named(cluster, "meter")[0]["renewable"]
     desk.go(page, "certificates?about=meter")
     page.sees("Automatic")
-    page.sees("None recorded")
+    page.sees("None since")
 
 
 @flow("the suggested renewal command grants no more than the expiring certificate has")
@@ -360,6 +360,8 @@ def renewal(desk, cluster):
     first.post("/1.0/certificates", {"name": "scraper", "type": "metrics", "certificate": samples.certificate(cluster, "scraper", days=3)})
     page = desk.admin()
     suggested = "[...document.querySelectorAll('main code')].map(code => code.innerText).filter(text => text.startsWith('credence trust'))"
+    page.sees("Certificate scraper expires in")
+    page.run("document.querySelectorAll('.alerts details').forEach(alert => { alert.open = true })")
     page.until("both commands are shown", f"{suggested}.length == 2")
     lines = page.run(suggested)
     # The overview refreshes itself, and would look up a certificate that one of the commands replaces.

@@ -21,12 +21,16 @@ const usualDays = () => Math.max(1, Math.min(90, Math.floor(lifetimeMax('certifi
 export const addCertificate = () => openDialog({
   title: 'Add a certificate',
   description: 'Trust an existing client certificate on every member.',
-  fields: [nameField, pemField('certificate', { name: 'certificate', label: 'Certificate', required: true }), typeField, ...accessFields()],
+  fields: [
+    pemField('certificate', { name: 'certificate', label: 'Certificate', required: true }),
+    { name: 'name', label: 'Name', hint: 'Optional. The default is the common name.' },
+    typeField, ...accessFields(),
+  ],
   warning: certificateWarning(),
   command: values => cli('trust add-certificate', { name: values.name, type: values.type, ...accessOptions(values) }, 'FILE'),
   button: 'Add certificate',
   submit: (values, key) =>
-    post('/certificates', { name: values.name, type: values.type, certificate: values.certificate, ...accessBody(values) }, key),
+    post('/certificates', { name: optional(values.name), type: values.type, certificate: values.certificate, ...accessBody(values) }, key),
 });
 
 export const issueCertificate = () => openDialog({

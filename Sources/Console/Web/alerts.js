@@ -6,7 +6,8 @@ import { removeMember } from './actions-members.js';
 import { get, path } from './api.js';
 import { withCommands } from './certificate-status.js';
 import { changeButton } from './dialog.js';
-import { h } from './dom.js';
+import { h, link } from './dom.js';
+import { foldedNotice, groupedNotices } from './grouped-notices.js';
 import { needsAttention } from './health.js';
 import { arePeers, isUnreachable } from './member-text.js';
 import { address, addressOfItem } from './routes.js';
@@ -39,23 +40,29 @@ export function findingAlerts(findings, members, health, authorities) {
   const online = members.filter(peer => !isUnreachable(peer));
   // That the others cannot reach an offline member is not a separate problem.
   const isPartitioned = online.some(a => a.hears && online.some(b => arePeers(a, b) && !a.hears.includes(b.name)));
-  return findings
+  const shown = findings
     .filter(finding => needsAttention(finding) && !health.explains?.includes(finding.check))
-    .filter(finding => isPartitioned || !finding.check.startsWith('seen from'))
-    .map(finding => {
-      const peer = members.find(candidate => isUnreachable(candidate) && finding.check === `member ${candidate.name}`);
-      if (peer) return unreachableAlert(peer);
-      return notice(finding.outcome === 'failure' ? 'bad' : 'warn', `${capitalize(finding.check)}: ${finding.detail}`,
-        finding.advice && h('p', withCommands(sentence(finding.advice))), authorityActions(finding, authorities));
-    });
+    .filter(finding => isPartitioned || !finding.check.startsWith('seen from'));
+  return groupedNotices(shown.map(finding => {
+    const peer = members.find(candidate => isUnreachable(candidate) && finding.check === `member ${candidate.name}`);
+    if (peer) return unreachableAlert(peer);
+    return {
+      tone: finding.outcome === 'failure' ? 'bad' : 'warn', kind: finding.alarm, title: `${capitalize(finding.check)}: ${finding.detail}`,
+      content: [finding.advice && h('p', withCommands(sentence(finding.advice))), authorityActions(finding, authorities)],
+    };
+  }));
 }
 
-const unreachableAlert = peer => notice('warn', `${peer.name} is unreachable`,
-  h('p', peer.last_contact_ms != null && `The last contact was ${duration(peer.last_contact_ms)} ago. `,
-    `Start Credence on its machine${peer.addresses[0] ? ` (${peer.addresses[0]})` : ''}, and it catches up automatically. `,
-    'If the machine is lost, remove the member and add a new one.'),
-  copyable('systemctl start credence'),
-  h('div.actions', changeButton(`Remove ${peer.name}`, () => removeMember(peer))));
+const unreachableAlert = peer => ({
+  tone: 'warn', kind: 'unreachable', title: `${peer.name} is unreachable`,
+  content: [
+    h('p', peer.last_contact_ms != null && `The last contact was ${duration(peer.last_contact_ms)} ago. `,
+      `Start Credence on its machine${peer.addresses[0] ? ` (${peer.addresses[0]})` : ''}, and it catches up automatically. `,
+      'If the machine is lost, remove the member and add a new one.'),
+    copyable('systemctl start credence'),
+    h('div.actions', changeButton(`Remove ${peer.name}`, () => removeMember(peer))),
+  ],
+});
 
 /** Selects the certificates that must be renewed soon, and reads the entries that their renewal commands need. */
 export function readExpiring(items) {
@@ -67,17 +74,18 @@ export function readExpiring(items) {
 }
 
 export function expiryAlerts(expiring) {
-  const alerts = expiring.slice(0, expiryAlertsMax).map(item =>
-    notice('warn', `${kindLabel(item.kind)} ${item.name || shortId(item.id)} expires ${relative(item.ends_at)}`,
+  const alerts = expiring.slice(0, expiryAlertsMax).map(item => ({
+    key: item.id, title: `${kindLabel(item.kind)} ${item.name || shortId(item.id)} expires ${relative(item.ends_at)}`,
+    content: [
       h('p', `It is not renewed automatically. After ${dateTime(item.ends_at)} UTC, it is rejected.`,
         item.entry && (item.entry.issued_by_cluster
           ? ' This command renews it with the same access:' : ' Get a new certificate from its issuer, and replace it with this command:')),
       item.entry && copyable(renewalCommand(item.entry)),
-      h('div.actions', h('a.button', { href: addressOfItem(item) }, 'Details'))));
+      h('div.actions', h('a.button', { href: addressOfItem(item) }, 'Details')),
+    ],
+  }));
+  if (alerts.length < 2) return alerts.map(({ title, content }) => notice('warn', title, content));
   const more = expiring.length - alerts.length;
-  if (more > 0) {
-    alerts.push(notice('warn', `At least ${count(more, 'more certificate expires', 'more certificates expire')} within 7 days`,
-      h('div.actions', h('a.button', { href: '#/certificates' }, 'All certificates'))));
-  }
-  return alerts;
+  return [foldedNotice('warn', 'Certificates expire within 7 days', alerts,
+    more > 0 && h('p', `At least ${count(more, 'more certificate expires', 'more certificates expire')}. `, link('#/certificates', 'All certificates')))];
 }

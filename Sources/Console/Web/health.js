@@ -25,7 +25,7 @@ export function assessHealth(findings, status, expiringCount) {
   if (error) return { level: 'warn', title: 'The cluster’s health is unknown', summary: sentence(error.message) };
   const [ready, leader, commits] = ['ready', 'leader', 'quorum'].map(check => findings.find(finding => finding.check === check) ?? {});
   const quorum = quorumOf(status), isRejecting = ready.outcome === 'failure';
-  const online = `${quorum.online.length} of ${count(quorum.voters.length, 'voter is', 'voters are')} online`;
+  const online = `${quorum.online.length} of ${count(quorum.voters.length, 'voter')} ${quorum.online.length === 1 ? 'is' : 'are'} online`;
 
   if (quorum.spare < 0) return quorumLost(quorum, online, isRejecting);
   if (isRejecting) {

@@ -12,7 +12,7 @@ export function lastUse({ last_used_on: current, previous_secret_last_used_on: p
   if (day) return usedOn(day);
   // Uses are reported with a delay, and a JWT may have been verified offline.
   if (since && created?.startsWith(since)) return none(isKey && now() - Date.parse(created) > dayMs ? 'Never used' : 'None recorded');
-  return since ? h('span.muted', 'None recorded', h('br'), h('span.small', 'tracked from ', usedOn(since))) : none('Not tracked');
+  return since ? h('span.muted.unbroken', 'None since ', usedOn(since)) : none('Not tracked');
 }
 
 export const unusedField = {

@@ -33,24 +33,26 @@ const hasEnded = ({ status }) => status === 'expired' || status === 'revoked';
 
 async function all(view) {
   const about = view.query.get('about');
+  const project = view.query.get('project');
   const [page, enrollments] = await Promise.all([
     costlyRead(view, () => get('/expiries', {
-      kind: 'certificate', about, include_ended: about ? true : null, after: view.query.get('after'), limit: rowsMax,
+      kind: 'certificate', about, project, issuers: true, include_ended: about ? true : null, after: view.query.get('after'), limit: rowsMax,
     })),
     readInvitations('add_token', about),
   ]);
   return [
-    pageHeader(view.title, 'Client certificates for mutual TLS (mTLS), ordered by expiry. A search also finds expired and revoked ones.',
+    pageHeader(view.title, 'Client certificates for mutual TLS (mTLS), ordered by expiry.',
       changeButtonIf(may('certificates'), 'Create enrollment token', createEnrollmentToken),
       changeButtonIf(may('certificates'), 'Issue from CSR', issueCertificate),
       changeButton('Add certificate', addCertificate, 'primary')),
     page.total >= chartedMin && expiryChart(page.weeks),
     panel(count(page.total, 'certificate'), null,
-      searchForm(view, { name: 'about', label: 'Search certificates', placeholder: 'Name or fingerprint' }),
+      searchForm(view, { name: 'about', label: 'Search certificates, also expired and revoked', placeholder: 'Name or fingerprint' },
+        { name: 'project', label: 'Project' }),
       table(page.items, item => item.id, {
         Name: item => link(address('certificates', item.id), item.name || shortId(item.id)),
-        Fingerprint: item => h('code.unbroken', shortId(item.id)),
-        Access: item => accessBadge({ type: item.may, restricted: item.may !== 'admin' }),
+        Access: item => (item.projects?.length ? tags(item.projects) : accessBadge({ type: item.may, restricted: item.may !== 'admin' })),
+        Issuer: item => item.issuer_name || none('Unnamed'),
         Status: statusBadge,
         Expires: item => expiry(item.ends_at, !item.renews && !hasEnded(item)),
         'Last used': lastUse,

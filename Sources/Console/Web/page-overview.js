@@ -26,7 +26,7 @@ export default async view => {
   const [reported, status, ...lists] = await settle(get('/doctor'), clusterStatus(), ...requestLists(view));
   const [expiries, audit] = state.lists = lists.map((result, i) => keepLastGood(result, state.lists?.[i]));
   const expiring = expiries.expiring ?? [];
-  // The alerts for expiring certificates say more than the doctor's finding. They can be missing if many other items expire sooner.
+  // The alerts for expiring certificates say more than the doctor's finding. They can be missing if many renewable ones expire sooner.
   const isCovered = finding => finding.check === 'expiring client certificates' && expiring.some(item => item.kind === 'certificate');
   const findings = reported instanceof Error ? reported : reported.filter(finding => !isCovered(finding));
   const health = assessHealth(findings, status, expiring.length);
@@ -39,9 +39,9 @@ export default async view => {
   ];
   return [
     banner(health),
-    h('div.alerts', { hidden: !alerts.length }, alerts),
     status.members && statistics(status),
     h('div.overview',
+      alerts.length > 0 && h('div.alerts', alerts),
       panel('Cluster', link('#/members', 'All members'), status.members ? clusterMap(status.members) : unavailable(status)),
       h('div.stack',
         panel('Expiring in the next 30 days', asOf(expiries), expiries.items ? upcoming(expiries, view) : unavailable(expiries)),
@@ -55,12 +55,20 @@ function requestLists({ state, changedAt = 0 }) {
   if (ageMs > listAgeMs.max || (changedAt >= state.requestedAt && ageMs > listAgeMs.min)) {
     state.requestedAt = now();
     state.requests = [
-      readExpiries({ limit: rowsMax }).then(async ({ items, next_after: next }) => ({ items, hasMore: next != null, expiring: await readExpiring(items) })),
+      readUpcoming(),
       hasScope('admin') ? get('/audit', { before: '', limit: rowsMax }) : null,
     ];
     for (const request of state.requests) request?.catch(() => (state.requestedAt = 0));
   }
   return state.requests;
+}
+
+async function readUpcoming() {
+  const { items, next_after: next } = await readExpiries({ limit: rowsMax });
+  const hasMore = next != null;
+  // Tokens that expire sooner can fill the whole page.
+  const certificates = hasMore ? (await readExpiries({ kind: 'certificate', limit: rowsMax })).items : items;
+  return { items, hasMore, expiring: await readExpiring(certificates) };
 }
 
 /** A list that cannot be read now keeps its last content. */

@@ -29,8 +29,9 @@ const keptUntil = item => timestamp(item.expires_at) || none('Indefinitely');
 function target(item) {
   const id = revokedId(item);
   if (item.token_subject) return [tokenLink(id, item.token_name), ' of ', subjectLink(item.token_subject)];
-  if (item.subject) return subjectLink(item.subject);
-  return id ? h('code', shortId(id)) : item.issuer;
+  const name = item.certificate_name && `${item.certificate_name} `;
+  if (item.subject) return [name, subjectLink(item.subject)];
+  return id ? [name, h('code', shortId(id))] : item.issuer;
 }
 
 async function all(view) {

@@ -46,6 +46,7 @@ export default view => {
       h('p.error', { role: 'alert', hidden: !problem }, problem),
       h(hasOtherMethods ? 'button' : 'button.primary', 'Sign in')),
     h('footer',
+      h('p.muted', 'Credence verifies and revokes client certificates, JWTs and API keys.'),
       h('h2', 'Need a token?'),
       h('p.muted', 'Run this command on a member. For read-only access, use ', h('code.unbroken', '--scope read'), '.'),
       copyable('credence token create --subject "$USER" --scope admin --expires-in 8h')));

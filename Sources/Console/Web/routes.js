@@ -15,9 +15,9 @@ export const sections = [
   {
     title: 'Trust',
     pages: [
-      { name: 'tokens', title: 'Tokens', permissions: ['tokens'] },
       { name: 'certificates', title: 'Certificates', permissions: ['certificates'] },
       { name: 'authorities', title: 'Trusted CAs' },
+      { name: 'tokens', title: 'Tokens', permissions: ['tokens'] },
       { name: 'clients', title: 'Clients' },
       { name: 'roles', title: 'Roles', permissions: [...credentials, 'audit', 'backup', 'introspect'] },
       { name: 'keys', title: 'Signing keys' },

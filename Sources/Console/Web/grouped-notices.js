@@ -1,0 +1,47 @@
+// Shows many alerts in little space.
+
+import { h } from './dom.js';
+import { count } from './text.js';
+import { notice } from './widgets.js';
+
+/**
+ * @typedef {object} Alert
+ * @property {'warn' | 'bad'} tone
+ * @property {string | null} kind Alerts of the same kind and tone share a notice.
+ * @property {string} title
+ * @property {string} [key] This identifies the alert if its title does not.
+ * @property {unknown[]} content
+ */
+
+/**
+ * Each alert is one line, which opens to show its content.
+ *
+ * @param {Alert['tone']} tone
+ * @param {string} title
+ * @param {Pick<Alert, 'key' | 'title' | 'content'>[]} alerts
+ * @param {unknown} [footer]
+ */
+export function foldedNotice(tone, title, alerts, footer) {
+  const lines = alerts.map(alert =>
+    h('details', { 'data-key': alert.key ?? alert.title }, h('summary', alert.title), h('div', alert.content)));
+  return notice(tone, title, h('div.folded', lines), footer);
+}
+
+/** @param {Alert[]} group */
+function groupNotice(group) {
+  const { tone, title, content } = group[0];
+  if (group.length === 1) return notice(tone, title, content);
+  return foldedNotice(tone, count(group.length, tone === 'bad' ? 'related failure' : 'related warning'), group);
+}
+
+/**
+ * Failures come first.
+ *
+ * @param {Alert[]} alerts
+ */
+export function groupedNotices(alerts) {
+  return ['bad', 'warn'].flatMap(tone => {
+    const groups = Map.groupBy(alerts.filter(alert => alert.tone === tone), alert => alert.kind ?? alert);
+    return [...groups.values()].map(groupNotice);
+  });
+}
