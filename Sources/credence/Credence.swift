@@ -5,7 +5,7 @@ import Commands
 struct Credence: Noun {
     static let configuration = CommandConfiguration(
         commandName: "credence",
-        abstract: "A clustered auth store that issues, verifies and revokes API keys, JWTs and client certificates.",
+        abstract: "A clustered auth store that verifies and revokes client certificates, JWTs and API keys.",
         discussion: """
             To try Credence without any setup, run `credence serve --dev`.
 

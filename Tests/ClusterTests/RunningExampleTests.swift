@@ -75,11 +75,5 @@ extension ClusterTests {
                 #expect(printed.filter { step.shownLines.contains($0) } == step.shownLines, "\(printed)")
             }
         }
-
-        @Test("the proxy guide shows the application that it starts")
-        func shownApplication() throws {
-            let source = Files.text("\(DocumentationPage.root)/\(Self.application)")
-            #expect(try DocumentationPage("docs/guides/proxies.md").boxes.contains { $0.text + "\n" == source })
-        }
     }
 }

@@ -51,9 +51,11 @@ http:
         accessControlAllowMethods: ["*"]
         accessControlAllowHeaders: [Authorization, X-API-Key, Content-Type]
         # Traefik replaces the application's list. The wildcard keeps the headers in that list readable.
+        # If you also allow cookies, browsers ignore the wildcard, so list the headers.
         accessControlExposeHeaders: [WWW-Authenticate, Retry-After, "*"]
         # Every response names the same origin, so caches need no Vary: Origin. If you allow a second origin, the application
         # must send that header. Do not set addVaryHeader, which drops all but the first of the application's Vary lines.
+        # A cache could then serve one customer's response to another.
         customResponseHeaders: { Access-Control-Allow-Origin: "https://app.example" }
     no-upgrade: { headers: { customRequestHeaders: { Connection: "", Upgrade: "" } } }
     websocket-only: { headers: { customRequestHeaders: { Connection: Upgrade, Upgrade: websocket } } }

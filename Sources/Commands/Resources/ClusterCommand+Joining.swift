@@ -58,7 +58,7 @@ extension ClusterCommand {
             let joiners = replicas.map { "up to \($0) members named \(name)-ID" } ?? "\(name) (single use)"
             let extraOptions = verifier ? " --listen-loopback PORT" : ""
             Terminal.error(
-                "join token for \(joiners), valid until \(expiresAt). On the new machine, run: credence init --join TOKEN\(extraOptions)"
+                "join token for \(joiners), valid until \(expiresAt). On the new machine, pass --join TOKEN\(extraOptions) to credence init or credence serve."
             )
             Terminal.out(token.text)
             if !verifier, let advice = await Self.advice(connection) { Terminal.error(advice) }
