@@ -8,6 +8,7 @@
 #   docker compose -f cluster/compose.yaml up --build --wait
 #   docker compose -f cluster/compose.yaml exec m1 credence cluster list
 #
+# The chmod and chown are for Docker Engine on Linux. Docker Desktop, which is untested, reads the files as your own user, so omit the chown there.
 # `down` stops the members and keeps their volumes. `down --volumes` also deletes the volumes.
 
 name: credence
