@@ -10,6 +10,9 @@ struct AvailabilityTests {
     @Test("slow disks, latency and a broken link reject no valid token", arguments: UInt64(1)...20)
     func random(seed: UInt64) { #expect(AvailabilityRun.outcome(ofSeed: seed).violation == nil) }
 
+    @Test("a verifier that applies an entry just before it loses power is truthfully reported as applied")
+    func appliedBeforePowerLoss() { #expect(AvailabilityRun.outcome(ofSeed: 1_921).violation == nil) }
+
     @Test("a leader is elected with slow disks or a slow network", arguments: [(3_000, 0), (0, 1_500)], UInt64(1)...3)
     func election(milliseconds: (sync: Int, roundTrip: Int), seed: UInt64) throws {
         let cluster = SimulatedCluster(voters: 3, seed: seed)

@@ -200,6 +200,8 @@ final class AvailabilityRun {
     private func cutPower(of machine: Machine, afterStall duration: Duration) {
         machine.diskStalledUntil = cluster.now + duration.microseconds + 1
         cluster.events.schedule(after: duration) { [unowned self] in
+            // The judge must see the entries that this member has applied since the last observation.
+            judge.waits.observe()
             cluster.crash(machine, closesConnections: false)
             start(machine)
         }
