@@ -41,7 +41,7 @@ struct PendingBatchesTests {
         await batches.wait(leaving: 0)
         batches.start(keyCount: 1) { "third" }
         await batches.waitForTurn(isIndependent: true, isLast: false)
-        #expect(batches.responses == ["first", "second", "third"] && batches.failure == nil)
+        #expect(batches.responses == ["first", "second", "third"] && batches.failure == nil && batches.hasRepeated)
     }
 
     @Test("after a failure, the keys of the later requests are still counted, and the first error is kept")

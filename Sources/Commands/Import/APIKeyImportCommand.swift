@@ -254,6 +254,10 @@ struct APIKeyImportCommand: Verb {
             }
             throw failure
         }
+        if batches.hasRepeated, !isDryRun {
+            progress.end()
+            Terminal.error("NOTE: A request failed and was repeated, so some new keys may count as already stored.")
+        }
         var sum = Counts {
             $0.imported = 0
             $0.alreadyStored = 0

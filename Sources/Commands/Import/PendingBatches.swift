@@ -10,7 +10,8 @@ struct PendingBatches<Response: Sendable> {
     }
 
     private var batches: [Batch] = []
-    private var allowsOverlap: Bool = true
+    /// True once a request has been repeated. No later request overlaps another.
+    private(set) var hasRepeated: Bool = false
     /// In the order of the requests.
     private(set) var responses: [Response] = []
     /// The number of keys in the successful requests.
@@ -33,7 +34,7 @@ struct PendingBatches<Response: Sendable> {
     /// because its response confirms that all keys are in effect everywhere.
     mutating func waitForTurn(isIndependent: Bool, isLast: Bool) async {
         let hasFirstSucceeded: Bool = !responses.isEmpty
-        await wait(leaving: isIndependent && hasFirstSucceeded && allowsOverlap && !isLast ? 1 : 0)
+        await wait(leaving: isIndependent && hasFirstSucceeded && !hasRepeated && !isLast ? 1 : 0)
     }
 
     /// Waits until at most `count` requests are in flight. After a failure, it waits for all, so that `doneCount` is final.
@@ -54,7 +55,7 @@ struct PendingBatches<Response: Sendable> {
     private mutating func outcome(of batch: Batch) async -> Outcome {
         let first: Outcome = await batch.firstAttempt.value
         guard case .failure = first, batch.hasOverlapped, failure == nil else { return first }
-        allowsOverlap = false
+        hasRepeated = true
         for other in batches { _ = await other.firstAttempt.value }
         return await batch.send()
     }
