@@ -14907,7 +14907,7 @@ paths:
           schema:
             type: string
         -
-          name: project
+          name: with_project
           in: query
           description: "Return only the restricted client certificates that have this project."
           schema:

@@ -110,7 +110,7 @@ struct SearchTests {
                         "restricted": .bool(isRestricted), "projects": [.string(project)],
                     ])
             }
-            let page = try await served.operate("GET", "/1.0/expiries?project=shop&issuers=true")
+            let page = try await served.operate("GET", "/1.0/expiries?with_project=shop&issuers=true")
             let items = page["items"]?.arrayValue ?? []
             #expect(page["total"] == 1 && items.map { $0["name"] } == ["entry-till"])
             #expect(items.first?["projects"] == ["shop"] && items.first?["issuer_name"] == "till")

@@ -36,7 +36,8 @@ async function all(view) {
   const project = view.query.get('project');
   const [page, enrollments] = await Promise.all([
     costlyRead(view, () => get('/expiries', {
-      kind: 'certificate', about, project, issuers: true, include_ended: about ? true : null, after: view.query.get('after'), limit: rowsMax,
+      kind: 'certificate', about, with_project: project, issuers: true, include_ended: about ? true : null,
+      after: view.query.get('after'), limit: rowsMax,
     })),
     readInvitations('add_token', about),
   ]);

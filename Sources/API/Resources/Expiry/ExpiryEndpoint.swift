@@ -17,7 +17,7 @@ enum ExpiryEndpoint {
                 kind: try kind(in: exchange.query), about: try exchange.query.value("about")?.lowercased(),
                 roleIDs: RoleAccess(exchange: exchange).visibleRoles(.certificates, unless: .read).ids,
                 includesEnded: try flag("include_ended", in: exchange.query) ?? false,
-                project: try exchange.query.value("project"))
+                project: try exchange.query.value("with_project"))
             let list = ExpiryList(
                 filter: filter, view: exchange.view.tokens, now: exchange.member.time.roughSeconds,
                 cache: exchange.settings.expiries)
@@ -50,8 +50,9 @@ enum ExpiryEndpoint {
             ),
             EndpointDocument.Parameter(
                 name: "about", summary: "Return only items whose name or ID contains this string."),
+            // Incus clients send `project` with every request, so that name must stay without effect.
             EndpointDocument.Parameter(
-                name: "project", summary: "Return only the restricted client certificates that have this project."),
+                name: "with_project", summary: "Return only the restricted client certificates that have this project."),
             EndpointDocument.Parameter(
                 name: "issuers", summary: "Set to true to name the issuer of each client certificate."),
             EndpointDocument.Parameter(
