@@ -76,6 +76,8 @@ extension ClusterTests {
                 _ = try await eventually("it takes connections") { Files.text("\(folder)/mute.log").contains("open") ? true : nil }
                 let added = try await home.run("remote", "add", "prod", member.address, "--fingerprint", shown, "--token", admin)
                 #expect(added.exitCode == 0, "\(added.transcript)")
+                let subdirectories = try await Command.run("find", [home.path, "-mindepth", "1", "-type", "d"])
+                #expect(subdirectories.exitCode == 0 && subdirectories.output.isEmpty, "scripts copy the files with `cp DIR/*`")
                 let file = "\(folder)/home/remotes.json"
                 try Files.write(Files.text(file).replacing("[\"\(member.address)\"]", with: "[\"127.0.0.1:\(silent)\",\"\(member.address)\"]"), to: file)
                 let passedOver = try await home.run("cluster", "list", "--remote", "prod")

@@ -5,9 +5,6 @@ import JOSE
 struct LoginStore {
     static let loginsMax = 256
     static let fileBytesMax = 16 << 20
-    /// How long a command waits for another command that holds the lock.
-    private static let lockTimeout: Duration = .seconds(30)
-    private static let lockPause: Duration = .milliseconds(20)
 
     var directory = RemoteStore().directory
 
@@ -57,22 +54,6 @@ struct LoginStore {
     /// Runs `body` under a lock that all of this user's commands share. Many providers allow a refresh token to be used
     /// only once.
     func locked<Value>(_ body: () async throws(CommandFailure) -> Value) async throws(CommandFailure) -> Value {
-        let lock = try await lock()
-        defer { lock.release() }
-        return try await body()
-    }
-
-    private func lock() async throws(CommandFailure) -> ProcessLock {
-        let deadline = MonotonicInstant.now() + Self.lockTimeout
-        while true {
-            do throws(ProcessLockError) {
-                do throws(FileError) { try PrivateFile.makeDirectory(directory) } catch { throw .file(error) }
-                return try ProcessLock.acquire(directory: directory)
-            } catch .held where deadline > .now() {
-                try? await Task.sleep(for: Self.lockPause)
-            } catch {
-                throw .refused("\(error)")
-            }
-        }
+        try await CommandLock(directory: directory, name: "lock").locked(body)
     }
 }

@@ -67,11 +67,11 @@ struct RemoteStore {
         return entry
     }
 
-    /// The lock has a directory of its own, because a member whose data directory is this one holds the lock here.
+    /// The file is not `lock`, because a member whose data directory is this one holds that.
     func locked<Value>(_ body: () async throws(CommandFailure) -> Value) async throws(CommandFailure) -> Value {
         do throws(FileError) { try PrivateFile.makeDirectory(directory) } catch { throw .refused("\(error)") }
         guard Terminal.isWritable(directory) else { throw .refused("cannot write to \(directory); check its permissions, or set CREDENCE_CONFIG_DIR") }
-        return try await LoginStore(directory: directory + "/remotes.lock").locked(body)
+        return try await CommandLock(directory: directory, name: "remotes.lock").locked(body)
     }
 
     /// In the place of one with the same name.

@@ -36,7 +36,11 @@ package final class ProcessLock: Sendable {
 
     /// Takes the lock of `directory`, which must exist, without waiting.
     package static func acquire(directory: String) throws(ProcessLockError) -> ProcessLock {
-        let path = directory + "/lock"
+        try acquire(file: directory + "/lock")
+    }
+
+    /// Takes the lock of a file without waiting, and creates the file if it is missing.
+    package static func acquire(file path: String) throws(ProcessLockError) -> ProcessLock {
         let outcome: Outcome
         do throws(FileError) {
             outcome = try attempt(path)
