@@ -152,8 +152,11 @@ extension ClusterTests {
                         String(repeating: "0", count: 64)),
                     try await run(member, "remote", "add", "large", named, "--token", admin, "--ca", bundle),
                     try await run(member, "remote", "add", "other", member.address, "--token", admin, "--ca", root),
+                    try await run(member, "events", "--address", named, "--token", admin),
+                    try await run(
+                        member, "snapshot", "save", "\(member.directory)/backup", "--address", named, "--token", admin),
                 ]
-                #expect(rejected.map(\.exitCode) == [2, 2, 3, 3, 2, 1], "\(rejected.map(\.transcript))")
+                #expect(rejected.map(\.exitCode) == [2, 2, 3, 3, 2, 1, 3, 3], "\(rejected.map(\.transcript))")
                 // Without the cluster CA, as behind a load balancer that terminates TLS, only the user's CAs can verify the renewal.
                 let file = "\(member.directory)/laptop/remotes.json"
                 try Files.write(Files.text(file).replacing(/,"authority":"\w+"/, with: ""), to: file)

@@ -19,9 +19,17 @@ extension Remote {
     package func stream(
         _ request: ClientRequest, silenceMax: Duration, receive: @escaping @Sendable ([UInt8]) -> Bool
     ) async throws(CommandFailure) -> ClientResponse {
-        try await deliver(request, timeout: silenceMax, isStream: true) {
-            (client, request, endpoint) async throws(HTTPClientError) in
-            try await client.download(request, from: endpoint, silenceMax: silenceMax, receive: receive)
+        do throws(CommandFailure) {
+            return try await deliver(request, timeout: silenceMax, isStream: true) {
+                (client, request, endpoint) async throws(HTTPClientError) in
+                try await client.download(request, from: endpoint, silenceMax: silenceMax, receive: receive)
+            }
+        } catch {
+            // Unlike other commands, `events` and `snapshot save` exit with 3 if the system's CAs reject the server.
+            guard error.isServerUntrusted else { throw error }
+            var failure: CommandFailure = .unreachable(error.message)
+            failure.connectionError = error.connectionError
+            throw failure
         }
     }
 
