@@ -168,9 +168,14 @@ struct Init: Verb {
     /// `create-cluster: false` does not stop it. `hold-feature-level` would keep a new cluster at level 1.
     private func ignoredOptions(_ answers: InitAnswers, _ config: ConfigurationFile) throws(CommandFailure) -> Set<String> {
         var ignored: Set<String> = ["log-format", "console", "hold-feature-level"]
-        if try ClusterCreation(config.sources().value(ClusterCreation.option, nil)) == .never { ignored.insert(ClusterCreation.option) }
+        let sources = try config.sources()
+        let creation = try ClusterCreation(sources.value(ClusterCreation.option, nil))
+        if creation == .never { ignored.insert(ClusterCreation.option) }
         let needsNoPeers = answers.join != nil || createCluster != nil || StoredMember(in: answers.data) != nil
-        if needsNoPeers { ignored.insert("cluster-secret-file") }
+        if needsNoPeers || creation == .always { ignored.insert("cluster-secret-file") }
+        if !needsNoPeers, creation == .always, sources.isInFile("cluster-secret-file") {
+            Terminal.error("WARNING: this member creates a cluster without waiting for its peers, because create-cluster is true; do not run init on the other members")
+        }
         return ignored
     }
 

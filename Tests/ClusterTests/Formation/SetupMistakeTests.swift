@@ -288,6 +288,21 @@ extension ClusterTests {
             }
         }
 
+        @Test("init creates a cluster alone, and warns, if its configuration has a secret and create-cluster: true")
+        func clusterSecretWithCreation() async throws {
+            try await withEmptySite { cluster in
+                let member = try await spare("m1", in: cluster)
+                let secret = "\(cluster.directory)/secret"
+                try Files.write(String(repeating: "0123456789abcdef", count: 4), to: secret)
+                let peers = "[\"\(member.address)\", \"127.0.0.1:\(try await FreePorts.take())\"]"
+                try Files.write(
+                    "create-cluster: true\ncluster-secret-file: \(secret)\npeer: \(peers)\n", to: "\(member.data).yaml")
+                let created = try await initialize(member)
+                #expect(created.exitCode == 0 && created.output.hasPrefix("eyJ"), "\(created.transcript)")
+                #expect(created.errorOutput.contains("without waiting for its peers"), "\(created.transcript)")
+            }
+        }
+
         @Test("the API's tokens are those that the CLI prints")
         func completeTokens() async throws {
             try await withCluster(["m1"]) { cluster in
