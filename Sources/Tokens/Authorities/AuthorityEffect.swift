@@ -27,6 +27,11 @@ enum AuthorityEffect {
         }
     }
 
+    var isAboutScope: Bool {
+        guard case .newLimit(let limit) = self else { return false }
+        return limit.isAboutScope
+    }
+
     var problemKind: AuthorityProblem.Kind? {
         guard case .problem(let problem) = self else { return nil }
         return problem.kind

@@ -10,6 +10,8 @@ package struct AuthorityWarning: Sendable {
     package let problem: AuthorityProblem.Kind?
     /// True if it only describes the result, and needs no attention.
     package let isNote: Bool
+    /// True if it says that a CRL covers only some of its CA's certificates.
+    package var isAboutScope: Bool = false
 
     package init(_ text: String, problem: AuthorityProblem.Kind? = nil, isNote: Bool = false) {
         self.text = text
@@ -66,8 +68,10 @@ package struct AuthorityImpact {
         _ text: String, about record: AuthorityRecord, in view: TokenView, effect: AuthorityEffect? = nil
     ) {
         let label: String = AuthorityWords(in: view, at: now).label(of: record)
-        authorityWarnings.append(
-            AuthorityWarning("CA \(label): \(text)", problem: effect?.problemKind, isNote: effect?.isNote ?? false))
+        var warning = AuthorityWarning(
+            "CA \(label): \(text)", problem: effect?.problemKind, isNote: effect?.isNote ?? false)
+        warning.isAboutScope = effect?.isAboutScope ?? false
+        authorityWarnings.append(warning)
     }
 
     // MARK: CAs

@@ -11,6 +11,8 @@ package struct AuthorityLimit: Sendable, Equatable {
     let advice: String
     /// True if it is news only for a CA whose clients were accepted before.
     var concernsOnlyChanges: Bool = false
+    /// True if it says that the CRL covers only some of the CA's certificates.
+    var isAboutScope: Bool = false
 }
 
 extension TokenView {
@@ -80,7 +82,7 @@ extension TokenView {
         let outcome: String = isRejected ? "rejected, unless they have a trust store entry" : "not checked"
         return AuthorityLimit(
             detail: "its CRL covers only \(scope), so \(clients) are \(outcome)",
-            advice: "If it has such clients, configure the CA to publish one complete CRL.")
+            advice: "If it has such clients, configure the CA to publish one complete CRL.", isAboutScope: true)
     }
 
 }

@@ -36,7 +36,13 @@ struct AuthorityChange {
         let rehearsal: Rehearsal? = isDryRun ? Rehearsal(startingFrom: before) : nil
         let answer: Answer = try await Rehearsal.$current.withValue(rehearsal) { try await work(&change) }
         let after: MemberView = rehearsal?.view ?? exchange.member.view
-        return change.adding(await change.warnings(from: before.tokens, to: after.tokens), to: answer)
+        let effects: [AuthorityWarning] = await change.warnings(from: before.tokens, to: after.tokens)
+        return change.adding(isDryRun ? effects.map(forDryRun) : effects, to: answer)
+    }
+
+    /// A script may import a CRL only if its dry run has no warnings, and a CRL with a narrow scope can reject clients.
+    private static func forDryRun(_ effect: AuthorityWarning) -> AuthorityWarning {
+        effect.isAboutScope ? AuthorityWarning(effect.text) : effect
     }
 
     private static func isDryRun(_ exchange: Exchange) throws(Problem) -> Bool {

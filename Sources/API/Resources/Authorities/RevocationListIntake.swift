@@ -85,7 +85,12 @@ struct RevocationListIntake {
 }
 
 extension Problem {
-    fileprivate init(_ refusal: RevocationListRefusal) { self = .badRequest("the CRL was rejected: \(refusal)") }
+    fileprivate init(_ refusal: RevocationListRefusal) {
+        self = .badRequest("the CRL was rejected: \(refusal)")
+        if case .conflict(.lowerNumber) = refusal {
+            code = ErrorCode(rawValue: RefusalCode.revocationListOlder.rawValue)
+        }
+    }
 }
 
 extension RevocationListBundle {
