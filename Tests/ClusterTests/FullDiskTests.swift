@@ -119,7 +119,7 @@ extension ClusterTests {
                 }
                 for member in members {
                     _ = try await eventually("\(member.name) is ready") { try await member.call("GET", "/readyz").status == 200 ? true : nil }
-                    #expect(try await member.call("GET", "/metrics", token: admin).body.contains("\ncredence_ready 1\n"))
+                    #expect(try await member.call("GET", "/metrics", token: admin).body.contains("\ncredence_ready 0\n"), "released alert rules rely on it")
                     #expect(try await member.operate("doctor").exitCode == 1)
                 }
                 try await expectService(members, of: token)

@@ -41,7 +41,7 @@ enum MetricsEndpoints {
         let freshness = exchange.member.freshness(of: exchange.view)
         let own = status.members.first { $0.id == exchange.member.id }
         text.add("info", .gauge, "Credence version and member name, as labels.", [([("version", Build.version), ("member", exchange.member.name)], 1)])
-        text.add("ready", .gauge, "1 if this member is ready to verify tokens (as reported by /readyz), otherwise 0.", freshness.vouches && exchange.member.troubleAffectingReadiness == nil && status.clusterTimeMilliseconds != nil && !exchange.settings.shutdown.hasBegun ? 1 : 0)
+        text.add("ready", .gauge, "1 if this member is ready to verify tokens, otherwise 0. Unlike /readyz, it always counts a voter with a full disk as not ready.", freshness.vouches && exchange.member.trouble == nil && status.clusterTimeMilliseconds != nil && !exchange.settings.shutdown.hasBegun ? 1 : 0)
         text.add("state_age_seconds", .gauge, "Seconds since this member's state was last confirmed up to date.", freshness.ageMilliseconds.map { Double($0) / 1_000 })
         text.add("memory_bytes", .gauge, "Resident memory of this member, in bytes.", ProcessLimits.current.residentBytes.map { Double($0) })
         text.add("memory_limit_bytes", .gauge, "Memory limit of this member's cgroup, or the memory of the machine if that is less, in bytes.", ProcessLimits.current.memoryBytes.map { Double($0) })
