@@ -49,7 +49,9 @@ struct FormationOperator {
         switch plan.methods[host.number] {
         case .initialize:
             try await host.start(["init"] + options + configOption + joinOption)
-            try await awaitResult(of: host) { false }
+            // `init` names the cause of a failure only when it exits.
+            _ = try await happens(within: .seconds(90)) { !host.isRunning }
+            try await host.reap()
             guard host.exitCode == 0 else { return await host.kill() }
             for clone in plan.mistakes where clone.kind == .cloneOfImage && clone.other == host.number {
                 try await copy(host, to: hosts[clone.host])
@@ -117,20 +119,14 @@ struct FormationOperator {
         }
     }
 
+    /// Waits until the process exits, serves, or keeps trying to join. The rules judge what it has printed.
     private func awaitServing(_ host: FormationHost) async throws {
-        try await awaitResult(of: host) {
-            guard host.identity != nil else { return false }
-            return try await host.get("/1.0/cluster/status").status == 200
-        }
-    }
-
-    /// Waits until the process exits, has succeeded, or keeps trying to join. The rules judge what it has printed.
-    private func awaitResult(of host: FormationHost, hasSucceeded: () async throws -> Bool) async throws {
         let isJoinImpossible = host.number > 0 && !plan.canSendJoin(host.number)
         _ = try await happens(within: .seconds(90)) {
             let hasWarned = FormationRules.warnings(in: host.outputs.last ?? "").contains { $0.contains("join") }
             if !host.isRunning || (isJoinImpossible && hasWarned) { return true }
-            return try await hasSucceeded()
+            guard host.identity != nil else { return false }
+            return try await host.get("/1.0/cluster/status").status == 200
         }
         try await host.reap()
     }
