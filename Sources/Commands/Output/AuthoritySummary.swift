@@ -37,7 +37,7 @@ struct AuthoritySummary {
 
     private func list(of authority: Body<AuthorityFields>) -> String {
         guard let list: Body<CRLFields> = authority.crl else {
-            return "It has no CRL, so its revocations are not enforced."
+            return "It has no CRL, so only `credence revoke` can revoke its clients."
         }
         let count: String = AuthorityWords.count(Int(list.entries), "revocation")
         let enforced: String = "Its CRL is enforced, with \(count)."

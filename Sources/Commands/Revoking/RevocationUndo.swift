@@ -73,7 +73,8 @@ struct RevocationUndo: ParsableArguments {
         var text: String = "This undo brings back \(counts). "
         if gain.blocked > 0 { text += "Of these, \(gain.blocked) stay disabled, suspended or expired. " }
         let warnings: [String] = (gain.impact.warnings ?? []).map { "WARNING: \(Table.printable($0))" }
-        return [text + "Unnamed tokens are not counted."] + warnings + PlanText.issuers(in: gain)
+        text += "Unnamed tokens and the clients of trusted CAs are not counted."
+        return [text] + warnings + PlanText.issuers(in: gain)
     }
 
     private static func target(of revocation: Body<RevocationFields>?) -> String {

@@ -60,7 +60,8 @@ export async function undoRevocation(revocation) {
     title: `Undo revocation ${id}?`,
     target: { Type: revocationKind(revocation), Subject: revocation.subject, ID: revokedId(revocation), Issuer: revocation.issuer, Reason: revocation.reason },
     description: [
-      gain ? `This brings back ${credentialCounts(gain)}. Unnamed tokens are not counted.` : 'The member could not count the credentials that work again.',
+      gain ? `This brings back ${credentialCounts(gain)}. Unnamed tokens and the clients of trusted CAs are not counted.`
+        : 'The member could not count the credentials that work again.',
       gain && entryList('Administrators among them', gain.administrators, gain.administrators_count),
       gain && entryList('These can issue other credentials', gain.issuing, gain.issuing_count),
       ...(gain ? warnings(gain) : []),
