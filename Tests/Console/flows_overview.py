@@ -27,7 +27,9 @@ def company(shared):
     with Cluster(shared.binary, options=shared.options) as cluster, Browser(cluster.public_key_pin()) as browser:
         first = cluster.members[0]
         first.command("config", "set", "issuer=https://localhost")
-        crowd.trust(cluster, 490)
+        crowd.trust(cluster, 488)
+        trust(cluster, "payments-gateway.prod.eu-west-1.example.com", days=20, projects=["shop", "ledger", "billing"])
+        trust(cluster, "scraper", days=21, type="metrics", projects=["site-3"])
         for number in range(10):
             trust(cluster, f"till-{number}", days=2 + number % 4, projects=["shop", f"site-{number}"])
         for number in range(5):
@@ -45,7 +47,9 @@ def picture(page, name):
 
 def check_overview(desk, page):
     page.sees("Certificates expire within 7 days")
-    page.sees("related failures")
+    page.sees("CRLs: 2 failures")
+    page.sees("Trusted CAs: 3 warnings")
+    page.sees("2 checks have failed")
     picture(page, "company-overview")
     assert count_in_sight(page, ".cluster-map .disc") == 3
     tones = page.run("[...document.querySelectorAll('.alerts .notice')].map(one => one.classList[1])")
@@ -62,9 +66,10 @@ def check_certificates(desk, page):
     page.sees("500 certificates")
     picture(page, "company-certificates")
     assert count_in_sight(page, "tbody tr") >= 9
-    page.fill("Project", "site-3")
+    page.fill("Restricted to project", "site-3")
     page.press("Search")
-    page.sees("1 certificate")
+    page.sees("2 certificates")
+    page.sees("Metrics only")
     texts = page.run("[...document.querySelector('tbody tr').cells].map(cell => cell.innerText)")
     cells = [text.split() for text in texts[:3]]
     assert cells == [["till-3"], ["shop", "site-3"], ["till-3-issuer"]], cells

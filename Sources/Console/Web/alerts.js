@@ -18,7 +18,9 @@ const expiryAlertMs = 7 * dayMs;
 const expiryAlertsMax = 4;
 
 const crlCheck = 'CRL of ';
-const authorityChecks = [crlCheck, 'trusted CA '];
+const authorityCheck = 'trusted CA ';
+const authorityChecks = [crlCheck, authorityCheck];
+const topics = [[crlCheck, 'CRLs'], [authorityCheck, 'Trusted CAs'], ['member ', 'Members'], ['seen from', 'Connections']];
 
 /** A finding has only the name of its CA. The CAs are read only if there is an alert for one. */
 export function readAlertedAuthorities(findings) {
@@ -48,13 +50,14 @@ export function findingAlerts(findings, members, health, authorities) {
     if (peer) return unreachableAlert(peer);
     return {
       tone: finding.outcome === 'failure' ? 'bad' : 'warn', kind: finding.alarm, title: `${capitalize(finding.check)}: ${finding.detail}`,
+      topic: topics.find(([prefix]) => finding.check.startsWith(prefix))?.[1],
       content: [finding.advice && h('p', withCommands(sentence(finding.advice))), authorityActions(finding, authorities)],
     };
   }));
 }
 
 const unreachableAlert = peer => ({
-  tone: 'warn', kind: 'unreachable', title: `${peer.name} is unreachable`,
+  tone: 'warn', kind: 'unreachable', topic: 'Members', title: `${peer.name} is unreachable`,
   content: [
     h('p', peer.last_contact_ms != null && `The last contact was ${duration(peer.last_contact_ms)} ago. `,
       `Start Credence on its machine${peer.addresses[0] ? ` (${peer.addresses[0]})` : ''}, and it catches up automatically. `,

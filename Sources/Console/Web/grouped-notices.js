@@ -8,6 +8,7 @@ import { notice } from './widgets.js';
  * @typedef {object} Alert
  * @property {'warn' | 'bad'} tone
  * @property {string | null} kind Alerts of the same kind and tone share a notice.
+ * @property {string} [topic] This names what the alert is about, such as "CRLs".
  * @property {string} title
  * @property {string} [key] This identifies the alert if its title does not.
  * @property {unknown[]} content
@@ -29,9 +30,12 @@ export function foldedNotice(tone, title, alerts, footer) {
 
 /** @param {Alert[]} group */
 function groupNotice(group) {
-  const { tone, title, content } = group[0];
+  const { tone, topic, title, content } = group[0];
   if (group.length === 1) return notice(tone, title, content);
-  return foldedNotice(tone, count(group.length, tone === 'bad' ? 'related failure' : 'related warning'), group);
+  const noun = tone === 'bad' ? 'failure' : 'warning';
+  const hasOneTopic = topic && group.every(alert => alert.topic === topic);
+  const heading = hasOneTopic ? `${topic}: ${count(group.length, noun)}` : count(group.length, `related ${noun}`);
+  return foldedNotice(tone, heading, group.toSorted((a, b) => a.title.localeCompare(b.title, 'en', { numeric: true })));
 }
 
 /**
@@ -41,6 +45,7 @@ function groupNotice(group) {
  */
 export function groupedNotices(alerts) {
   return ['bad', 'warn'].flatMap(tone => {
+    // An alert without a kind is its own key, so it gets its own notice.
     const groups = Map.groupBy(alerts.filter(alert => alert.tone === tone), alert => alert.kind ?? alert);
     return [...groups.values()].map(groupNotice);
   });

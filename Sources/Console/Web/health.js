@@ -59,7 +59,9 @@ export function assessHealth(findings, status, expiringCount) {
     };
   }
   const issues = findings.filter(needsAttention).length + expiringCount;
-  if (issues) return { level: 'warn', title: `${count(issues, 'issue needs', 'issues need')} attention`, summary: `The cluster is working. ${online}.` };
+  const failures = findings.filter(finding => finding.outcome === 'failure').length;
+  const state = failures ? `${count(failures, 'check has', 'checks have')} failed` : 'The cluster is working';
+  if (issues) return { level: 'warn', title: `${count(issues, 'issue needs', 'issues need')} attention`, summary: `${state}. ${online}.` };
   if (ready.outcome !== 'ok') return { level: 'warn', title: 'The cluster’s health is unknown', summary: `${online}, but the readiness check did not run.` };
   const skipped = findings.filter(finding => finding.outcome === 'skipped').map(finding => finding.check);
   return {

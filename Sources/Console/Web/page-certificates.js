@@ -31,6 +31,11 @@ export default view => (view.id ? details(view) : all(view));
 
 const hasEnded = ({ status }) => status === 'expired' || status === 'revoked';
 
+function access({ may: type, projects }) {
+  const hasProjectAccess = type !== 'metrics' && projects?.length > 0;
+  return hasProjectAccess ? tags(projects) : accessBadge({ type, restricted: type !== 'admin' });
+}
+
 async function all(view) {
   const about = view.query.get('about');
   const project = view.query.get('project');
@@ -48,14 +53,14 @@ async function all(view) {
       changeButton('Add certificate', addCertificate, 'primary')),
     page.total >= chartedMin && expiryChart(page.weeks),
     panel(count(page.total, 'certificate'), null,
-      searchForm(view, { name: 'about', label: 'Search certificates, also expired and revoked', placeholder: 'Name or fingerprint' },
-        { name: 'project', label: 'Project' }),
+      searchForm(view, { name: 'about', label: 'Search certificates', placeholder: 'Name or fingerprint, also if expired or revoked' },
+        { name: 'project', label: 'Restricted to project', placeholder: 'Exact name' }),
       table(page.items, item => item.id, {
         Name: item => link(address('certificates', item.id), item.name || shortId(item.id)),
-        Access: item => (item.projects?.length ? tags(item.projects) : accessBadge({ type: item.may, restricted: item.may !== 'admin' })),
+        Access: access,
         Issuer: item => item.issuer_name || none('Unnamed'),
         Status: statusBadge,
-        Expires: item => expiry(item.ends_at, !item.renews && !hasEnded(item)),
+        Expires: item => h('span.unbroken', expiry(item.ends_at, !item.renews && !hasEnded(item))),
         'Last used': lastUse,
         Renewal: item => (hasEnded(item) ? none() : renewalBadge(item)),
       }, emptyText(view, {}, 'certificates', 'No client certificates are trusted yet.')),
