@@ -5,7 +5,9 @@
 #   kubectl create secret generic credence-ca --from-file ca.crt=authority.crt
 #
 # Replace the host, the application's service and port, and the required scope and audience. Add your `tls` and `entryPoints`.
-# If Credence runs in another namespace, replace `default` in the address.
+# If Credence runs in another namespace, replace `default` in the address. If the members have your own server certificate,
+# store its CA instead, and use a name from that certificate in the address.
+# Add a NetworkPolicy that lets only Traefik reach the application. Otherwise, any pod can send it any identity.
 # cluster/proxies/traefik-routes.yaml has the rules for CORS, WebSockets and public paths.
 apiVersion: traefik.io/v1alpha1
 kind: IngressRoute
