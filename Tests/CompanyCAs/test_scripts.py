@@ -22,3 +22,7 @@ class ImportScripts(GeneratedScenario):
         file = self.write("lower.crl", self.ca.crl(3, {}))
         said = self.authority("import-crl", self.name, file, "--format", "json", exit_code=1)
         self.assertIn("revocation_list_older", said)
+
+    def test_summary_says_that_a_fetch_is_pending(self) -> None:
+        said = self.trust(self.ca.file, "--crl-url", self.web.url("/missing.crl"))
+        self.assertIn("Its CRL has not been fetched yet", said)

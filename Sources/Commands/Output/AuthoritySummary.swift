@@ -37,6 +37,7 @@ struct AuthoritySummary {
 
     private func list(of authority: Body<AuthorityFields>) -> String {
         guard let list: Body<CRLFields> = authority.crl else {
+            if authority.crlURL != nil { return "Its CRL has not been fetched yet, so it is not enforced." }
             return "It has no CRL, so only `credence revoke` can revoke its clients."
         }
         let count: String = AuthorityWords.count(Int(list.entries), "revocation")
