@@ -45,7 +45,7 @@ tests:
         alertname: CredenceNotReady
         exp_alerts:
           - exp_labels: { severity: critical, instance: a }
-            exp_annotations: { summary: "a is not ready and rejects all tokens", alarm: a-member-rejects-all-tokens-member_stale }
+            exp_annotations: { summary: "a is not ready: it rejects all tokens, or its disk is full", alarm: a-member-rejects-all-tokens-member_stale }
   - name: CredenceUnreachable
     interval: 1m
     input_series:

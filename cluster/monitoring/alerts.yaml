@@ -8,7 +8,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} is not ready and rejects all tokens"
+          summary: "{{ $labels.instance }} is not ready: it rejects all tokens, or its disk is full"
           alarm: a-member-rejects-all-tokens-member_stale
       - alert: CredenceUnreachable
         expr: up{job="credence"} == 0
