@@ -85,7 +85,12 @@ extension ClusterTests {
                 #expect(try await site.attempt("credence cluster remove web --yes").exitCode == 1)
                 try await site.cluster.launch(site.permanent)
                 try await site.awaitDoctor("the verifier web cannot follow")
-                #expect(try await !site.permanent.isReady())
+                // The verifier contacts the cluster before it opens its socket.
+                let readiness = try await eventually("web responds") {
+                    let status = try await site.permanent.callLocally("GET", "/readyz").status
+                    return status == 0 ? nil : status
+                }
+                #expect(readiness == 503)
 
                 let job = try await site.attempt("CREDENCE_ADDRESS=unix:\(site.permanent.socket) timer export")
                 #expect(job.exitCode == 1 && job.errorOutput.contains("superseded"), "\(job.transcript)")
