@@ -24,9 +24,13 @@ package enum PrivateFile {
 
     /// Replaces the file as a whole: after a crash at any point it holds either the old bytes or the
     /// new ones, on disk when this returns. It has exactly `mode` from the first moment on.
-    package static func write(_ bytes: borrowing Span<UInt8>, to path: String, mode: UInt32 = 0o600) throws(FileError) {
+    ///
+    /// - Parameter replacing: If false, an existing file is kept and causes an error.
+    package static func write(
+        _ bytes: borrowing Span<UInt8>, to path: String, mode: UInt32 = 0o600, replacing: Bool = true
+    ) throws(FileError) {
         let serial = temporaryNames.wrappingAdd(1, ordering: .relaxed).newValue
-        try place(bytes, at: path, by: "\(path).new-\(getpid())-\(serial)", mode: mode, replacing: true)
+        try place(bytes, at: path, by: "\(path).new-\(getpid())-\(serial)", mode: mode, replacing: replacing)
     }
 
     /// As `write`, in a directory that no other process writes to, so that what a kill leaves has one name and goes with the next try.

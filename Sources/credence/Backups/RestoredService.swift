@@ -57,7 +57,14 @@ struct RestoredService {
     func configure() throws(CommandFailure) {
         try config.write(text, otherwise: "Nothing was restored")
         guard let newPassphraseLine else { return }
-        do throws(FileError) { try PrivateFile.store(newPassphraseLine, at: passphrasePath, replacing: false) } catch {
+        do throws(FileError) {
+            try PrivateFile.write(newPassphraseLine.span, to: passphrasePath, replacing: false)
+        } catch {
+            if error.isTaken {
+                throw .refused(
+                    "\(passphrasePath) was created in the meantime, so nothing was restored; repeat the command to use it"
+                )
+            }
             throw .refused("cannot write the passphrase file, so nothing was restored: \(error)")
         }
         Terminal.error("The keystore passphrase is in \(passphrasePath). Keep a copy elsewhere.")
