@@ -2,7 +2,7 @@
 
 import time
 
-from generated import issuing_point
+from generated import REVOKED, issuing_point
 from scenario import GeneratedScenario
 
 
@@ -26,3 +26,9 @@ class ImportScripts(GeneratedScenario):
     def test_summary_says_that_a_fetch_is_pending(self) -> None:
         said = self.trust(self.ca.file, "--crl-url", self.web.url("/missing.crl"))
         self.assertIn("Its CRL has not been fetched yet", said)
+
+    def test_summary_says_that_the_crl_of_a_returning_ca_is_missing(self) -> None:
+        self.assertIn("It has no CRL, so only `credence revoke`", self.trust(self.ca.file))
+        self.import_crl(self.ca.crl(1, {self.laptop: REVOKED}))
+        self.authority("remove", self.name)
+        self.assertIn("Its CRL is missing", self.trust(self.ca.file))

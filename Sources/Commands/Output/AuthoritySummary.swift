@@ -38,6 +38,9 @@ struct AuthoritySummary {
     private func list(of authority: Body<AuthorityFields>) -> String {
         guard let list: Body<CRLFields> = authority.crl else {
             if authority.crlURL != nil { return "Its CRL has not been fetched yet, so it is not enforced." }
+            if authority.crlStatus == AuthorityStatus.ListState.missing.rawValue {
+                return "Its CRL is missing, so new revocations by the CA are not enforced."
+            }
             return "It has no CRL, so only `credence revoke` can revoke its clients."
         }
         let count: String = AuthorityWords.count(Int(list.entries), "revocation")
