@@ -74,7 +74,7 @@ spec:
       - {"labelSelector":{"matchLabels":{"app":"credence"}},"maxSkew":1,"topologyKey":"topology.kubernetes.io/zone","whenUnsatisfiable":"ScheduleAnyway"}
       containers:
       - name: credence
-        image: "credence:0.8.0"
+        image: "credence:0.9.0"
         securityContext: {"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true}
         # A pod with an empty volume joins the cluster of its peers. It creates one only if all of them respond and are empty.
         args:

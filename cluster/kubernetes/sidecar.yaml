@@ -13,7 +13,7 @@ spec:
       initContainers:
       - name: verifier
         restartPolicy: Always
-        image: registry.example/credence:0.8.0
+        image: registry.example/credence:0.9.0
         args: [serve, --listen-loopback=8451]
         env: [{ name: CREDENCE_JOIN, valueFrom: { secretKeyRef: { name: credence-join, key: token } } }]
         startupProbe: { exec: { command: [credence, member, ready] }, periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 300 }
