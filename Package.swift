@@ -117,7 +117,7 @@ let package = Package(
         tests("JOSETests", ["JOSE", crypto, "Notation"]),
         tests("IntakeTests", ["Intake", "JOSE", crypto, "Notation", subprocess]),
         tests("RaftTests", ["Raft"], exclude: ["Scenarios"]),
-        tests("TrustStoreTests", ["TrustStore", "Cluster", "MemberCore", "Storage", "Tokens", "Raft", "JOSE", "Notation", collections], exclude: ["Formats"]),
+        tests("TrustStoreTests", ["TrustStore", "Cluster", "MemberCore", "Storage", "Tokens", "Raft", "JOSE", "Notation", collections], exclude: ["Formats", "Histories"]),
         tests("TokensTests", ["Tokens", "TrustStore", "Cluster", "MemberCore", "Storage", "EventLoop", "Raft", "JOSE", crypto, "Notation", collections, subprocess]),
         tests("StorageTests", ["Storage", "Raft", "TrustStore", "JOSE", crypto, "EventLoop", "Notation"]),
         tests("MemberCoreTests", ["MemberCore", "Notation", "Raft", "TrustStore", "JOSE", "Instants", collections]),

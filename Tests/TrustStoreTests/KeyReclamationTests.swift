@@ -161,7 +161,7 @@ struct KeyReclamationTests {
 
     @Test("a full table of revocations prevents new keys, and not the revocation of a stored one", .long)
     func fullTable() {
-        var log = cluster()
+        var log = cluster(level: 5)
         func fill(to count: Int) {
             for number in log.state.revokedTokens.count..<count {
                 let digits = String(number)
@@ -172,6 +172,8 @@ struct KeyReclamationTests {
             }
         }
         fill(to: StateLimits.revocationsMax / 4 * 3)
+        #expect(log.apply(Keys.created(19), by: backend).refusal == nil, "level 5 has no such limit")
+        log.apply(RaiseFeatureLevel(TrustState.featureLevel))
         #expect(log.apply(Keys.created(20), by: backend).refusal == .revocationsFull)
         #expect(log.apply(Keys.created(20)).refusal == nil)
         fill(to: StateLimits.revocationsMax)
