@@ -25,10 +25,8 @@ struct AuthorityRotation {
         var rotation = RotateAuthority(
             certificate: authority.der, sealedKey: try custody.seal(key.pkcs8(), for: .authorityKey), former: cluster.caCertificate,
     overlapSeconds: overlapSeconds, fingerprint: authority.fingerprint)
-        if state.featureLevel >= 5 {
-            let formerKey = try PrivateKey(pkcs8: custody.open(cluster.sealedCAKey, for: .authorityKey))
-            rotation.endorsement = try AuthorityEndorsements.endorse(key.publicKey, by: Certificate(der: cluster.caCertificate), formerKey)
-        }
+        let formerKey = try PrivateKey(pkcs8: custody.open(cluster.sealedCAKey, for: .authorityKey))
+        rotation.endorsement = try AuthorityEndorsements.endorse(key.publicKey, by: Certificate(der: cluster.caCertificate), formerKey)
         return rotation
     }
 

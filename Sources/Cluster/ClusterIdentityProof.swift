@@ -6,7 +6,7 @@ import TrustStore
 /// Lets a client that knows the cluster CA authenticate a member regardless of the server certificate.
 ///
 /// An operator's server certificate changes every few weeks and rarely names the members' own addresses. A client that lists
-/// `MemberContact.clusterCAMarker` in ALPN gets HTTP/1.1 with the member certificate and the cluster CA instead. Older members ignore the marker.
+/// `MemberContact.clusterCAMarker` in ALPN gets HTTP/1.1 with the member certificate and the cluster CA instead.
 enum ClusterIdentityProof {
     /// Returns the ALPN marker, and the identity to present to a client that lists it. Returns nil until the state has
     /// the CA that issued the member certificate.

@@ -89,9 +89,9 @@ final class KeyCustody: Sendable {
         try? open(record.sealedSecret, for: .importedKey(id: record.id))
     }
 
-    /// So that administrators can look an open token up. Members of the first version know of no such thing.
-    func sealToken(_ secret: String, for purpose: Purpose, in state: TrustState) -> [UInt8]? {
-        state.featureLevel >= 2 ? try? seal(SecretBytes(Array(secret.utf8)), for: purpose) : nil
+    /// So that administrators can look an open token up.
+    func sealToken(_ secret: String, for purpose: Purpose) -> [UInt8]? {
+        try? seal(SecretBytes(Array(secret.utf8)), for: purpose)
     }
 
     private func openToken(_ sealed: [UInt8]?, for purpose: Purpose) -> String? {

@@ -17,7 +17,6 @@ package enum CommandList {
     package static let logout: any ParsableCommand.Type = LogoutCommand.self
     package static let names: any ParsableCommand.Type = NamesCommand.self
     package static let remote: any ParsableCommand.Type = RemoteCommand.self
-    package static let revocation: any ParsableCommand.Type = RevocationCommand.self
     package static let revoke: any ParsableCommand.Type = RevokeCommand.self
     package static let role: any ParsableCommand.Type = RoleCommand.self
     package static let shutdown: any ParsableCommand.Type = ShutdownCommand.self

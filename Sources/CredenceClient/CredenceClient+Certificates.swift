@@ -115,9 +115,7 @@ extension CredenceClient {
             api: api, path: "/1.0/certificates", query: [("recursion", "1"), Usage.filter(unusedSince)],
             cursor: { $0.fingerprint },
             read: { response in
-                let page: [TrustedCertificate] = try response.metadata([CertificateBody].self).map(\.entry)
-                try Usage.checkFilter(unusedSince, appliedTo: page.map(\.usage))
-                return page
+                try response.metadata([CertificateBody].self).map(\.entry)
             })
     }
 

@@ -12,7 +12,7 @@
 /// ```
 ///
 /// Every call throws ``CredenceError``, or `CancellationError` if its task is cancelled. A cancelled change may still
-/// be applied. `whileValid` also throws a ``Rejection``. The members must run version 0.3.0 or later.
+/// be applied. `whileValid` also throws a ``Rejection``. The members must run version 0.8.0 or later.
 public struct CredenceClient: Sendable {
     let failover: Failover
     let api: ManagementAPI

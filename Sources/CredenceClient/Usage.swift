@@ -23,12 +23,5 @@ extension CredenceClient {
         static func filter(_ unusedSince: Date?) -> (name: String, value: String?) {
             ("unused_since", unusedSince?.formatted(.iso8601.year().month().day()))
         }
-
-        /// A member from before 0.3.0 ignores the filter. Its list would make every credential look unused.
-        static func checkFilter(_ unusedSince: Date?, appliedTo page: [Usage]) throws {
-            guard unusedSince == nil || page.allSatisfy({ $0.trackedSince != nil }) else {
-                throw MemberResponse.Unusable(description: "the member ignored unused_since; upgrade it")
-            }
-        }
     }
 }

@@ -5,10 +5,10 @@ extension Certificate {
     ///
     /// A copy of the CA with a different key issues a well-formed test certificate, which is then verified like any
     /// client certificate.
-    package func flawAsAuthority(under rules: ChainRules, at now: Int64) throws(CryptoError) -> String? {
+    package func flawAsAuthority(at now: Int64) throws(CryptoError) -> String? {
         let key = try PrivateKey.generate(.p256)
         let clientKey = try PrivateKey.generate(.p256)
-        let twin = try twin(for: key, addingKeyID: rules == .standard)
+        let twin = try twin(for: key)
         let template = CertificateTemplate(
             commonName: "trial", notBeforeAt: max(notBeforeAt, now - 60), notAfterAt: min(notAfterAt, now + 60),
             usages: [.clientAuth])
@@ -19,7 +19,7 @@ extension Certificate {
             // An issued certificate refers to its issuer's key by this identifier.
             return "missing subject key identifier"
         }
-        let anchors = try TrustAnchors(anchors: [twin], rules: rules)
+        let anchors = try TrustAnchors(anchors: [twin])
         do throws(PathError) {
             _ = try anchors.path(from: issued, sent: [], at: now)
             return nil
@@ -34,13 +34,13 @@ extension Certificate {
     }
 
     /// Returns a copy of this certificate that has the public key of `key`, and is signed with it.
-    private func twin(for key: PrivateKey, addingKeyID: Bool) throws(CryptoError) -> Certificate {
+    private func twin(for key: PrivateKey) throws(CryptoError) -> Certificate {
         OpenSSLErrorQueue.clear()
         guard let copy = unsafe withHandle({ unsafe X509_dup($0) }) else {
             throw OpenSSLErrorQueue.drain("certificate")
         }
         defer { unsafe X509_free(copy) }
-        if addingKeyID { try unsafe Self.addMissingKeyID(to: copy) }
+        try unsafe Self.addMissingKeyID(to: copy)
         let digest = try unsafe key.certificateDigest()
         guard unsafe key.publicKey.withHandle({ unsafe X509_set_pubkey(copy, $0) == 1 }),
             unsafe key.withHandle({ unsafe X509_sign(copy, $0, digest) > 0 })

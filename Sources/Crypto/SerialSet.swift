@@ -9,22 +9,16 @@ package struct SerialSet: Sendable, Equatable {
 
     /// By length, shortest first; none is empty.
     package let groups: [Group]
-    /// Whether `SerialNumber.key` has replaced any of them.
-    package var hasLongSerials: Bool = false
 
     package var count: Int { groups.reduce(0) { $0 + $1.bytes.count / $1.length } }
 
     struct Builder {
         private var packed: [[UInt8]] = Array(repeating: [], count: SerialNumber.octetsMax + 1)
-        private var hasLongSerials: Bool = false
 
         /// False for what is no serial number.
         mutating func add(_ serial: ArraySlice<UInt8>) -> Bool {
             guard (1...SerialNumber.readOctetsMax).contains(serial.count) else { return false }
-            guard serial.count <= SerialNumber.octetsMax else {
-                hasLongSerials = true
-                return add(SerialNumber.key(for: Array(serial))[...])
-            }
+            guard serial.count <= SerialNumber.octetsMax else { return add(SerialNumber.key(for: Array(serial))[...]) }
             packed[serial.count] += serial
             return true
         }
@@ -32,7 +26,7 @@ package struct SerialSet: Sendable, Equatable {
         consuming func finish() -> SerialSet {
             SerialSet(groups: packed.enumerated().compactMap { length, bytes in
                 bytes.isEmpty ? nil : Group(length: length, bytes: Self.sorted(bytes, length))
-            }, hasLongSerials: hasLongSerials)
+            })
         }
 
         private static func sorted(_ bytes: [UInt8], _ length: Int) -> [UInt8] {

@@ -13,7 +13,7 @@ package enum PathError: Error, Equatable, Sendable {
 }
 
 /// Certificates of authorities, and the rules by which a client's certificate is traced back to one (RFC 5280 §6, as OpenSSL
-/// checks it under `ChainRules`). Revocation is not looked at here.
+/// checks it by default, and with policy constraints). Revocation is not looked at here.
 ///
 /// Safe to send: the store is filled before it is handed out and has no callbacks, so afterwards it is only searched, under its own
 /// locks, which those of the system also hold while they look into its folder; each call has a context and a stack of its own, and certificates shared between threads are read only.
@@ -26,17 +26,15 @@ package enum PathError: Error, Equatable, Sendable {
     /// +1 from `X509_STORE_new`, returned in `deinit`.
     let store: OpaquePointer
     private let helpers: [Certificate]
-    private let rules: ChainRules
 
     /// - Parameters:
     ///   - anchors: where a path ends; they need not be self-signed.
     ///   - helpers: authorities that a path may lead through although its owner did not send them.
-    package init(anchors: [Certificate], helpers: [Certificate] = [], rules: ChainRules = .standard) throws(CryptoError) {
+    package init(anchors: [Certificate], helpers: [Certificate] = []) throws(CryptoError) {
         OpenSSLErrorQueue.clear()
         guard let store = unsafe X509_STORE_new() else { throw OpenSSLErrorQueue.drain("trust anchors") }
         unsafe self.store = store
         self.helpers = helpers
-        self.rules = rules
         for anchor in anchors {
             guard unsafe anchor.withHandle({ unsafe X509_STORE_add_cert(store, $0) == 1 }) else {
                 throw OpenSSLErrorQueue.drain("trust anchors")
@@ -94,8 +92,10 @@ package enum PathError: Error, Equatable, Sendable {
         unsafe X509_VERIFY_PARAM_set_time(parameters, time_t(now))
         unsafe X509_VERIFY_PARAM_set_depth(parameters, Self.depthMax)
         unsafe X509_VERIFY_PARAM_set_auth_level(parameters, Self.securityLevel)
-        return unsafe X509_VERIFY_PARAM_set_flags(parameters, CUnsignedLong(X509_V_FLAG_PARTIAL_CHAIN)) == 1
-            && X509_VERIFY_PARAM_set_purpose(parameters, purpose) == 1 && rules.configure(parameters)
+        // Without an initial policy, OpenSSL rejects every chain that has requireExplicitPolicy.
+        guard unsafe X509_VERIFY_PARAM_add0_policy(parameters, OBJ_nid2obj(NID_any_policy)) == 1 else { return false }
+        return unsafe X509_VERIFY_PARAM_set_flags(parameters, CUnsignedLong(X509_V_FLAG_PARTIAL_CHAIN | X509_V_FLAG_POLICY_CHECK)) == 1
+            && X509_VERIFY_PARAM_set_purpose(parameters, purpose) == 1
     }
 
     private static func error(of context: OpaquePointer) -> PathError {

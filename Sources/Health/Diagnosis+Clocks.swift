@@ -8,7 +8,7 @@ extension Diagnosis {
 
     /// Returns a failure if the member does not know the time, or if the log is timestamped in the future.
     func clusterTime(_ status: JSON) -> Finding? {
-        // Members that run 0.1.0 do not report this field. It is null while the member does not know the time.
+        // The field is null while the member does not know the time.
         guard let logAhead = status["log_ahead_ms"] else { return nil }
         if logAhead == .null, !Self.reachesMajority(status) {
             return Finding(

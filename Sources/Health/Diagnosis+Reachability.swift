@@ -6,7 +6,6 @@ extension Diagnosis {
     private static let linkCheckPrefix: String = "seen from "
 
     /// Checks which other members each member can reach, as it has reported to the member that returned `status`.
-    /// Members of 0.1.0 do not report this and are skipped.
     package func hearing(_ status: JSON) -> [Finding] {
         let members = ListedMember.all(in: status)
         return members.compactMap { member in

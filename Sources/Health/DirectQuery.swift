@@ -30,19 +30,4 @@ package struct DirectQuery: Sendable {
         case .otherResponder(let text), .failed(let text), .inconclusive(let text): text
         }
     }
-
-    /// Adds the links that members of 0.1.0 do not report to a status.
-    package static func completing(_ status: JSON, with queries: [DirectQuery]) -> JSON {
-        guard var completed: JSONObject = status.objectValue else { return status }
-        let members: [JSON] = ListedMember.all(in: status).map { member in
-            guard member.hears == nil, var entry: JSONObject = member.json.objectValue,
-                case .status(let own)? = queries.first(where: { $0.name == member.name })?.result
-            else { return member.json }
-            let linked: [ListedMember] = ListedMember.all(in: own).filter { $0.isLinked && $0.name != member.name }
-            entry["hears"] = .strings(linked.map(\.label))
-            return .object(entry)
-        }
-        completed["members"] = .array(members)
-        return .object(completed)
-    }
 }

@@ -63,7 +63,7 @@ package struct Finding: Equatable, Sendable {
     }
 }
 
-/// The checks that need the replicated state, so that only a member can run them.
+/// The names of the checks that need the replicated state.
 package enum StateCheck {
     package static let issuerURL: String = "issuer URL"
     package static let capacity: String = "capacity"
@@ -84,16 +84,8 @@ package enum StateCheck {
     package static let diskSpace: String = "disk space"
     package static let newAddress: String = "new address"
     package static let copy: String = "copy of this member"
-    package static let all: [String] = [
-        issuerURL, capacity, issuerName, renewal, expiry, previousMember, peerList, serviceNames, libraries, backup,
-        memory, clusterList, administrators, testCopy, keptChanges, diskSpace, secondCluster, newAddress, copy,
-    ]
 
     /// The name of a trusted CA follows these prefixes.
     package static let authorityPrefix: String = "trusted CA "
     package static let listPrefix: String = "CRL of "
-
-    package static func isAboutAuthority(_ check: String) -> Bool {
-        check.hasPrefix(authorityPrefix) || check.hasPrefix(listPrefix)
-    }
 }

@@ -4,7 +4,7 @@ package import JOSE
 /// Why `GET /readyz` failed.
 package struct Unreadiness: Sendable {
     package let reason: String
-    let code: ErrorCode
+    let code: ErrorCode?
     package let isSuperseded: Bool
 
     /// - Parameters:
@@ -12,7 +12,7 @@ package struct Unreadiness: Sendable {
     ///   - metadata: The metadata in the response's envelope.
     package init(reason: String, code: ErrorCode?, metadata: JSON?) {
         self.reason = reason
-        self.code = code ?? OlderMemberText.readinessCode(of: reason)
-        isSuperseded = metadata?[HaltCause.fieldName] != nil || OlderMemberText.haltCause(of: reason) != nil
+        self.code = code
+        isSuperseded = metadata?[HaltCause.fieldName] != nil
     }
 }

@@ -45,7 +45,7 @@ package indirect enum Effect: Sendable {
 
     // MARK: Disk
 
-    case persist(StorageOperation, featureLevel: Int64)
+    case persist(StorageOperation)
     case load(LoadRequest)
     case snapshot(SnapshotWork)
     case audit(AuditWork)

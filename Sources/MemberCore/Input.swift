@@ -33,8 +33,8 @@ package enum Input: Sendable {
 
     // MARK: Transport
 
-    /// Frames for this peer now leave on a connection with this protocol. Nil means that there is no connection.
-    case connectionChanged(MemberID, PeerProtocol?)
+    /// Whether there is now a connection on which frames for this peer can leave.
+    case connectionChanged(MemberID, isOpen: Bool)
     /// The peer's hello was accepted on a new connection.
     case peerGreeted(MemberID)
     /// `asVerifier` is the value of `MemberCore.isVerifier` when the connection was opened.

@@ -20,9 +20,9 @@ final class MemberContext {
     var diskPace: DiskPace = .normal
     /// The announcements of a stop that have not been withdrawn. A signal and several callers can each make one.
     var stopAnnouncements: Int = 0
-    /// The peers with a direct connection, and the protocol of each. Owners use `canSend` and `connectedPeers`.
-    var connections: [MemberID: PeerProtocol] = [:]
-    /// The peers to which a detour carries all frames, each with the voter in between.
+    /// The peers with a direct connection. Owners use `canSend` and `connectedPeers`.
+    var connections: Set<MemberID> = []
+    /// The peers that are reached on a detour, each with the voter in between.
     var routes: [MemberID: MemberID] = [:]
     /// The peers that this member knows only from other members' rosters.
     var introducedPeers: [Peer] = []
@@ -70,9 +70,14 @@ final class MemberContext {
 
     func isVerifier(_ member: MemberID) -> Bool { state.members[member]?.isVerifier ?? false }
 
+    /// The level at which this member handles changes. Below the floor, they wait until it is reached.
+    var servedFeatureLevel: Int64 { max(state.featureLevel, TrustState.featureLevelMin) }
+
     /// The feature level that this member reports. A member that holds the level reports the cluster's current one, so
-    /// that a leader of any version leaves the level unchanged.
-    var announcedFeatureLevel: Int64 { setup.holdsFeatureLevel ? state.featureLevel : TrustState.featureLevel }
+    /// that the leader leaves it unchanged. No member can hold a level below the floor.
+    var announcedFeatureLevel: Int64 {
+        setup.holdsFeatureLevel ? servedFeatureLevel : TrustState.featureLevel
+    }
 
     // MARK: - Connections
 
@@ -81,15 +86,9 @@ final class MemberContext {
     var joinPeers: [Peer] { state.hasOrHad(member: id) ? [] : setup.bootstrapPeers }
 
     /// The peers to which a frame can be sent, directly or on a detour.
-    var connectedPeers: [MemberID] { (connections.keys + routes.keys.filter { connections[$0] == nil }).sorted() }
+    var connectedPeers: [MemberID] { connections.union(routes.keys).sorted() }
 
-    /// Returns the protocol of the connection on which frames for this peer leave, or nil if there is none.
-    func peerProtocol(to peer: MemberID) -> PeerProtocol? { connections[routes[peer] ?? peer] }
-
-    func canSend(_ frame: PeerFrame, to peer: MemberID) -> Bool {
-        guard let peerProtocol = peerProtocol(to: peer) else { return false }
-        return peerProtocol == .bothWays || !frame.needsBothWays
-    }
+    func canSend(to peer: MemberID) -> Bool { connections.contains(routes[peer] ?? peer) }
 
     // MARK: - Names
 

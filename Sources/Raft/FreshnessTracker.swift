@@ -46,6 +46,9 @@ package struct FreshnessTracker: Sendable {
         questions.removeAll { $0.id == id }
     }
 
+    /// Whether `takeProof` would return an instant.
+    package func hasProof(applied: LogIndex) -> Bool { proofs.contains { $0.index <= applied } }
+
     /// The newest instant proved by what is applied now; nil when nothing new is.
     package mutating func takeProof(applied: LogIndex) -> UInt64? {
         let newest = proofs.filter { $0.index <= applied }.map(\.asOf).max()

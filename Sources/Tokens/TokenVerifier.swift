@@ -11,7 +11,7 @@ package enum TokenVerifier {
         _ token: Span<UInt8>, in view: TokenView, now: Int64,
         expecting expectation: Expectation = Expectation(), cache: SignatureCache? = nil
     ) -> Verdict {
-        guard token.count <= view.tokenBytesMax else { return .rejected(.malformed) }
+        guard token.count <= JWSCompact.bytesMax else { return .rejected(.malformed) }
         let clock = TokenClock.now(wallClock: now, appliedAtMilliseconds: view.state.appliedAtMilliseconds)
         let verdict = verify(token, in: view, at: clock, expecting: expectation, cache: cache)
         guard clock != now else { return verdict }

@@ -9,15 +9,11 @@ package import Raft
 package struct TrustState: Sendable, Equatable {
     /// Where every cluster begins.
     package static let firstFeatureLevel: Int64 = 1
+    /// The floor: the lowest level at which a member serves, and that its peers must support. It is the level of the
+    /// previous release.
+    package static let featureLevelMin: Int64 = 8
     /// The highest level whose commands this binary can apply. Members tell each other.
-    ///
-    /// 1: 41cbdf6. 2: what trust that was taken away leaves behind, and how it was renewed; clients with a secret; an issuer that can change;
-    /// tokens of other issuers; verifiers, and join tokens for several.
-    /// 3: revocation of everything that a credential issued, and the other changes that are declared with `since: 3`.
-    /// 4: stacked revocations, records of changes to trust, earlier fingerprints, and revocation of imported secrets.
-    /// 5: version 0.5.0. 6: version 0.6.0. 7: version 0.7.0. 8: version 0.8.0.
-    /// `Tests/Released/README.md` lists what each level enables.
-    package static let featureLevel: Int64 = 8
+    package static let featureLevel: Int64 = 9
 
     /// For so long a token must be over before its revocation may be forgotten.
     package static let endedSecondsMin: Int64 = ForgetRevocations.endedSecondsMin
@@ -71,6 +67,9 @@ package struct TrustState: Sendable, Equatable {
     var indexes = TableIndexes()
 
     package init() {}
+
+    /// Whether this state is too old to be served. Its member only replicates, votes and raises the level.
+    package var isBelowFloor: Bool { featureLevel < Self.featureLevelMin }
 
     /// How many answers are remembered for requests that might come again.
     package var rememberedRequestsCount: Int { requests.count }

@@ -29,6 +29,6 @@ struct Credence: Noun {
             CommandGroup(name: "Connect", subcommands: [CommandList.remote, CommandList.login, CommandList.logout, CommandList.whoami]),
             CommandGroup(
                 name: HelpLayout.moreTitle,
-                subcommands: [CommandList.access, CommandList.revocation, MemberCommand.self, CommandList.events, CommandList.auth, CommandList.shutdown, CompletionCommand.self, VersionCommand.self]),
+                subcommands: [CommandList.access, MemberCommand.self, CommandList.events, CommandList.auth, CommandList.shutdown, CompletionCommand.self, VersionCommand.self]),
         ])
 }

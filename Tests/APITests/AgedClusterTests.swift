@@ -3,6 +3,7 @@ import HashTreeCollections
 import Health
 import JOSE
 import Logging
+import TestTraits
 import Testing
 import TrustStore
 
@@ -71,17 +72,15 @@ struct AgedClusterTests {
         }
     }
 
-    @Test("when a subject's revocation has no room, its keys are revoked by their IDs, and the request fails")
+    @Test("when a subject's revocation has no room, its keys are revoked by their IDs, and the request fails", .long)
     func fullTable() async throws {
-        try await ServedMember.with(holdsFeatureLevel: true) { served async throws in
-            // This level has the smaller table.
-            try await served.member.propose(RaiseFeatureLevel(5), by: .system)
+        try await ServedMember.with { served async throws in
             let kit = KeyKit(served: served)
             let backend = try await RoleKit(served: served).holder(of: KeyKit.backend)
             let key = try await kit.create(by: backend)
             var actor = TrustStore.Actor(id: "backend", method: "token", address: nil)
             actor.role = served.member.view.state.role(named: "backend").map(ActingRole.init)
-            try await served.commit(50_000, by: actor) {
+            try await served.commit(500_000, by: actor) {
                 Revoke(.subject("customer/left-\($0)", before: nil), reason: nil)
             }
             let preview = try await kit.send(

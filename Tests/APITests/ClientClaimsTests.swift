@@ -10,8 +10,8 @@ import TrustStore
 
 @Suite("Fixed claims and the default token type of a client", .timeLimit(.minutes(30)))
 struct ClientClaimsTests {
-    private func with(holdsFeatureLevel: Bool = false, _ body: (AudienceKit) async throws -> Void) async throws {
-        try await ServedMember.with(holdsFeatureLevel: holdsFeatureLevel) { served async throws in
+    private func with(_ body: (AudienceKit) async throws -> Void) async throws {
+        try await ServedMember.with { served async throws in
             try await body(AudienceKit(served: served))
         }
     }
@@ -108,18 +108,6 @@ struct ClientClaimsTests {
             #expect(try await edit(client, ["token_type": "other"], kit).status == 400)
             #expect(try await edit(client, ["token_type": "at+jwt"], kit).status == 200)
             #expect(try await type(of: kit.token(client)) == "at+jwt")
-        }
-    }
-
-    @Test("below feature level 6, only the default values are accepted")
-    func mixedCluster() async throws {
-        try await with(holdsFeatureLevel: true) { kit in
-            try await kit.served.member.propose(RaiseFeatureLevel(5), by: .system)
-            let defaults: JSONObject = ["claims": [:], "token_type": "at+jwt"]
-            let client = try await kit.client("app", defaults)
-            #expect(try await edit(client, .object(defaults), kit).status == 200)
-            #expect(try await edit(client, ["claims": ["a": 1]], kit).status == 409)
-            #expect(try await edit(client, ["token_type": "JWT"], kit).status == 409)
         }
     }
 }

@@ -30,11 +30,11 @@ extension KeyKit {
         return counts
     }
 
-    /// Sends each line in a request of its own, as the CLI before 0.7.0 may do.
-    func importDivided(_ lines: [String], update: Bool = false) async throws {
+    /// Sends each line in a request of its own, as at the end of a batch.
+    func importDivided(_ lines: [String]) async throws {
         for line in lines {
-            let body: JSON = ["keys": [try JSON(parsing: Array(line.utf8))], "update": .bool(update)]
-            let response = try await send("POST", "/1.0/tokens/import", body, fields: ["User-Agent: credence"])
+            let body: JSON = ["keys": [try JSON(parsing: Array(line.utf8))]]
+            let response = try await send("POST", "/1.0/tokens/import", body)
             #expect(response.status == 200 && response.metadata["revoked"] == 0, "\(response)")
         }
     }

@@ -61,17 +61,14 @@ struct KeyMoveTests {
         }
     }
 
-    @Test(
-        "an overlap survives lines in separate requests, and none of them restores it", arguments: [false, true],
-        [false, true])
-    func dividedLines(isReplacedFirst: Bool, isEndedByRotation: Bool) async throws {
+    @Test("no line restores an overlap that has ended", arguments: [false, true])
+    func endedOverlapLines(isEndedByRotation: Bool) async throws {
         try await KeyKit.withTwo { source, target in
             let first = try await source.create()
             try await target.importLines(source.export())
             _ = try await source.rotate(first, overlap: Self.hour)
             let lines = try await source.export()
-            try await target.importDivided(isReplacedFirst ? lines.reversed() : lines)
-            try await target.importDivided(lines, update: true)
+            try await target.importLines(lines)
             #expect(try await target.export() == lines)
 
             if isEndedByRotation {
@@ -133,7 +130,7 @@ struct KeyMoveTests {
             let body = try Body<APIKeyImportFields>(request: ["keys": [JSON(parsing: older[1])]], unknown: .refuse)
             let state = target.served.member.view.state
             let lastBatchAt = try #require(state.namedTokens[first.id]).createdAt + ImportPlan.batchSecondsMax
-            let plan = try ImportPlan(body, mayBeDivided: false, in: state, at: lastBatchAt + 2)
+            let plan = try ImportPlan(body, in: state, at: lastBatchAt + 2)
             #expect(plan.result.unappliedSecrets == 1 && plan.rotations.isEmpty)
             #expect(try await target.importLines(older, dryRun: true)["revoked"] == 1)
             #expect(try await target.working([first]) == [false])
@@ -189,32 +186,25 @@ struct KeyMoveTests {
         }
     }
 
-    @Test("before the upgrade is complete, an import stores separate keys and says so, and an update ends the old one")
-    func earlierLevel() async throws {
-        try await ServedMember.with { served async throws in
-            try await ServedMember.with(holdsFeatureLevel: true) { mixed async throws in
-                try await mixed.member.propose(RaiseFeatureLevel(6), by: .system)
-                let source = KeyKit(served: served)
-                let target = KeyKit(served: mixed)
-                let first = try await source.create()
-                try await target.importLines(source.export())
-                let second = try await source.rotate(first, overlap: Self.hour)
-                let page = try await served.operate("POST", "/1.0/tokens/export")
-                let response = try await target.send("POST", "/1.0/tokens/import", ["keys": page["keys"] ?? .null])
-                #expect(response.fields["credence-notice"]?.contains("key of its own") == true)
-                #expect(response.metadata["different"] == 1)
+    @Test("if a rotated key is stored as separate keys, as by version 0.6.0, an update ends the old one")
+    func separateKeys() async throws {
+        try await KeyKit.withTwo { source, target in
+            let first = try await source.create()
+            try await target.importLines(source.export())
+            let second = try await source.rotate(first, overlap: Self.hour)
+            let page = try await source.served.operate("POST", "/1.0/tokens/export")
+            var current = try #require(page["keys"]?.arrayValue?.first { $0["replaced"] != true }?.objectValue)
+            current["rotated_from"] = nil
+            current["name"] = "separate"
+            _ = try await target.served.operate("POST", "/1.0/tokens/import", ["keys": [.object(current)]])
 
-                try await mixed.member.propose(RaiseFeatureLevel(7), by: .system)
-                #expect(
-                    try await target.importLines(source.export(), update: true) == ["updated": 1, "already_stored": 1])
-                let overlapEnd = try await served.operate("GET", first.path)["previous_expires_at"]
-                #expect(try await mixed.operate("GET", first.path)["expires_at"] == overlapEnd)
-                #expect(try await target.working([first, second]) == [true, true])
-
-                _ = try await served.operate("PATCH", first.path, ["end_overlap": true])
-                try await target.importLines(source.export(), update: true)
-                #expect(try await target.working([first, second]) == [false, true])
-            }
+            #expect(try await target.importLines(source.export(), update: true)["updated"] != nil)
+            let overlapEnd = try await source.served.operate("GET", first.path)["previous_expires_at"]
+            #expect(try await target.served.operate("GET", first.path)["expires_at"] == overlapEnd)
+            #expect(try await target.working([first, second]) == [true, true])
+            _ = try await source.served.operate("PATCH", first.path, ["end_overlap": true])
+            try await target.importLines(source.export(), update: true)
+            #expect(try await target.working([first, second]) == [false, true])
         }
     }
 

@@ -81,7 +81,7 @@ struct QuorumFindingTests {
         #expect(finding.outcome == .warning && finding.detail.contains("only 1 may fail"))
     }
 
-    @Test("links that no voter has reported are not assumed to work, until the CLI has queried the voters")
+    @Test("links that no voter has reported are not assumed to work")
     func unreported() {
         let members: [JSON] = (1...3).map { ["name": .string("m\($0)"), "role": "voter", "state": "online"] }
         let status: JSON = ["members": .array(members)]
@@ -89,11 +89,6 @@ struct QuorumFindingTests {
             Diagnosis(now: 0).quorum(ListedMember.all(in: status)).outcome
         }
         #expect(outcome(status) == .skipped && Diagnosis.mayBeOutdated(status, queries: []))
-        for (broken, expected) in [([], .good), ([[2, 3]], .failure)] as [(Set<Set<Int>>, Finding.Outcome)] {
-            let voters = LinkedVoters(count: 3, broken: broken)
-            let queries = (1...2).map { DirectQuery(name: "m\($0)", result: .status(voters.status(on: $0))) }
-            #expect(outcome(DirectQuery.completing(status, with: queries)) == expected)
-        }
     }
 
     @Test("a response with more voters than Raft allows is judged in bounded time, and not as healthy")

@@ -103,19 +103,6 @@ struct RepeatedRevocationTests {
         }
     }
 
-    @Test("below feature level 8, the state gets no record that an older member cannot read")
-    func mixedCluster() async throws {
-        try await ServedMember.with(holdsFeatureLevel: true) { served in
-            _ = try await served.member.propose(RaiseFeatureLevel(7), by: .system)
-            let fingerprint = try await trustAuthority(served)
-            _ = try await create(.client, served)
-            #expect(try await revoke(["text": "vpn"], served).status == 200)
-            #expect(!served.member.view.state.trustChanges.contains { $0.kind == .revokedOwnerName })
-            #expect(try await revoke(["text": "vpn"], served).status == 404)
-            #expect(!isRevoked(fingerprint, served))
-        }
-    }
-
     @Test("the revocation of a token does not count as that of an owner with its name")
     func otherKind() async throws {
         try await MockIdentityProvider.with { _, served in

@@ -50,35 +50,11 @@ struct RetryTests {
     }
 
     @Test(
-        "a revocation accepts a key that other routes reject, and recognizes its retry",
-        arguments: ["offboard-müller", String(repeating: "k", count: 400)],
-        [
-            ("/1.0/revoke", ["text": "customer/42", "kind": "owner"]),
-            ("/1.0/access/revoke", ["of": "customer/42", "with_descendants": true]),
-            ("/1.0/revocations", ["token_ids": ["production"]]),
-        ] as [(String, JSON)])
-    func unusualKey(key: String, request: (path: String, body: JSON)) async throws {
-        try await ServedMember.with { served async throws in
-            let kit = KeyKit(served: served)
-            let fields = ["Idempotency-Key: \(key)"]
-            let old = try await kit.create()
-            let first = try await kit.send("POST", request.path, request.body, fields: fields)
-            #expect((200...201).contains(first.status), "\(first)")
-            #expect(try await !kit.works(old.secret))
-            let later = try await laterKey(kit)
-            let retry = try await kit.send("POST", request.path, request.body, fields: fields)
-            #expect(retry.status == first.status)
-            #expect(retry.text.contains("An earlier request") && !first.text.contains("An earlier request"))
-            #expect(try await kit.works(later.secret))
-        }
-    }
-
-    @Test(
-        "requests that ignored the header in 0.6.0 are not rejected for its value",
+        "an invalid key is rejected before anything is changed",
         arguments: [
             ["Idempotency-Key: "], ["Idempotency-Key: a", "Idempotency-Key: b"], ["Idempotency-Key: müller"],
         ])
-    func anyKey(fields: [String]) async throws {
+    func invalidKey(fields: [String]) async throws {
         try await ServedMember.with { served async throws in
             let kit = KeyKit(served: served)
             let key = try await kit.create()
@@ -86,20 +62,20 @@ struct RetryTests {
                 ("/1.0/subjects/resume", ["subject": "customer/42"]),
                 ("/1.0/tokens/import", ["keys": [KeyKit.entry("an-imported-key-of-some-length", subject: "old")]]),
                 ("/1.0/revoke", ["text": "customer/42", "kind": "owner"]),
+                ("/1.0/access/revoke", ["of": "customer/42", "with_descendants": true]),
+                ("/1.0/revocations", ["token_ids": ["production"]]),
             ]
             for (path, body) in requests {
                 let response = try await kit.send("POST", path, body, fields: fields)
-                #expect(response.status == 200, "\(path): \(response)")
+                #expect(response.status == 400 && response.error.contains("Idempotency-Key"), "\(path): \(response)")
             }
-            #expect(try await !kit.works(key.secret))
-            #expect(try await kit.send("DELETE", "/1.0/clients/absent", fields: fields).status == 404)
+            #expect(try await kit.works(key.secret))
         }
     }
 
-    @Test("a role's offboarding is retried safely, also while a member has the previous version", arguments: [6, 7])
-    func offboarding(level: Int64) async throws {
-        try await ServedMember.with(holdsFeatureLevel: true) { served async throws in
-            try await served.member.propose(RaiseFeatureLevel(level), by: .system)
+    @Test("a role's offboarding is retried safely")
+    func offboarding() async throws {
+        try await ServedMember.with { served async throws in
             let kit = KeyKit(served: served)
             let backend = try await RoleKit(served: served).holder(of: KeyKit.backend)
             _ = try await kit.create(by: backend)

@@ -163,12 +163,4 @@ struct ValidityTests {
             }
         }
     }
-
-    @Test("older members never receive a role that allows introspection")
-    func featureLevel() {
-        func level(_ allow: [RolePermission]) -> Int64 {
-            PutRole(name: "r", newID: "1", limits: RoleLimits(allow: allow)).featureLevel
-        }
-        #expect([level([.audit]), level([.audit, .introspect]), PutRole(name: "r").featureLevel] == [3, 4, 3])
-    }
 }

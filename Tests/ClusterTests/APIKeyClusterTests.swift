@@ -46,7 +46,7 @@ extension ClusterTests {
                 #expect(byReplaced.exitCode == 1 && byReplaced.errorOutput.contains(id), "\(byReplaced.transcript)")
                 _ = try output(await first.operate("token", "edit", current, "--expires-at", "2020-01-01"))
                 _ = try output(await first.operate(creation + ["--subject", "customer/2"]))
-                for verb in [["show"], ["edit", "--disable"], ["rotate"], ["revoke"], ["explain"]] {
+                for verb in [["show"], ["edit", "--disable"], ["rotate"], ["explain"]] {
                     let command = try await first.operate(["token"] + verb + ["production"])
                     #expect(
                         command.exitCode == 1 && command.errorOutput.contains("have this name"), "\(command.transcript)"
@@ -118,7 +118,7 @@ extension ClusterTests {
                 try Files.write(table, to: file)
                 #expect(try JSON(parsing: output(await first.operate(importing)))["imported"] == 2)
                 #expect(try await statuses(of: imported[0], at: all) == [200])
-                _ = try output(await first.operate("token", "revoke", imported[0], "--wait", "everywhere"))
+                _ = try output(await first.operate("revoke", imported[0], "--wait", "everywhere"))
                 #expect(try JSON(parsing: output(await first.operate(importing)))["revoked"] == 1)
                 #expect(try await statuses(of: imported[0], at: all) == [401])
 
@@ -198,7 +198,8 @@ extension ClusterTests {
                     let team = try await member.mint("portal", scopes: ["role:team"], by: admin)
                     let laptop = try await member.mint("laptop", scopes: ["admin"], by: admin, ["name": "laptop-token"])
                     let cases: [(subject: String, issuer: String, revocation: [String])] = [
-                        ("a", admin, ["revoke", "key-a"]), ("b", admin, ["revoke", "subject", "b"]),
+                        ("a", admin, ["revoke", "key-a"]),
+                        ("b", admin, ["revoke", "--kind", "owner", "--unseen", "b"]),
                         ("c", team, ["role", "remove", "team"]),
                         ("d", laptop, ["revoke", "laptop-token", "--with-descendants"]),
                     ]

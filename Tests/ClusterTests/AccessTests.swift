@@ -55,13 +55,13 @@ extension ClusterTests {
                 let audit = try await members[2].operate("audit", "list", "--actor", "alice", "--since", "yesterday")
                 #expect(audit.output.contains("record_token"), "\(audit.transcript)")
 
-                let half = try await members[0].operate("revoke", "certificate", "alice")
+                let half = try await members[0].operate("revoke", "--kind", "certificate", "--unseen", "alice")
                 #expect(
-                    half.exitCode == 0 && half.errorOutput.contains("of backup")
-                        && half.errorOutput.contains("--with-descendants"), "\(half.transcript)")
+                    half.exitCode == 0 && half.output.contains("of backup")
+                        && half.output.contains("Still works"), "\(half.transcript)")
                 #expect(try await members[1].verdict(on: made.line)["valid"] == true)
                 let whole = try await members[0].operate(
-                    "access", "revoke", "alice", "--with-descendants", "--wait", "everywhere")
+                    "revoke", "alice", "--with-descendants", "--wait", "everywhere")
                 #expect(whole.exitCode == 0, "\(whole.transcript)")
                 for member in members {
                     #expect(try await member.verdict(on: made.line)["reason"] == "token_revoked")
@@ -76,10 +76,11 @@ extension ClusterTests {
                     try await members[1].operate("trust", "list").output.contains("yes"),
                     "the list marks what is revoked")
 
-                _ = try await members[0].operate("token", "create", "--subject", "Jose\u{301}", "--scope", "admin")
-                let misspelled = try await members[0].operate("revoke", "subject", "Jos\u{E9}")
-                #expect(
-                    misspelled.exitCode == 1 && misspelled.errorOutput.contains("Unicode"), "\(misspelled.transcript)")
+                let decomposed = try await members[0].operate(
+                    "token", "create", "--subject", "Jose\u{301}", "--scope", "admin")
+                let composed = try await members[0].operate("revoke", "--kind", "owner", "--unseen", "Jos\u{E9}")
+                #expect(composed.exitCode == 0, "\(composed.transcript)")
+                #expect(try await members[0].verdict(on: decomposed.line)["reason"] == "subject_revoked")
             }
         }
 

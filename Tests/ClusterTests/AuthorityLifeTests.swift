@@ -57,24 +57,6 @@ extension ClusterTests {
             }
         }
 
-        @Test("a running member accepts a CA that fails the strict checks as soon as the feature level rises")
-        func featureLevel() async throws {
-            try await withCluster(["m1"], arguments: ["--hold-feature-level", "true"]) { cluster in
-                let company = try await Company(cluster)
-                let member = company.members[0]
-                try await company.run(
-                    "certify office office; credence authority add office.crt --restricted", says: "0.7.0")
-                try await company.expectAccepted([])
-                try await cluster.kill(member)
-                try await cluster.start(member)
-                _ = try await eventually("the feature level is 7") {
-                    try await company.shell.run("credence cluster status --format json | jq '.feature_level >= 7'")
-                        == "true" ? true : nil
-                }
-                try await company.expectAccepted(["laptop", "stolen"])
-            }
-        }
-
         @Test("a dry run names the clients that a change rejects, and changes nothing")
         func dryRuns() async throws {
             try await withCluster { cluster in
@@ -180,60 +162,6 @@ extension ClusterTests {
                     credence authority add office.crt --restricted --crl-url http://127.0.0.1:\(port)/missing.crl
                     credence trust add-certificate laptop.crt --restricted
                     """, says: "Members reject this certificate")
-            }
-        }
-
-        @Test("below feature level 7, apply removes both certificates of a CA, and advises how to remove only one")
-        func pruningBeforeUpgrade() async throws {
-            try await withCluster(["m1"], arguments: ["--hold-feature-level", "true"]) { cluster in
-                let company = try await Company(cluster)
-                let url = "http://127.0.0.1:\(try await FreePorts.take())/missing.crl"
-                try await company.run(
-                    """
-                    cp office.crt first.crt; authority office top -days 900; cp office.crt second.crt
-                    printf 'version: 1\\nauthorities: []\\n' > trust.yaml
-                    """)
-                let addition =
-                    "for name in first second; do credence authority add $name.crt --name $name --restricted; done"
-                for (holder, other) in [("first", "second"), ("second", "first")] {
-                    try await company.run(
-                        """
-                        \(addition)
-                        credence authority edit \(other) --crl-url \(url); credence authority import-crl \(holder) office.crl
-                        """)
-                    try await company.run("credence authority remove \(holder)", exitCode: 1, says: "without --prune")
-                    try await company.run(
-                        "credence apply -f trust.yaml --prune --yes --format table", says: "Applied 2 changes")
-                }
-                try await company.run(
-                    """
-                    \(addition)
-                    credence authority edit first --crl-url \(url); credence authority remove first
-                    credence authority show second --format json | jq -e '.crl_url == "\(url)"'
-                    """)
-            }
-        }
-
-        @Test("a restore keeps what was revoked through a CA certificate that the backup lacks")
-        func restore() async throws {
-            try await withCluster { cluster in
-                let company = try await Company(cluster)
-                let port = try await FreePorts.take()
-                func restore(as name: String) -> String {
-                    """
-                    credence audit export \(name).audit
-                    credence snapshot restore backup --audit-export \(name).audit --data \(name) --name \(name) \\
-                        --listen 127.0.0.1:\(port) --encrypt-keystore false --yes
-                    """
-                }
-                try await company.run(
-                    """
-                    credence authority add office.crt; credence snapshot save backup --key-in-clear
-                    authority office top -days 900; credence authority add office.crt --name renewed; credence revoke renewed
-                    """)
-                try await company.run(restore(as: "first"), says: "2 revoke")
-                try await company.run("credence authority import-crl renewed office.crl")
-                try await company.run(restore(as: "second"), exitCode: 1, says: "took access away")
             }
         }
 

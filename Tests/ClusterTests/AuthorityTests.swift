@@ -84,7 +84,7 @@ extension ClusterTests {
             let issued = try await members[1].operate("trust", "issue", "--name", "ci", "--csr", "\(directory)/ci.csr", "--out", "\(directory)/issued.pem")
             #expect(issued.exitCode == 0, "\(issued.transcript)")
             let hash = try await Command.run("sh", ["-c", "openssl x509 -in \(directory)/issued.pem -outform DER | sha256sum | cut -d' ' -f1"]).line
-            #expect(try await members[2].operate("revoke", "certificate", hash).exitCode == 0)
+            #expect(try await members[2].operate("revoke", "--kind", "certificate", "--unseen", hash).exitCode == 0)
             let serial = try await Command.run("sh", ["-c", "openssl x509 -noout -serial -in \(directory)/issued.pem | cut -d= -f2"]).line
             var lists: Set<String> = []
             for member in members {

@@ -28,13 +28,6 @@ extension ClusterTests {
             }
         }
 
-        @Test("a cluster below feature level 3 serves a backup and logs a warning")
-        func heldFeatureLevel() async throws {
-            try await withCluster(["m1"], arguments: ["--hold-feature-level", "true"]) { cluster in
-                try await expectBackupWithWarning(from: cluster[0])
-            }
-        }
-
         @Test(
             "a member on a full disk serves a backup and logs a warning",
             .enabled("only root can mount the small file system that this needs") { await SmallDisk.canMount })

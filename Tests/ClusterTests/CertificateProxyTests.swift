@@ -203,7 +203,7 @@ extension ClusterTests {
 
         private func expectRevocations(_ proxy: CertificateProxy) async throws {
             let commands = [
-                ("issued", "credence revoke certificate issued --wait everywhere"),
+                ("issued", "credence revoke --kind certificate --unseen issued --wait everywhere"),
                 ("removed", "credence trust remove removed; \(ClusterShell.settle)"),
                 ("below", "credence authority remove below-ca; \(ClusterShell.settle)"),
                 ("listed", "credence authority import-crl listed-ca listed.crl; \(ClusterShell.settle)"),

@@ -15,7 +15,7 @@ extension ClusterTests {
                 let before = try await expiries(accordingTo: members[0])
                 let fingerprint = try await fingerprint(accordingTo: members[0])
                 #expect(before.count == 3)
-                let revoked = try await members[0].operate("revoke", "certificate", try await ownCertificate(of: "m3", accordingTo: members[0]))
+                let revoked = try await members[0].operate("revoke", "--kind", "certificate", "--unseen", try await ownCertificate(of: "m3", accordingTo: members[0]))
                 #expect(revoked.exitCode == 0, "\(revoked.transcript)")
                 for member in members { _ = try await cluster.end(member, by: .terminate) }
                 let later: [String: String?] = ["LD_PRELOAD": Files.fakeTime, "FAKETIME": "+730d", "FAKETIME_DONT_FAKE_MONOTONIC": "1"]

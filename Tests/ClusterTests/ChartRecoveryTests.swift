@@ -55,7 +55,7 @@ extension ClusterTests {
                 // The old pods are a majority of the old cluster.
                 for number in away { try await pods.start(number) }
                 for number in away { try await pods.awaitLog(number, "superseded") }
-                try await operate(pods, "token", "revoke", token, "--wait", "everywhere")
+                try await operate(pods, "revoke", token, "--wait", "everywhere")
                 for number in 0..<3 {
                     let status: Int = try await eventually("pod \(number) responds") {
                         let status = try await pods.member(number).call("GET", "/auth/verify", token: token).status

@@ -66,8 +66,8 @@ extension ClusterTests {
         }
 
         @Test(
-            "the notes name unknown values, and no value of this chart or a released one",
-            arguments: Release.charts + [Chart.path])
+            "the notes name unknown values, and no value of this chart or the previous one",
+            arguments: [Release.previous.chart, Chart.path])
         func unknown(chart: String) async throws {
             let installed = try await Chart.helm([
                 "install", "credence", Chart.path, "--dry-run=client", "--values", "\(chart)/values.yaml", "--set",

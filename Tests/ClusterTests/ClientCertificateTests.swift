@@ -41,7 +41,7 @@ extension ClusterTests {
         func openConnections() async throws {
             try await withCluster { cluster in
                 let members = await cluster.members
-                for (number, command) in [["trust", "remove"], ["revoke", "certificate"]].enumerated() {
+                for (number, command) in [["trust", "remove"], ["revoke", "--kind", "certificate", "--unseen"]].enumerated() {
                     let client = try await OpenSSLClient(in: cluster.directory, name: "open\(number)")
                     #expect(try await members[0].operate("trust", "add-certificate", client.certificateFile).exitCode == 0)
                     try await withThrowingTaskGroup(of: (String, Int32?).self) { group in
@@ -129,7 +129,7 @@ extension ClusterTests {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
                 let token = try await member.operate("token", "create", "--subject", "a", "--scope", "read").line
-                let answer = try JSON(parsing: await member.operate("token", "revoke", token, "--reason", "laptop lost", "--format", "json").output)
+                let answer = try JSON(parsing: await member.operate("revoke", token, "--reason", "laptop lost", "--format", "json").output)
                 let index = try #require(answer["index"]?.integerValue)
                 let revoked = try await member.operate("token", "explain", token).output
                 #expect(revoked.contains("revoked by entry \(index)") && revoked.contains("by \"uid:") && revoked.contains("laptop lost"), "\(revoked)")

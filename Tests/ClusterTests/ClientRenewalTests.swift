@@ -208,7 +208,7 @@ private struct Run {
 
     func revoke() async throws {
         let commands = [
-            ("fingerprint", "revoke certificate"), ("access", "access revoke"), ("remove", "trust remove"),
+            ("fingerprint", "revoke --kind certificate --unseen"), ("access", "revoke"), ("remove", "trust remove"),
         ]
         var serials: [String] = []
         for (name, command) in commands {

@@ -29,7 +29,8 @@ extension ClusterTests {
                         #expect(try await member.verdict(on: old)["valid"] == true, "\(offset) on \(member.name)")
                         let subject = "bob\(round)-\(member.name)"
                         let before = try await member.mint(subject, by: admin)
-                        let revoked = try await member.operate("revoke", "subject", subject, "--wait", "everywhere")
+                        let revoked = try await member.operate(
+                            "revoke", "--kind", "owner", "--unseen", subject, "--wait", "everywhere")
                         #expect(revoked.exitCode == 0, "\(offset): \(revoked.transcript)")
                         let began = Int64(Date().timeIntervalSince1970)
                         let after = try await member.mint(subject, by: admin)

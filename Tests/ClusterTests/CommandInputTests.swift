@@ -63,8 +63,10 @@ extension ClusterTests {
                     let file = "\(cluster.directory)/ids"
                     try Files.write("jti\r\n`\(id)`\r\n", to: file)
                     let run = try await member.operate(
-                        usesFile ? ["revoke", "tokens", file] : ["revoke", "token", "--unseen", "`\(id)`"])
-                    #expect(run.exitCode == 0 && run.errorOutput.contains("Confirmed: 1 token ID"), "\(run.transcript)")
+                        usesFile ? ["revoke", "tokens", file] : ["revoke", "--unseen", "`\(id)`"])
+                    #expect(
+                        run.exitCode == 0 && (!usesFile || run.errorOutput.contains("Confirmed: 1 token ID")),
+                        "\(run.transcript)")
                     #expect(try await member.verdict(on: token)["reason"] == "token_revoked")
                 }
             }

@@ -19,7 +19,7 @@ extension ClusterTests {
                 #expect(explained.exitCode == 0, "\(explained.transcript)")
                 #expect(try JSON(parsing: explained.output)["valid"] == true)
 
-                let revoked = try await member.operate("token", "revoke", token)
+                let revoked = try await member.operate("revoke", token)
                 #expect(revoked.exitCode == 0, "\(revoked.transcript)")
                 let refused = try await member.operate("token", "verify", token)
                 #expect(refused.exitCode == 4, "\(refused.transcript)")

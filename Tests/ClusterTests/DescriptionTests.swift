@@ -47,7 +47,7 @@ extension ClusterTests {
                 _ = try await member.operate("client", "create", "app", "--scope", "read")
                 _ = try await member.operate("trust", "add", "laptop")
                 _ = try await member.operate("cluster", "add", "m2")
-                _ = try await member.operate("revoke", "subject", "mallory")
+                _ = try await member.operate("revoke", "--kind", "owner", "--unseen", "mallory")
                 let arguments: [String] = [
                     "run", try Self.fuzzedDescription(in: member.directory), "--url", "https://\(member.address)",
                     "--tls-verify", "false", "--header",

@@ -24,10 +24,10 @@ extension ClusterTests {
                 try Files.write("1bEXmkPXJ1k-pEuHIoaFKQ\n", to: file)
                 async let list = leader.operate("revoke", "tokens", file, "--wait", "everywhere")
                 async let access = leader.operate(
-                    "access", "revoke", "alice", "--with-descendants", "--wait", "everywhere")
+                    "revoke", "alice", "--with-descendants", "--wait", "everywhere")
                 for command in try await [list, access] {
                     #expect(
-                        command.exitCode == 1 && command.errorOutput.contains("not every member"),
+                        command.exitCode == 1 && command.errorOutput.contains(#/not every member|may not enforce/#),
                         "\(command.transcript)")
                 }
                 #expect(try await leader.verdict(on: own)["reason"] == "subject_revoked")

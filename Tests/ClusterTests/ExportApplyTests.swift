@@ -105,7 +105,7 @@ extension ClusterTests {
                 let revoked = try await OpenSSLClient(
                     in: member.directory, name: "stolen", isAuthority: true)
                 try await Self.run(member, "authority", "add", revoked.certificateFile)
-                try await Self.run(member, "revoke", "certificate", revoked.fingerprint)
+                try await Self.run(member, "revoke", "--kind", "certificate", "--unseen", revoked.fingerprint)
                 #expect(try await !Self.run(member, "export").output.contains("stolen"))
 
                 try Files.write("roles: []\nissuers: []\nauthorities: []\ncertificates: []\nclients: []\n", to: file)

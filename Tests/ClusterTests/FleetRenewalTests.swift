@@ -14,7 +14,7 @@ extension ClusterTests {
                 try await shell.run(
                     """
                     \(fleet.renew("d20")) --force
-                    credence revoke certificate d20/id.crt
+                    credence revoke --kind certificate --unseen d20/id.crt
                     credence snapshot save before-rotation --key-in-clear
                     for n in {1..10}; do \(fleet.renew("d$n")) --force; done
                     cp -r d1 leaked

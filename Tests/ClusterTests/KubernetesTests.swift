@@ -131,18 +131,16 @@ extension ClusterTests {
         }
 
         @Test(
-            "the manifest updates the 0.2.0 manifest in place, and Helm installs and upgrades the chart",
+            "the API server accepts the manifest, and Helm installs and upgrades the chart",
             .enabled("no helm: see cluster/test") { GuardProgram.path("helm") != nil })
         func chart() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
                 let token = try await member.mint("alice", by: cluster.adminToken, ["audience": "kubernetes"])
                 try await withAPIServer(asking: member) { url in
-                    _ = try await apply("Tests/InteropTools/kubernetes-0.2.0.yaml", at: url, by: token)
-                    let updated = try await apply("cluster/kubernetes/credence.yaml", at: url, by: token)["statefulset"]
+                    let applied = try await apply("cluster/kubernetes/credence.yaml", at: url, by: token)["statefulset"]
                     let container = try #require(
-                        updated?["spec"]?["template"]?["spec"]?["containers"]?.arrayValue?.first)
-                    #expect(updated?["metadata"]?["generation"] == 2)
+                        applied?["spec"]?["template"]?["spec"]?["containers"]?.arrayValue?.first)
                     #expect(container["command"] == nil && container["args"]?.arrayValue?.first == "serve")
 
                     func helm(_ arguments: [String]) async throws {
@@ -181,15 +179,15 @@ extension ClusterTests {
 
         @Test(
             "a released chart upgrades in place, a rollback keeps a replaced secret, and unsafe upgrades are refused",
-            .enabled("no helm: see cluster/test") { GuardProgram.path("helm") != nil }, arguments: Release.charts)
-        func releasedChart(released: String) async throws {
+            .enabled("no helm: see cluster/test") { GuardProgram.path("helm") != nil })
+        func releasedChart() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
                 let token = try await member.mint("alice", by: cluster.adminToken, ["audience": "kubernetes"])
                 try await withAPIServer(asking: member) { url in
                     let release = ChartRelease(url: url, token: token, home: member.directory)
                     try await release.awaitNamespace()
-                    try await release.helm(["install", "credence", released] + Chart.jobs)
+                    try await release.helm(["install", "credence", Release.previous.chart] + Chart.jobs)
                     let old = try await release.statefulSet()
                     let secret = try await release.secret("cluster-secret")
                     let passphrase = try await release.secret("passphrase")

@@ -72,8 +72,7 @@ extension ClusterTests {
                 let used: String = try await day(of: "by-curl", in: "certificates", on: member)
                 try await day(of: "by-token", in: "certificates", on: member)
                 #expect(
-                    try await run(member, "access", "list", "by-curl", "--format", "csv").line.contains(
-                        ",\(used),certificate,"))
+                    try await run(member, "access", "list", "by-curl", "--format", "csv").line.hasSuffix(",\(used)"))
 
                 let unused: Command = try await run(member, "trust", "list", "--unused-for", "0d")
                 #expect(

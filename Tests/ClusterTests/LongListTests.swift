@@ -29,7 +29,7 @@ extension ClusterTests {
                 #expect(
                     listed.output.split(whereSeparator: \.isNewline).count { $0.hasPrefix("client-") } == Self.count)
                 #expect(try await member.operate("access", "list", "ci").errorOutput.contains("1000 of 2002"))
-                #expect(try await member.operate("access", "revoke", "ci").exitCode == 0)
+                #expect(try await member.operate("revoke", "ci").exitCode == 0)
                 #expect(try await member.callLocally("GET", "/1.0/clients?limit=1").metadata == [])
             }
         }

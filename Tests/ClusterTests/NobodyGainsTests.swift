@@ -195,7 +195,7 @@ extension ClusterTests {
                     try await scene.member.call("GET", "/1.0", options: second.curlOptions).metadata["auth"]
                 }
                 #expect(try await auth() == "trusted")
-                try await scene.operate("revoke", "certificate", first.fingerprint)
+                try await scene.operate("revoke", "--kind", "certificate", "--unseen", first.fingerprint)
                 #expect(try await auth() == "untrusted")
             }
         }

@@ -107,7 +107,9 @@ extension ClusterTests {
                     try await expectSuperseded(member, admin)
                 }
                 // The first member has not reported that it stopped. Its address proves nothing.
-                #expect(try await restored.operate("revoke", "subject", "a", "--wait", "everywhere").exitCode == 1)
+                #expect(
+                    try await restored.operate("revoke", "--kind", "owner", "--unseen", "a", "--wait", "everywhere")
+                        .exitCode == 1)
                 try await cluster.kill(second)
                 #expect(
                     try await Command.run(Binary.path, ["member", "wipe", "--data", second.data, "--yes"]).exitCode == 0

@@ -24,12 +24,10 @@ extension ClusterTests {
                 let create = ["token", "create", "--scope", "read", "--subject", "alice"]
                 let early = try await behind(member, create + ["--not-before", "10m"])
                 #expect(try await member.verdict(on: early.line)["reason"] == "not_yet_valid", "\(early.transcript)")
-                for target in [["subject", "alice", "--before", "today"], ["everything", "--before", "now"]] {
-                    let token = try await member.operate(create).line
-                    #expect(try await member.verdict(on: token)["valid"] == true)
-                    let revoked = try await behind(member, ["revoke"] + target)
-                    #expect(try await member.verdict(on: token)["valid"] == false, "\(revoked.transcript)")
-                }
+                let token = try await member.operate(create).line
+                #expect(try await member.verdict(on: token)["valid"] == true)
+                let revoked = try await behind(member, ["revoke", "everything", "--before", "now"])
+                #expect(try await member.verdict(on: token)["valid"] == false, "\(revoked.transcript)")
                 let file = "\(cluster.directory)/ids"
                 try Files.write("1bEXmkPXJ1k-pEuHIoaFKQ\n", to: file)
                 let listed = try await behind(member, ["revoke", "tokens", file, "--expires-at", "1d"])

@@ -35,14 +35,14 @@ extension ClusterTests {
             try await withCluster(["m1"]) { cluster in _ = try await run(script, in: cluster, at: place) }
         }
 
-        @Test("revoking a subject fails if a disabled key has another Unicode spelling of it")
+        @Test("revoking a subject covers a disabled key that has another Unicode spelling of it")
         func disabledKeyWithOtherSpelling() async throws {
             try await check(
                 """
                 credence token create --api-key --name k --subject $'Jose\\xcc\\x81' --scope s --audience a > /dev/null
                 credence token edit k --disable
-                fails 1 credence revoke subject $'Jos\\xc3\\xa9' 2> said
-                grep 'different Unicode bytes' said
+                credence revoke --kind owner --unseen $'Jos\\xc3\\xa9'
+                credence token show k --format json | jq -e .revoked
                 """)
         }
 
@@ -112,7 +112,7 @@ extension ClusterTests {
                 echo a-long-passphrase > backup.passphrase; service
                 [ ! -e backups/credence-old.snapshot ]; [ -e backups/credence-new.snapshot ]; [ -e backups/notes ]
                 credence snapshot inspect backups/credence-2*.snapshot --passphrase-file backup.passphrase
-                before=$(wc -l < backups/credence-2*.audit); credence revoke subject bob; service export
+                before=$(wc -l < backups/credence-2*.audit); credence revoke --kind owner --unseen bob; service export
                 [ "$(wc -l < backups/credence-2*.audit)" -gt "$before" ]
                 """)
         }
@@ -199,7 +199,7 @@ extension ClusterTests {
                     twice key import --kind pem client.key --activate-in 1d
                     twice cluster add m2
                     twice token create --subject app --scope read --name app
-                    credence token revoke app
+                    credence revoke app
                     twice token create --subject app --scope read --name app
                     fails 2 credence token create --subject app --scope read --if-not-exists
                     credence cluster add m1 --if-not-exists --format json | grep already_exists

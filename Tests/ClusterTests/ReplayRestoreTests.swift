@@ -43,7 +43,7 @@ extension ClusterTests {
                 try await shell.run(
                     """
                     credence token rotate a --overlap 1h > new
-                    credence token revoke - < revoked
+                    credence revoke - < revoked
                     credence token create --subject eve --scope admin > admin
                     credence revoke everything --before now --wait everywhere --format json 2> preview | jq '.index - 1' > until
                     grep '1 API key.*work again if you reverse' preview
@@ -68,7 +68,7 @@ extension ClusterTests {
                 let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
                 let verifier = try await cluster.joinVerifier("web")
                 try await shell.run(
-                    "\(Self.newKey) a > key; credence snapshot save backup --key-in-clear; credence revoke subject a --wait everywhere"
+                    "\(Self.newKey) a > key; credence snapshot save backup --key-in-clear; credence revoke --kind owner --unseen a --wait everywhere"
                 )
                 let (member, _) = try await restore("", cluster, shell)
                 _ = try await eventually("the doctor names the verifier") {
@@ -97,8 +97,6 @@ extension ClusterTests {
                     credence doctor > findings || true; grep 'no backup has' findings
                     credence token create --subject c --scope app > late
                     credence audit export export
-                    credence snapshot restore backup --data unused --advertise 127.0.0.1:1 --encrypt-keystore false --yes --audit-export export 2> refusal && exit 1
-                    grep 'with --replay instead' refusal
                     """)
                 let (member, _) = try await restore(
                     "--replay export" + (isUndone ? " --until $(cat until)" : ""), cluster, shell)
@@ -139,7 +137,8 @@ extension ClusterTests {
                 try await awaitStatuses(["key": 200, "jwt": 401], on: members[2], shell)
                 for (name, exitCode) in [("m1", 1), ("m2", 0)] as [(String, Int32)] {
                     try await shell.run("credence cluster declare-gone \(name) --data \(members[2].data)")
-                    let revocation = try await members[2].operate("revoke", "subject", name, "--wait", "everywhere")
+                    let revocation = try await members[2].operate(
+                        "revoke", "--kind", "owner", "--unseen", name, "--wait", "everywhere")
                     #expect(revocation.exitCode == exitCode, "\(revocation.transcript)")
                 }
                 #expect(try await members[2].operate("cluster", "declare-gone", "m9").exitCode == 1)
@@ -163,7 +162,9 @@ extension ClusterTests {
             }
         }
 
-        @Test("revoking the file of a lost renewal revokes its entry", arguments: ["revoke", "revoke certificate"])
+        @Test(
+            "revoking the file of a lost renewal revokes its entry",
+            arguments: ["revoke", "revoke --kind certificate --unseen"])
         func lostRenewal(command: String) async throws {
             try await withCluster(["m1"]) { cluster in
                 let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
@@ -194,7 +195,7 @@ extension ClusterTests {
                 for command in [
                     "role edit shop --subject none", "role remove shop", "apply -f trust.yaml --prune",
                     "revoke everything --before now", "revoke team --kind owner --unseen --with-descendants",
-                    "revoke subject team --with-descendants", "access revoke team --with-descendants",
+                    "revoke --kind owner --unseen team --with-descendants", "revoke team --with-descendants",
                 ] {
                     let declined = try await shell.attempt("echo no | script -qec 'credence \(command)' /dev/null")
                     #expect(declined.exitCode == 1 && declined.output.contains("4 API keys"), "\(declined.transcript)")

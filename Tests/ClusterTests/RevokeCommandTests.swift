@@ -30,7 +30,8 @@ extension ClusterTests {
                 #expect(
                     try await member.operate("revoke", "laptop", "--with-descendants", "--accept-remaining").exitCode
                         == 0)
-                #expect(try await member.operate("revoke", "subject", "j\u{FFFD}rgen").exitCode == 1)
+                #expect(
+                    try await member.operate("revoke", "--kind", "owner", "--unseen", "j\u{FFFD}rgen").exitCode == 1)
             }
         }
     }

@@ -70,7 +70,8 @@ extension ClusterTests {
 
                 try succeed(await member.operate("role", "edit", "shop", "--scope", "shop:*"))
                 // This returns once no member can use an older state, which takes at most the revocation bound.
-                try succeed(await member.operate("revoke", "subject", "unrelated", "--wait", "everywhere"))
+                try succeed(
+                    await member.operate("revoke", "--kind", "owner", "--unseen", "unrelated", "--wait", "everywhere"))
                 #expect(try await pages.ask(token).status == 401)
                 let explained: Command = try await pages.cluster[0].operate("token", "explain", token)
                 #expect(
@@ -106,7 +107,7 @@ extension ClusterTests {
                         refused.exitCode == 1 && refused.errorOutput.hasSuffix("is not among shop/*\n"),
                         "\(refused.transcript)")
                     let token: String = try succeed(await run(create + ["shop/cart"], as: user))
-                    try succeed(await run(["token", "revoke", "cart", "--wait", "everywhere"], as: user))
+                    try succeed(await run(["revoke", "cart", "--wait", "everywhere"], as: user))
                     #expect(try await member.verdict(on: token)["reason"] == "token_revoked")
                     let lines: [Substring] = try succeed(await member.operate("audit", "list")).split(separator: "\n")
                     for kind in ["record_token", "revoke_token"] {
@@ -179,14 +180,14 @@ extension ClusterTests {
                         ], as: plant))
             }
             try succeed(await run(["trust", "add", "sensor3", "--restricted"], as: plant))
-            try succeed(await run(["revoke", "certificate", "sensor1"], as: plant))
+            try succeed(await run(["revoke", "--kind", "certificate", "--unseen", "sensor1"], as: plant))
             try succeed(await run(["trust", "remove", "sensor1"], as: plant))
             let stored = try JSON(
                 parsing: succeed(
                     await member.operate("token", "create", "--subject", "sensor4", "--name", "s4", "--format", "json"))
             )
-            try succeed(await run(["revoke", "subject", "sensor5", "--before", "now"], as: plant))
-            try succeed(await run(["token", "revoke", "--", stored["id"]?.stringValue ?? ""], as: plant))
+            try succeed(await run(["revoke", "--kind", "owner", "--unseen", "sensor5"], as: plant))
+            try succeed(await run(["revoke", "--", stored["id"]?.stringValue ?? ""], as: plant))
             #expect(try await member.verdict(on: stored["token"]?.stringValue ?? "")["reason"] == "token_revoked")
             #expect(try succeed(await member.operate("role", "list")).contains("30d"))
             #expect(try succeed(await member.operate("role", "remove", "plant")).contains("sensor2"))

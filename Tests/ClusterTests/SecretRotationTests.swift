@@ -14,7 +14,7 @@ extension ClusterTests {
                 let old = try await eventually("a shared secret signs") { try? await members[0].mint("alice", by: admin, algorithm: "HS256") }
                 _ = try await cluster.end(members[2], by: .terminate)
                 for member in [members[1], members[0]] {
-                    let changed = try await member.operate("cluster", "rotate-data-key")
+                    let changed = try await member.operate("cluster", "rotate-encryption-key")
                     #expect(changed.exitCode == 0, "\(changed.transcript)")
                 }
                 let new = try await members[0].mint("bob", by: admin, algorithm: "HS256")
@@ -80,7 +80,7 @@ extension ClusterTests {
                 #expect(try await isIssued("\(directory)/late.crt", by: second))
                 #expect(try await isIssued("\(directory)/early.crt", by: first))
                 // Each CA speaks for what it issued.
-                for name in ["early", "late"] { #expect(try await members[0].operate("revoke", "certificate", "\(directory)/\(name).crt").exitCode == 0) }
+                for name in ["early", "late"] { #expect(try await members[0].operate("revoke", "--kind", "certificate", "--unseen", "\(directory)/\(name).crt").exitCode == 0) }
                 for (list, authority) in [("cluster", second), ("cluster-former", first)] {
                     _ = try await eventually("\(list).crl names both, signed by its CA") { () -> Bool? in
                         let file = "\(directory)/\(list).crl"
@@ -91,7 +91,7 @@ extension ClusterTests {
                     }
                 }
                 // The data key changes in an overlap too.
-                #expect(try await members[0].operate("cluster", "rotate-data-key").exitCode == 0)
+                #expect(try await members[0].operate("cluster", "rotate-encryption-key").exitCode == 0)
 
                 let ended = try await members[2].operate("cluster", "rotate-authority", "--end")
                 #expect(ended.exitCode == 0, "\(ended.transcript)")
@@ -110,7 +110,7 @@ extension ClusterTests {
                 for member in members {
                     _ = try await eventually("\(member.name) shows one of the new CA") { () -> Bool? in
                         let shown = try await Command.run(
-                            "openssl", ["s_client", "-connect", member.address, "-alpn", "credence-peer/3", "-showcerts"], input: "")
+                            "openssl", ["s_client", "-connect", member.address, "-alpn", "credence-peer/4", "-showcerts"], input: "")
                         try Files.write(shown.output, to: "\(directory)/shown.crt")
                         return try await isIssued("\(directory)/shown.crt", by: second) ? true : nil
                     }

@@ -74,7 +74,7 @@ extension ClusterTests {
                     try await expect(403, for: token(from: cluster, scope: "admin"), from: services, "another scope")
                     try await expect(
                         403, for: token(from: cluster, audience: "billing.example"), from: services, "another audience")
-                    let revoked = try await cluster[0].operate("token", "revoke", valid, "--wait", "everywhere")
+                    let revoked = try await cluster[0].operate("revoke", valid, "--wait", "everywhere")
                     #expect(revoked.exitCode == 0, "\(revoked.transcript)")
                     try await expect(401, for: valid, from: services, "revoked token")
                 }

@@ -23,7 +23,7 @@ extension ClusterTests {
                 _ = try fingerprint(await issue("alice", on: member))
                 for arguments in [
                     ["revoke", "tokens", file, "--expires-at", "86400"],
-                    ["access", "revoke", "alice", "--wait", "all"],
+                    ["revoke", "tokens", file, "--wait", "all"],
                 ] {
                     let command = try await member.operate(arguments)
                     #expect(
@@ -39,15 +39,15 @@ extension ClusterTests {
             }
         }
 
-        @Test("access revoke accepts a fingerprint in openssl's format, and warns about an unknown name")
+        @Test("revoke accepts a fingerprint in openssl's format, and fails for an unknown name")
         func holder() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
                 let whole = try fingerprint(await issue("alice", on: member))
-                #expect(try await member.operate("access", "revoke", "alcie").errorOutput.contains("WARNING"))
+                #expect(try await member.operate("revoke", "alcie").exitCode == 1)
                 let shown = try await Command.run(
                     "openssl", ["x509", "-in", "\(member.directory)/alice.crt", "-noout", "-fingerprint", "-sha256"])
-                #expect(try await !member.operate("access", "revoke", shown.line).errorOutput.contains("WARNING"))
+                #expect(try await member.operate("revoke", shown.line).exitCode == 0)
                 #expect(try await member.callLocally("GET", "/1.0/certificates/\(whole)").metadata["revoked"] == true)
             }
         }
@@ -99,8 +99,12 @@ extension ClusterTests {
                 for text in [listed, "\(whole.prefix(2))-\(whole.dropFirst(2).prefix(2))"] {
                     #expect(try await member.operate("trust", "remove", text).exitCode == 1, "\(text)")
                 }
-                #expect(try await member.operate("revoke", "certificate", String(whole.prefix(5))).exitCode == 1)
-                #expect(try await member.operate("revoke", "certificate", String(whole.prefix(13))).exitCode == 0)
+                #expect(
+                    try await member.operate("revoke", "--kind", "certificate", "--unseen", String(whole.prefix(5)))
+                        .exitCode == 1)
+                #expect(
+                    try await member.operate("revoke", "--kind", "certificate", "--unseen", String(whole.prefix(13)))
+                        .exitCode == 0)
                 #expect(try await member.callLocally("GET", "/1.0/certificates/\(whole)").metadata["revoked"] == true)
             }
         }

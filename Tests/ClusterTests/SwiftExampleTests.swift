@@ -63,7 +63,7 @@ private struct ProtectedService: Sendable {
         let token: String = try await token()
         #expect(try await get(token).status == 200)
         // The service prefers the first member, so revoke through another one.
-        let revoked = try await cluster[2].operate("token", "revoke", token, "--wait", "everywhere")
+        let revoked = try await cluster[2].operate("revoke", token, "--wait", "everywhere")
         guard revoked.exitCode == 0 else { throw TestFailure(revoked.transcript) }
         return token
     }

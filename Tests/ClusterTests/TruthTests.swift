@@ -13,13 +13,13 @@ extension ClusterTests {
                 let unnamed = try await member.operate("token", "create", "--subject", "eve", "--scope", "read")
                 #expect(try await member.verdict(on: made.line)["valid"] == true, "\(made.transcript)")
                 for nonsense in ["deplyo", "nonsense"] {
-                    let refused = try await member.operate("token", "revoke", nonsense)
+                    let refused = try await member.operate("revoke", nonsense)
                     #expect(
                         refused.exitCode == 1 && refused.errorOutput.contains("nothing was revoked"),
                         "\(refused.transcript)")
                 }
-                let revoked = try await member.operate("token", "revoke", "deploy")
-                #expect(revoked.exitCode == 0 && revoked.errorOutput.contains("subject ci"), "\(revoked.transcript)")
+                let revoked = try await member.operate("revoke", "deploy")
+                #expect(revoked.exitCode == 0 && revoked.output.contains("of ci"), "\(revoked.transcript)")
                 #expect(try await member.verdict(on: made.line)["reason"] == "token_revoked")
                 let listed = try JSON(parsing: try await member.operate("token", "list", "--format", "json").output)
                 #expect(listed.arrayValue?.first { $0["name"] == "deploy" }?["revoked"] == true, "\(listed)")
@@ -29,8 +29,8 @@ extension ClusterTests {
                     "\(explained.transcript)")
                 // The cluster does not store the IDs of unnamed tokens.
                 let id = try #require(try await member.verdict(on: unnamed.line)["token_id"]?.stringValue)
-                #expect(try await member.operate("token", "revoke", "--", id).exitCode == 1)
-                #expect(try await member.operate("token", "revoke", "--unseen", "--", id).exitCode == 0)
+                #expect(try await member.operate("revoke", "--", id).exitCode == 1)
+                #expect(try await member.operate("revoke", "--unseen", "--", id).exitCode == 0)
                 #expect(try await member.verdict(on: unnamed.line)["reason"] == "token_revoked")
                 // Command-line options take precedence over environment variables.
                 let elsewhere = try await Command.run(
@@ -103,7 +103,7 @@ extension ClusterTests {
                 let issued = try await member.operate(
                     "trust", "issue", "--name", name, "--out", "\(cluster.directory)/ci")
                 try #require(issued.exitCode == 0, "\(issued.transcript)")
-                let revoked = try await member.operate("revoke", "certificate", name)
+                let revoked = try await member.operate("revoke", "--kind", "certificate", "--unseen", name)
                 #expect(revoked.exitCode == 0, "\(revoked.transcript)")
             }
         }

@@ -48,7 +48,7 @@ extension ClusterTests {
                 try await cluster.kill(cluster[0])
                 let restored = try await cluster.newMember("r1")
                 try await shell.run(
-                    "credence snapshot restore backup --audit-export later.audit --yes --data \(restored.data) --name r1 --advertise \(restored.address) --encrypt-keystore false"
+                    "credence snapshot restore backup --replay later.audit --yes --data \(restored.data) --name r1 --advertise \(restored.address) --encrypt-keystore false"
                 )
                 try await cluster.start(restored)
                 try await shell.run("credence token verify - --audience api --data \(restored.data) < key")

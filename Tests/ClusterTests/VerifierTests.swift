@@ -91,7 +91,7 @@ extension ClusterTests {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
                 let verifier = try await cluster.joinVerifier("web7")
-                let refused = try await verifier.operate("revoke", "subject", "alice")
+                let refused = try await verifier.operate("revoke", "--kind", "owner", "--unseen", "alice")
                 #expect(
                     refused.exitCode == 1 && refused.errorOutput.contains("only verifies tokens"),
                     "\(refused.transcript)"

@@ -58,8 +58,8 @@ struct CommandLineTests {
         "every verb of the interface parses to a command that does something",
         arguments: [
             "serve", "token create --subject a --scope read", "token verify T", "token explain -", "token list", "token show I",
-            "token revoke I",
-            "revoke token T --reason x", "revocation list", "key list", "cluster certificate --authority", "key rotate", "key retire K --in 0", "key delete K --force", "key import --kind forest /x --name n",
+            "revoke I",
+            "revoke T --reason x", "revoke list", "key list", "cluster certificate --authority", "key rotate", "key retire K --in 0", "key delete K --force", "key import --kind forest /x --name n",
             "key import --kind jwk /x", "key import --kind pem /x --algorithm PS256 --kid k --activate-in 0", "key export", "key export K", "key export --algorithm RS256", "key export K --as pem", "key import --kind lotus - ", "auth create-token --perm read --exp 1d", "auth api-info --perm admin --expire-in 2w", "cluster list",
             "cluster show n1",
             "cluster status", "cluster add n2", "cluster list-tokens", "cluster revoke-token n2", "config list",
@@ -93,27 +93,21 @@ struct CommandLineTests {
                 ]))
     }
 
-    @Test("revoking tells a token from an id", arguments: [("a.b.c", true), ("-5ePTu9CAOIyUp-huJIF5Q", false)])
-    func revokeBody(text: String, isToken: Bool) throws {
-        let command = try Credence.parseAsRoot(["revoke", "token", "--", text])
-        #expect(TokenArgument.looksLikeToken(try #require(command as? RevokeCommand.Token).revocation.token) == isToken)
-    }
-
     @Test("an id that starts with a hyphen is an id, wherever it stands; options stay options", arguments: [
-        ("token revoke -hePTu9CAOIyUp-huJIF5Q --reason x", "token revoke --reason x -- -hePTu9CAOIyUp-huJIF5Q"),
-        ("token revoke --PTu9CAOIyUp-huJIF5Qx", "token revoke -- --PTu9CAOIyUp-huJIF5Qx"),
+        ("revoke -hePTu9CAOIyUp-huJIF5Q --reason x", "revoke --reason x -- -hePTu9CAOIyUp-huJIF5Q"),
+        ("revoke --PTu9CAOIyUp-huJIF5Qx", "revoke -- --PTu9CAOIyUp-huJIF5Qx"),
         ("key delete -h5XJtFtxURqnuSDo0ncFfd_jfjc-0MNhEVnb--FZU4 --force", "key delete --force -- -h5XJtFtxURqnuSDo0ncFfd_jfjc-0MNhEVnb--FZU4"),
-        ("token revoke -- -hePTu9CAOIyUp-huJIF5Q", "token revoke -- -hePTu9CAOIyUp-huJIF5Q"),
+        ("revoke -- -hePTu9CAOIyUp-huJIF5Q", "revoke -- -hePTu9CAOIyUp-huJIF5Q"),
         ("token create -h", "token create -h"), ("auth create-token -p write", "auth create-token -p write"),
         ("token create --certificate-fingerprint x", "token create --certificate-fingerprint x"),
-        ("serve --keystore-passphrase /x", "serve --keystore-passphrase /x"), ("token revoke -", "token revoke -"),
+        ("serve --keystore-passphrase /x", "serve --keystore-passphrase /x"), ("revoke -", "revoke -"),
     ])
     func identifiers(line: String, protected: String) {
         #expect(IdentifierArgument.protected(line.split(separator: " ").map(String.init)) == protected.split(separator: " ").map(String.init))
     }
 
     @Test("a command about an id that looks like help goes to the member", arguments: [
-        ["token", "revoke", "-hePTu9CAOIyUp-huJIF5Q"], ["key", "delete", "-h5XJtFtxURqnuSDo0ncFfd_jfjc-0MNhEVnb--FZU4"],
+        ["revoke", "-hePTu9CAOIyUp-huJIF5Q"], ["key", "delete", "-h5XJtFtxURqnuSDo0ncFfd_jfjc-0MNhEVnb--FZU4"],
     ])
     func identifierIsNoHelp(arguments: [String]) async {
         #expect(await Invocation.run(arguments + ["--address", "unix:/nonexistent/credence.sock"]) == .unreachable)

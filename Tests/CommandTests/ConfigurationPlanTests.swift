@@ -192,7 +192,7 @@ struct ConfigurationPlanTests {
         #expect(Self.problem { try Self.plan(file("claims: {role: }"), on: full) }.contains("must have a value"))
     }
 
-    @Test("audiences keep their order, and an empty list is sent only to remove one")
+    @Test("audiences keep their order, and an empty list removes a client's")
     func audiences() throws {
         func bodies(_ file: String, on cluster: String = "version: 1") throws -> [JSONObject] {
             try Self.plan(file, on: cluster).changes.flatMap(ChangeRequest.all).compactMap(\.body)
@@ -209,10 +209,10 @@ struct ConfigurationPlanTests {
 
         let rules: String = Self.issuer("x", "y").replacing("name: y,", with: "name: y, audiences: [d],")
         let sent: [JSON]? = try bodies(rules).last?["rules"]?.arrayValue
-        #expect(sent?.map { $0["audiences"] } == [nil, ["d"]])
+        #expect(sent?.map { $0["audiences"] } == [[], ["d"]])
     }
 
-    @Test("the certificates of a removed role are not pruned, and an older member does not remove their role")
+    @Test("the certificates of a removed role are not pruned")
     func certificatesOfRoles() throws {
         let pem: JSON = .string(try ApplyBench.Holder("c").certificate.pem)
         var cluster = ClusterConfiguration()
@@ -223,8 +223,6 @@ struct ConfigurationPlanTests {
         let file: TrustConfiguration = try ConfigurationReader.read("roles: []\ncertificates: []")
         let plan = try ConfigurationPlan(file, for: cluster, prunes: true, now: 0)
         #expect(plan.changes.map(\.title) == [#"remove role "shop""#] && plan.notices.count == 1)
-        cluster.rolesWithUnmarkedCertificates = ["shop"]
-        #expect(Self.problem { try ConfigurationPlan(file, for: cluster, prunes: true, now: 0) }.contains("0.4.0"))
     }
 
     @Test("what the cluster would reject is reported before the first change")

@@ -59,7 +59,7 @@ struct GuessTests {
             ("key rotate --alg ES256", ["--algorithm"]), ("token list -format=json", ["--format"]),
             ("token list --context prod", ["--remote"]), ("token sign --ttl 1h", ["--expires-in"]),
             ("token create --subjcet a", ["--subject"]), ("token list --scopes a", ["--scope"]),
-            ("revoke alice -y", ["--yes"]), ("revoke subject alice --force", ["--yes"]),
+            ("revoke alice -y", ["--yes"]), ("revoke --kind owner --unseen alice --force", ["--yes"]),
             ("whoami --ca-file x", ["--ca"]), ("trust list --all", []), ("cluster list --name m1", []),
             ("whoami --tab", []), ("token create --subject -x --yes", []),
         ])

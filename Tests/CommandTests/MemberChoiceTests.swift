@@ -12,9 +12,9 @@ import Testing
 struct MemberChoiceTests {
     /// How a member responds to the probe, and then to the request.
     enum Behavior {
-        case healthy, older, down, frozen, testCopy, rejecting
+        case healthy, keyless, down, frozen, testCopy, rejecting
         case lagging(age: Int)
-        case losingResponse, olderLosingResponse, freezingLater
+        case losingResponse, keylessLosingResponse, freezingLater
         case failing(ErrorCode)
     }
 
@@ -50,7 +50,7 @@ struct MemberChoiceTests {
             case .lagging(let age): return .success(Self.health(age: age))
             case .rejecting: return .success(Self.health(isTrusted: false))
             case .testCopy: return .success(Self.health(isTestCopy: true))
-            case .older, .olderLosingResponse: return .success(Self.health(level: 6))
+            case .keyless, .keylessLosingResponse: return .success(Self.health(knowsCaller: false))
             default: return .success(Self.health())
             }
         }
@@ -58,7 +58,7 @@ struct MemberChoiceTests {
         private func exchange(_ request: ClientRequest, _ number: Int) async -> MemberResult {
             received.withLock { $0.append((number, request)) }
             switch behaviors[number] {
-            case .losingResponse, .olderLosingResponse: return .failure(.connectionLost)
+            case .losingResponse, .keylessLosingResponse: return .failure(.connectionLost)
             case .freezingLater: return .failure(await Self.silence(for: .seconds(86_400)))
             case .failing(let code): return .success(Self.response(503, [ErrorCode.headerName: code.rawValue]))
             case .lagging: return .success(Self.response(503, [ErrorCode.headerName: "no_leader"]))
@@ -71,15 +71,17 @@ struct MemberChoiceTests {
             return .timedOut
         }
 
-        private static func health(age: Int = 0, level: Int64 = 8, isTrusted: Bool = true, isTestCopy: Bool = false)
+        private static func health(
+            age: Int = 0, knowsCaller: Bool = true, isTrusted: Bool = true, isTestCopy: Bool = false
+        )
             -> MemberHealth
         {
             let cluster: JSON = [
-                "name": "c", "issuer": "https://c", "test_copy": .bool(isTestCopy), "feature_level": .integer(level),
+                "name": "c", "issuer": "https://c", "test_copy": .bool(isTestCopy), "feature_level": 8,
             ]
             let server: JSON = [
                 "api_extensions": [], "api_status": "stable", "api_version": "1.0", "public": false, "auth_methods": [],
-                "config": [:], "auth": isTrusted ? "trusted" : "untrusted", "cluster": cluster,
+                "config": [:], "auth": isTrusted ? "trusted" : "untrusted", "cluster": knowsCaller ? cluster : .null,
             ]
             let probed = response(age == 0 ? 200 : 503, ["Credence-Age": "\(age)"], ["metadata": server])
             return MemberHealth(probed, hasCredential: true, expectsOriginal: true)
@@ -106,8 +108,8 @@ struct MemberChoiceTests {
             ([.failing(.outcomeUnknown), .failing(.shuttingDown)], [0, 1]), ([.failing(.removing), .healthy], [0]),
             // Without a quorum, one wait for a leader is enough.
             ([.lagging(age: 9_000), .lagging(age: 2_000), .lagging(age: 8_000)], [1]),
-            // An older cluster may apply a change twice, and a copy must not report the result of the original.
-            ([.olderLosingResponse, .older], [0]), ([.losingResponse, .testCopy], [0]),
+            // A member that does not know the caller may apply a change twice, and a copy must not report the result of the original.
+            ([.keylessLosingResponse, .keyless], [0]), ([.losingResponse, .testCopy], [0]),
         ] as [([Behavior], [Int])])
     func order(behaviors: [Behavior], expected: [Int]) async {
         let members = Members(behaviors)

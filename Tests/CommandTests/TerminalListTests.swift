@@ -24,7 +24,7 @@ struct TerminalListTests {
             $0.tokenName = "orders-42"
             $0.tokenSubject = "customer/42"
         }
-        #expect(RevocationCommand.List.target(of: revocation, namesToken: true) == "t1 (orders-42 of customer/42)")
-        #expect(RevocationCommand.List.target(of: revocation, namesToken: false) == "t1")
+        #expect(RevokeCommand.List.target(of: revocation, namesToken: true) == "t1 (orders-42 of customer/42)")
+        #expect(RevokeCommand.List.target(of: revocation, namesToken: false) == "t1")
     }
 }

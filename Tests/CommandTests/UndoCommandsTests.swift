@@ -31,12 +31,6 @@ struct UndoCommandsTests {
             ])
     }
 
-    @Test("if an older member does not tell them apart, each ID has its own line")
-    func olderMember() {
-        let lines = UndoCommands(ids: ["7", "8"]).lines(withDescendants: true)
-        #expect(lines.map { $0.suffix(24) } == [": credence revoke undo 8", ": credence revoke undo 7"])
-    }
-
     @Test("without descendants, one line undoes everything, in a loop if it is long")
     func withoutDescendants() {
         #expect(

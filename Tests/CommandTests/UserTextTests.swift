@@ -67,9 +67,8 @@ struct UserTextTests {
             let before = (0..<next(3)).map { _ in marks[next(marks.count)] }
             let after = (0..<next(3)).map { _ in marks[next(marks.count)] }
             #expect(TokenIDText.isStandard(id))
-            guard let found = try? TokenIDList.id(in: before.joined() + id + after.joined(), anyFormat: false) else {
-                continue
-            }
+            let line = before.joined() + id + after.joined()
+            guard let found = try? TokenIDList.ids(in: line, file: "ids", anyFormat: false).first else { continue }
             #expect(found == id, "seed \(seed)")
             foundCount += 1
         }
@@ -87,7 +86,7 @@ struct UserTextTests {
     func confirmation() throws {
         #expect(throws: CommandFailure.self) { try RevocationCheck.require(Body { $0.confirmed = 1 }, count: 2) }
         try RevocationCheck.require(Body { $0.confirmed = 2 }, count: 2)
-        #expect(!RevocationCheck.summary(count: 2, stored: nil).contains("Confirmed"))
+        #expect(throws: CommandFailure.self) { try RevocationCheck.require(Body(), count: 2) }
     }
 
     @Test("tokens and private keys are removed from errors")
@@ -141,9 +140,9 @@ struct UserTextTests {
 
     @Test("a duration is not rounded to days")
     func days() throws {
-        #expect(try Lifetime.days("48h", option: "--days") == 2)
+        #expect(try Lifetime.days("48h", option: "--unused-for") == 2)
         for text in ["10 minutes", "36h"] {
-            #expect(throws: CommandFailure.self) { try Lifetime.days(text, option: "--days") }
+            #expect(throws: CommandFailure.self) { try Lifetime.days(text, option: "--unused-for") }
         }
     }
 

@@ -356,7 +356,7 @@ def renewable(desk, cluster):
 @flow("the suggested renewal command grants no more than the expiring certificate has")
 def renewal(desk, cluster):
     first, name = cluster.members[0], "../build's $(agent)"
-    first.command("trust", "issue", "--name", name, "--days", "2", "--restricted", "--projects", "web,db", "--out", str(cluster.folder / "agent"))
+    first.command("trust", "issue", "--name", name, "--expires-in", "2d", "--restricted", "--projects", "web,db", "--out", str(cluster.folder / "agent"))
     first.post("/1.0/certificates", {"name": "scraper", "type": "metrics", "certificate": samples.certificate(cluster, "scraper", days=3)})
     page = desk.admin()
     suggested = "[...document.querySelectorAll('main code')].map(code => code.innerText).filter(text => text.startsWith('credence trust'))"

@@ -65,7 +65,7 @@ def take(desk, cluster, folder, everything):
     save(page, "debugger")
 
     if everything:
-        first.command("trust", "issue", "--name", "ci-runner", "--days", "3", "--restricted", "--projects", "web", "--out", str(cluster.folder / "ci"))
+        first.command("trust", "issue", "--name", "ci-runner", "--expires-in", "3d", "--restricted", "--projects", "web", "--out", str(cluster.folder / "ci"))
         first.command("trust", "add", "heidi")
         first.command("cluster", "add", "m4")
         first.command("key", "rotate")

@@ -31,7 +31,7 @@ struct ClientCacheTests {
     }
 
     @Test(
-        "A rejection, a stale acceptance and an acceptance by a member of 0.3.0 are not cached",
+        "A rejection, a stale acceptance and an acceptance without a validity are not cached",
         arguments: [FakeCluster.Reply.rejected, .acceptedWhileStale, .acceptance(["Credence-Age": "0"])])
     func notCached(reply: FakeCluster.Reply) async throws {
         let cluster = FakeCluster(replies: reply)

@@ -39,12 +39,6 @@ struct ClientListTests {
                 == .unavailable)
     }
 
-    @Test("A member that ignores unused_since does not make every credential look unused")
-    func ignoredFilter() async throws {
-        let list = try FakeCluster(replies: Self.certificates(0..<1)).client().certificates(unusedSince: .now)
-        #expect(try await failure { try await list.first { _ in true } }.code == .unavailable)
-    }
-
     @Test("Stored tokens have their last use, and can be filtered by it")
     func storedTokens() async throws {
         let cluster = FakeCluster(

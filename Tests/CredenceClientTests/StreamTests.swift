@@ -77,12 +77,6 @@ struct ClientStreamTests {
         #expect(try await ending(of: cluster.client()) is CredenceClient.Rejection && cluster.now == .seconds(1))
     }
 
-    @Test("A member of 0.3.0 is assumed to have the smallest bound")
-    func olderMember() async throws {
-        let cluster = FakeCluster(replies: .acceptance(["Credence-Age": "100", "X-Auth-Claims": "{}"]), .frozen)
-        #expect(try await ending(of: cluster.client()) is CredenceError && cluster.now == .milliseconds(900))
-    }
-
     @Test("An acceptance that ends at the token's expiry is reported as a rejection")
     func expiry() async throws {
         let last = FakeCluster.Reply.acceptance(["Credence-Valid-For": "200", "X-Auth-Claims": #"{"exp":1}"#])
@@ -178,10 +172,10 @@ struct ClientStreamTests {
     func parsing() {
         func validity(_ values: [String]) -> Duration {
             let stated: [HTTPField] = values.map { HTTPField(name: .credenceValidFor, value: $0) }
-            return Decision.validity(in: HTTPFields(stated + [HTTPField(name: .credenceAge, value: "0")]))
+            return Decision.validity(in: HTTPFields(stated))
         }
         #expect(validity(["4900"]) == .milliseconds(4_900) && validity(["600001"]) == Decision.boundMax)
-        #expect(validity(["1", "2"]) == .zero && validity([]) == Decision.boundMin)
+        #expect(validity(["1", "2"]) == .zero && validity([]) == .zero)
         let alphabet: [Character] = Array("0123456789999+-.,ex")
         var seed: UInt64 = 1
         for length in 0..<2_000 {

@@ -271,7 +271,6 @@ def stream_survives(later):
 SCENARIOS = [
     ("a member accepts", decides, 200, ACCEPTS),
     ("a rejection is final", decides, 401, REJECTS, ACCEPTS),
-    ("a member of 0.3.0 accepts", decides, 200, accepts(None, Credence_Age="4000")),
     ("a fresh rejection overrides a stale acceptance", decides, 401, STALE, REJECTS),
     ("only a stale member responds", decides, 200, STALE, UNAVAILABLE),
     ("the address ends with a slash", lambda: decides(200, ACCEPTS, suffix="/")),
@@ -291,8 +290,6 @@ SCENARIOS = [
     ("a stream's token is revoked", stream_ends, accepts("600000"), REJECTS),
     ("a stream's only member freezes", stream_ends, accepts("2000"), frozen),
     ("a stream's only member becomes stale", stream_ends, accepts("2000"), STALE),
-    ("a stream's member of 0.3.0 freezes", stream_ends, accepts(None, Credence_Age="0"), frozen),
-    ("a stream's member of 0.3.0 is behind", stream_never_starts, accepts(None, Credence_Age="1000")),
     ("a stream's member states no time", stream_never_starts, accepts(None)),
     ("a stream's member states an invalid time", stream_never_starts, accepts("soon", Credence_Age="0")),
     ("a stream's acceptance arrives late", stream_never_starts, slow),

@@ -8,7 +8,7 @@ struct OwnerTests {
         "StateMachine": "State", "Proposals": "Proposals", "Reads": "Reads", "Propagation": "Propagation",
         "PeerReports": "PeerReports", "Discovery": "Discovery", "Integrity": "Integrity", "Leadership": "Leadership",
         "Timekeeper": "Clock", "TickSchedule": "Clock", "StatusMonitor": "Status", "UseReporting": "Usage",
-        "Detours": "Detours", "AuditBackfill": "Audit", "WriteBacklog": "Backlog",
+        "Detours": "Detours", "AuditBackfill": "Audit", "WriteBacklog": "Backlog", "FeatureFloor": "Floor",
     ]
 
     /// The folder of every owner, relative to `Sources`.

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import TestTraits
 import Testing
 
 @Suite("Public API of the released Swift libraries")
@@ -28,11 +29,10 @@ struct ReleasedLibraryTests {
         let fixtures = try FileManager.default.subpathsOfDirectory(atPath: directory).filter {
             $0.hasSuffix("/libraries.txt")
         }
-        #expect(!fixtures.isEmpty)
-        for fixture in fixtures {
-            let text = try String(decoding: Data(contentsOf: URL(filePath: "\(directory)/\(fixture)")), as: UTF8.self)
-            #expect(breaks(from: text.split(separator: "\n").map(String.init), to: current) == [], "\(fixture)")
-        }
+        try #require(fixtures.count == 1, "only the previous release has its interfaces")
+        let text = try String(decoding: Data(contentsOf: URL(filePath: "\(directory)/\(fixtures[0])")), as: UTF8.self)
+        let findings = breaks(from: text.split(separator: "\n").map(String.init), to: current)
+        #expect(try IntendedBreak.all().mismatches(with: findings, in: .library) == [])
     }
 
     @Test(

@@ -25,10 +25,10 @@ struct AuditBackfillTests {
 
     init() { backfill.handle(.gapsChanged(Self.gaps, wanted: Self.gaps), context, &effects) }
 
-    private func reports(from peers: [Int] = [1, 2, 4], level: UInt32 = 6) -> ReportTable {
+    private func reports(from peers: [Int] = [1, 2, 4]) -> ReportTable {
         let report = PeerReport(
             appliedIndex: LogIndex(100), commitIndex: LogIndex(100), term: Term(1), isLeader: false, ageMilliseconds: 0,
-            wallClockMilliseconds: 0, version: "", featureLevel: level, lineageCounter: 1, digest: nil)
+            wallClockMilliseconds: 0, version: "", featureLevel: 8, lineageCounter: 1, digest: nil)
         var table = ReportTable()
         for peer in peers {
             table.record(ReceivedReport(report: report, at: context.now, wallClock: 0), from: Fixtures.id(peer))
@@ -42,9 +42,9 @@ struct AuditBackfillTests {
     }
 
     /// Returns the members that were asked for a page.
-    private mutating func tick(level: UInt32 = 6) -> [Int] {
+    private mutating func tick() -> [Int] {
         effects = Effects()
-        backfill.tick(reports(level: level), context, &effects)
+        backfill.tick(reports(), context, &effects)
         return (1...4).filter { effects.frames(to: $0).contains(.audit(.request(Self.range))) }
     }
 
@@ -83,11 +83,9 @@ struct AuditBackfillTests {
         #expect(tick() == [1])
     }
 
-    @Test("older members receive nothing, and a verifier's gaps are ignored")
+    @Test("voters receive the gaps, and a verifier's gaps are ignored")
     mutating func participants() {
         receive(.gaps(.none), from: 1)
-        _ = tick(level: 5)
-        #expect(effects.list.isEmpty)
         _ = tick()
         #expect(effects.frames(to: 2) == [.audit(.gaps(Self.gaps))])
         #expect(VerifierFrame(.audit(.gaps(.none)), term: Term(1)) == .ignored)

@@ -14,16 +14,14 @@ struct DetourTests {
         .routed(frame, from: Fixtures.id(from), to: Fixtures.id(to))
     }
 
-    /// Both formats must have the same outcome.
     private func outcome(_ message: Message, from peer: Int) -> String {
-        let result = outcome(.detoured(message), from: peer)
-        #expect(outcome(.routed(.raft(message), from: message.from, to: message.to), from: peer) == result)
-        return result
+        outcome(.routed(.raft(message), from: message.from, to: message.to), from: peer)
     }
 
     /// Member 1 receives the frame. Member 2 leads, and members 4 and 5 do not vote.
     private func outcome(_ frame: PeerFrame, from peer: Int) -> String {
-        guard let detoured = frame.unwrapped else { return "not on a detour" }
+        guard case .routed(let inner, let author, let recipient) = frame else { return "not on a detour" }
+        let detoured = DetouredFrame(frame: inner, author: author, recipient: recipient)
         let context = Fixtures.context(members: 5)
         context.raft.leader = Fixtures.id(2)
         context.raft.configuration = Configuration(voters: [1, 2, 3].map(Fixtures.id))
@@ -52,8 +50,8 @@ struct DetourTests {
 
     @Test("a verifier cannot send a later term on a detour")
     func verifier() {
-        #expect(VerifierFrame(.detoured(message(from: 4, to: 2)), term: Term(1)) == .heard)
-        #expect(VerifierFrame(.detoured(message(from: 4, to: 2)), term: .zero) == .ignored)
+        #expect(VerifierFrame(routed(.raft(message(from: 4, to: 2)), from: 4, to: 2), term: Term(1)) == .heard)
+        #expect(VerifierFrame(routed(.raft(message(from: 4, to: 2)), from: 4, to: 2), term: .zero) == .ignored)
     }
 
     @Test("a verifier's change or request for a transfer is not passed on")
@@ -66,24 +64,10 @@ struct DetourTests {
     @Test("a frame that belongs to one connection, or is on a detour already, takes none")
     func connectionFrames() {
         #expect(outcome(routed(.relayAsked, from: 2, to: 1), from: 3) == "handled")
-        for frame in [PeerFrame.fenced("no"), .reached(at: []), .detoured(message(from: 4, to: 1))] {
+        for frame in [PeerFrame.fenced("no"), .reached(at: []), routed(.raft(message(from: 4, to: 1)), from: 4, to: 1)]
+        {
             #expect(outcome(routed(frame, from: 2, to: 1), from: 3) == "dropped")
         }
-    }
-
-    @Test("a member sends only Raft's messages on the detour of a leader at feature level 5")
-    func olderLeader() throws {
-        let context = Fixtures.context(of: 2)
-        var detours = Detours()
-        var effects = Effects()
-        let heartbeat = try #require(PeerFrame.detoured(message(from: 1, to: 2)).unwrapped)
-        _ = detours.received(heartbeat, from: Fixtures.id(3), context, &effects)
-        let reply = message(from: 2, to: 1)
-        var list: [Effect] = [.send(.raft(reply), to: Fixtures.id(1)), .send(.relayAsked, to: Fixtures.id(1))]
-        detours.reroute(&list, from: context.id)
-        for effect in list { effects.append(effect) }
-        #expect(effects.frames(to: 3) == [.detoured(reply)] && effects.frames(to: 1) == [.relayAsked])
-        #expect(detours.completeRoutes.isEmpty)
     }
 
     @Test("nested routed frames are malformed")
@@ -98,7 +82,7 @@ struct DetourTests {
     @Test("the frame survives the wire")
     func wire() throws {
         var bytes: [UInt8] = []
-        let frame = PeerFrame.detoured(message(from: 4, to: 2))
+        let frame = routed(.raft(message(from: 4, to: 2)), from: 4, to: 2)
         frame.encode(into: &bytes)
         #expect(try PeerFrame(decoding: Array(bytes.dropFirst(PeerFrame.lengthBytes))) == frame)
     }

@@ -27,7 +27,7 @@ final class PeerReportsTests {
 
     @Test("a replica's report and connectivity accompany its freshness request")
     func withRequest() {
-        context.connections[Fixtures.id(5)] = nil
+        context.connections.remove(Fixtures.id(5))
         #expect([0, 1].map(duePeers) == [[1, 2, 3], []])
         reports.willRequestFreshness(every: ReportSchedule.replicaPeriod, context)
         #expect([2, 3].map(duePeers) == [[1, 2, 3], []])
@@ -47,20 +47,6 @@ final class PeerReportsTests {
         #expect([600, 1_350].map(duePeers) == [[2, 3, 5], [2, 3, 4, 5]])
     }
 
-    @Test("the cluster's time is sent only to peers whose version can parse it")
-    func clusterTime() {
-        for (number, version) in [(1, "0.1.0"), (2, "0.2.0")] {
-            let report = ReceivedReport(
-                report: Fixtures.report(applied: 1, version: version), at: context.now, wallClock: 0)
-            _ = reports.received(report, from: Fixtures.id(number))
-        }
-        reports.send(Fixtures.report(applied: 1), to: (1...3).map(Fixtures.id), &effects)
-        let times = (1...3).flatMap(effects.frames).map { (frame) -> Int64? in
-            if case .status(let report) = frame { report.clusterTimeMilliseconds } else { 0 }
-        }
-        #expect(times == [nil, Fixtures.startWall, nil])
-    }
-
     @Test("a replica asks the leader for relayed reports, and reuses them briefly")
     func relay() {
         #expect(reports.waitForRelay(CallID(1), context) == true)
@@ -77,7 +63,7 @@ final class PeerReportsTests {
         _ = reports.waitForRelay(CallID(1), context)
         context.setTime(PeerReports.relayTimeout)
         #expect(requestRelay() == [CallID(1)])
-        context.connections = [:]
+        context.connections = []
         _ = reports.waitForRelay(CallID(2), context)
         #expect(requestRelay() == [CallID(2)])
     }

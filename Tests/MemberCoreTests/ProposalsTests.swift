@@ -46,7 +46,7 @@ final class ProposalsTests {
         "a change that never left this member fails with no_leader, and any other has an unknown outcome",
         arguments: [true, false])
     func timeout(isConnected: Bool) {
-        if !isConnected { context.connections = [:] }
+        if !isConnected { context.connections = [] }
         propose(1)
         expire()
         #expect(effects.results == [.failed(isConnected ? .outcomeUnknown(storageTrouble: nil) : .noLeader)])

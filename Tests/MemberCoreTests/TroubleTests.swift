@@ -79,32 +79,6 @@ struct TroubleTests {
         #expect(obstacle(of: 1)?.contains("repair m3") == true)
     }
 
-    @Test("a member of feature level 3 receives no report with a trouble, directly or relayed")
-    func olderPeer() throws {
-        let cluster = try TestCluster(members: 4)
-        cluster.partitioned = [4]
-        cluster.run(for: .seconds(3))
-        let older = PeerReport(
-            appliedIndex: .zero, commitIndex: .zero, term: Term(1), isLeader: false, ageMilliseconds: nil,
-            wallClockMilliseconds: cluster.clocks.wallMilliseconds, version: "0.3.0", featureLevel: 3,
-            lineageCounter: 1, digest: nil)
-        cluster.send(.received(.status(older), from: Fixtures.id(4), asVerifier: false), to: 1)
-        for member in [1, 2] { cluster.send(.diskFull("no space"), to: member) }
-        cluster.run(for: .seconds(1))
-        cluster.send(.received(.relayAsked, from: Fixtures.id(4), asVerifier: false), to: 1)
-        func reports(to member: Int) -> [PeerReport] {
-            (cluster.effects[1] ?? []).flatMap { effect -> [PeerReport] in
-                switch effect {
-                case .send(.status(let report), to: Fixtures.id(member)): [report]
-                case .send(.relayed(let relayed), to: Fixtures.id(member)): relayed.map(\.report)
-                default: []
-                }
-            }
-        }
-        #expect(!reports(to: 4).isEmpty && reports(to: 4).allSatisfy { $0.trouble == nil })
-        #expect(reports(to: 3).last?.trouble == .storage)
-    }
-
     @Test(
         "a trouble survives the wire with and without the cluster's time", arguments: MemberTrouble.allCases,
         [true, false])

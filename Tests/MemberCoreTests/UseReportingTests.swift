@@ -17,17 +17,18 @@ struct UseReportingTests {
         var state = TrustState()
         var elapsed: Int64 = 0
 
-        init(tokens: Int = 2, level: Int64 = Feature.useTracking.level) {
+        init(tokens: Int = 2) {
             func member(_ id: MemberID) -> NewMember {
                 NewMember(
-                    id: id, name: "m\(id.low)", addresses: ["h:1"], publicKey: [1], certificate: [2], featureLevel: 3)
+                    id: id, name: "m\(id.low)", addresses: ["h:1"], publicKey: [1], certificate: [2],
+                    featureLevel: TrustState.featureLevel)
             }
             apply(
                 FoundCluster(
                     id: String(repeating: "0", count: 32), name: "test", issuer: "https://h", caCertificate: [1],
                     sealedCAKey: [1],
                     serverCertificate: [[1]], sealedServerKey: [1], member: member(leader), signingKeys: []))
-            apply(RaiseFeatureLevel(level))
+            apply(RaiseFeatureLevel(TrustState.featureLevel))
             for id in [follower, verifier] {
                 var record = MemberRecord(member(id), joinedAt: 0, joinedIndex: .zero)
                 record.isVerifier = id == verifier
@@ -131,10 +132,10 @@ struct UseReportingTests {
         #expect(all.count == count && Set(all).count == count)
     }
 
-    @Test("nothing is sent below feature level 3, or while tracking is off", arguments: [true, false])
-    func silent(isOld: Bool) {
-        var world = World(level: isOld ? 2 : 3)
-        if !isOld { world.apply(ChangeSettings(SettingsChange([.trackUse: false]))) }
+    @Test("nothing is sent while tracking is off")
+    func silent() {
+        var world = World()
+        world.apply(ChangeSettings(SettingsChange([.trackUse: false])))
         for own in [Self.leader, Self.follower] {
             var member = UseReporting(own: own, now: world.now)
             member.add([Self.token(0): world.today])

@@ -18,14 +18,14 @@ struct WriteBacklogTests {
         return StorageOperation(id: id, entries: Array(repeating: entry, count: entries))
     }
 
-    @Test("only a verifier at feature level 6 reports a write early")
+    @Test("only a verifier reports a write early")
     func onlyVerifiers() {
-        let reported = [context(), context(isVerifier: false), context(state: TrustState())].map { context in
+        let reported = [context(), context(isVerifier: false)].map { context in
             var backlog = WriteBacklog()
             backlog.add(write(1), context)
             return backlog.takeReportable(context)
         }
-        #expect(reported == [1, nil, nil])
+        #expect(reported == [1, nil])
     }
 
     @Test(

@@ -16,11 +16,11 @@ private struct Authority {
     private(set) var entryBytes = 0
     private var index = LogIndex(1)
 
-    init(level: Int64, at time: Int64 = 1_800_000_000) throws {
+    init(at time: Int64 = 1_800_000_000) throws {
         self.time = time
         founding = try Founding(id: MemberID(high: 1, low: 1), name: "m1", advertise: ["10.0.0.1:8443"], now: time)
         try apply(founding.command)
-        try apply(RaiseFeatureLevel(level))
+        try apply(RaiseFeatureLevel(TrustState.featureLevel))
     }
 
     mutating func apply(_ change: any Change) throws {
@@ -65,7 +65,7 @@ private struct Authority {
     mutating func publishOnce() throws -> Bool {
         switch next {
         case .change(let change): try apply(change)
-        case .upToDate, .tooLong: return false
+        case .upToDate: return false
         case .failed(let reason): Issue.record("\(reason)")
         }
         return true
@@ -98,7 +98,7 @@ private struct Authority {
 struct ClusterListSignerTests {
     @Test("a CRL is backdated, but never to before its predecessor")
     func backdated() throws {
-        var authority = try Authority(level: 5)
+        var authority = try Authority()
         try authority.revoke(0..<1)
         try authority.publish()
         var list = try #require(authority.state.clusterList)
@@ -106,29 +106,25 @@ struct ClusterListSignerTests {
         // Earlier versions did not backdate.
         list.number += 1
         list.thisUpdateAt = authority.time
-        try authority.apply(list)
+        try authority.apply(ReviseClusterList(removed: [], added: [], list: list))
         authority.time += 10
         try authority.revoke(1..<2)
         try authority.publish()
         #expect(try authority.listed.count == 2 && authority.state.clusterList?.thisUpdateAt == list.thisUpdateAt)
     }
 
-    @Test("a CRL that outgrew a mixed cluster is reported, and becomes complete at level 6 without losing an entry")
+    @Test("a CRL grows beyond one log entry without losing a serial number")
     func outgrown() throws {
-        var authority = try Authority(level: 5)
+        var authority = try Authority()
         try authority.revoke(0..<4_000)
         try authority.publish()
         let first = try authority.listed
-        #expect(first.count == 4_000 && authority.state.clusterList?.layout == nil)
+        #expect(first.count == 4_000)
         authority.time += 1
         try authority.revoke(4_000..<8_000)
-        try authority.publish()
-        #expect(try authority.listed == first)
         #expect(ClusterListDelay(in: authority.state, at: authority.time) == .pending)
         authority.time += ClusterListDelay.graceSeconds
-        #expect(ClusterListDelay.warning(in: authority.state, at: authority.time)?.contains("Upgrade") == true)
-
-        try authority.apply(RaiseFeatureLevel(6))
+        #expect(ClusterListDelay.warning(in: authority.state, at: authority.time) != nil)
         for _ in 0..<10 where try authority.publishOnce() { #expect(try authority.listed.isSuperset(of: first)) }
         #expect(try authority.listed == Set((0..<8_000).map(Authority.serial)))
         #expect(ClusterListDelay(in: authority.state, at: authority.time) == .current)
@@ -140,15 +136,15 @@ struct ClusterListSignerTests {
         #expect(authority.entryBytes < 2_048, "the log has no copy of the CRL")
     }
 
-    @Test("a removed certificate is listed until it is added again", arguments: [5, 6])
-    func removal(level: Int64) throws {
-        var authority = try Authority(level: level)
+    @Test("a removed certificate is listed until it is added again")
+    func removal() throws {
+        var authority = try Authority()
         try authority.issue(1)
         try authority.publish()
         #expect(try authority.listed.isEmpty)
         try authority.apply(
             RemoveCertificate(fingerprint: Authority.fingerprint(1), expectedVersion: nil, until: authority.time + 60))
-        #expect(ClusterListDelay(in: authority.state, at: authority.time) == (level == 6 ? .pending : .current))
+        #expect(ClusterListDelay(in: authority.state, at: authority.time) == .pending)
         authority.time += ClusterListDelay.graceSeconds
         #expect(ClusterListDelay.lacksEntries(in: authority.state, at: authority.time))
         try authority.publish()
@@ -161,7 +157,7 @@ struct ClusterListSignerTests {
 
     @Test("entries from before and after 2050 are assembled as they were signed")
     func timeFormats() throws {
-        var authority = try Authority(level: 6, at: #require(RFC3339.seconds("2049-12-31T23:59:59Z")))
+        var authority = try Authority(at: #require(RFC3339.seconds("2049-12-31T23:59:59Z")))
         try authority.revoke(0..<10)
         authority.time += 1
         try authority.revoke(10..<20)
@@ -171,7 +167,7 @@ struct ClusterListSignerTests {
 
     @Test("during a CA rotation, both CAs sign the same entries")
     func rotation() throws {
-        var authority = try Authority(level: 6)
+        var authority = try Authority()
         try authority.revoke(0..<10)
         try authority.publish()
         let former = try Certificate(der: #require(authority.state.cluster).caCertificate)
@@ -185,7 +181,7 @@ struct ClusterListSignerTests {
 
     @Test("entries that differ from the signed ones are not served")
     func mismatch() throws {
-        var authority = try Authority(level: 6)
+        var authority = try Authority()
         try authority.revoke(0..<3)
         try authority.publish()
         let list = try #require(authority.state.clusterList)

@@ -154,7 +154,6 @@ struct DutyTests {
         var withoutSetting = leader
         try withoutSetting.apply(ChangeMember(other, role: .replica))
         let setting = ChangeSettings(SettingsChange([.forgetAfterSeconds: 60]))
-        #expect(setting.featureLevel == 2)
         try leader.apply(setting)
         for _ in 1...2 {
             #expect(try withoutSetting.names(after: .seconds(600)) == [])

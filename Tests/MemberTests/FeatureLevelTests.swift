@@ -15,7 +15,7 @@ struct FeatureLevelTests {
         let key = try await holding.createSigningKey(.es256, activateIn: nil, by: OneMemberTests.admin)
         try await holding.until { $0.state.signingKeys[key.kid]?.state == .active }
         try await holding.propose(RevokeToken(tokenID: "next", expiresAt: nil, reason: nil), by: OneMemberTests.admin)
-        #expect(holding.view.state.featureLevel == TrustState.firstFeatureLevel)
+        #expect(holding.view.state.featureLevel == TrustState.featureLevelMin)
         await holding.stop()
 
         let member = try await home.start().member

@@ -43,7 +43,7 @@ struct PeerDialTests {
                     to: Peer(
                         id: other.id, name: other.name, addresses: addresses, publicKey: other.publicKey),
                     hints: [address], dial: dialer,
-                    connect: { _, _, _ in preconditionFailure("closed before the dial ends") }, onChange: {},
+                    connect: { _, _ in preconditionFailure("closed before the dial ends") }, onChange: {},
                     onProblem: { _ in })
             }
             var turns = SeedDialLimiter()
@@ -76,16 +76,16 @@ struct PeerDialTests {
         #expect(counts == [0, 0, 1].map { Connections.dialsAtOnceMax + $0 })
     }
 
-    @Test("a replica is not dialled while its inbound connection is bidirectional", arguments: [true, false])
-    func connectedAlready(bothWays: Bool) async throws {
+    @Test("a replica is not dialled while it has an inbound connection")
+    func connectedAlready() async throws {
         let loop = try EventLoop(name: "dial-test")
         defer { loop.shutdown() }
         let dialled: [Bool] = try await serving(on: loop) { [self] address, finish in
             let dialer = PeerDialer(loop: loop, identity: own) { _, _ in }
             dialer.dial(address, attempt: 0, publicKey: other.publicKey) { [self] result in
-                guard let transport = try? result.get().transport else { return finish([]) }
+                guard let transport = try? result.get() else { return finish([]) }
                 let connections = connections(toMembers: 2...2, at: address, on: loop)
-                let inbound = connection(transport, bothWays ? .bothWays : .oneWay, isDialled: false)
+                let inbound = connection(transport, isDialled: false)
                 connections.accepted(inbound, from: other.id)
                 inbound.start()
                 var hello: [UInt8] = []
@@ -104,7 +104,7 @@ struct PeerDialTests {
                 finish(dialled)
             }
         }
-        #expect(dialled == [!bothWays, true])
+        #expect(dialled == [false, true])
     }
 
     @Test(
@@ -151,15 +151,15 @@ struct PeerDialTests {
     private func link(to peer: Peer, on loop: EventLoop, onConnect: @escaping () -> Void) -> PeerLink {
         PeerLink(
             to: peer, hints: [], dial: PeerDialer(loop: loop, identity: own) { _, _ in },
-            connect: { transport, peerProtocol, _ in
+            connect: { transport, _ in
                 onConnect()
-                return connection(transport, peerProtocol, isDialled: true)
+                return connection(transport, isDialled: true)
             }, onChange: {}, onProblem: { _ in })
     }
 
-    private func connection(_ transport: any Transport, _ spoken: PeerProtocol, isDialled: Bool) -> PeerConnection {
+    private func connection(_ transport: any Transport, isDialled: Bool) -> PeerConnection {
         PeerConnection(
-            transport, with: other.id, speaking: spoken, isDialled: isDialled, clusterID: own.clusterID,
+            transport, with: other.id, isDialled: isDialled, clusterID: own.clusterID,
             owner: PeerConnection.Owner(
                 greeting: { [] }, objection: { _ in nil }, onHello: {}, onFrame: { _ in }, onGoodbye: { _ in },
                 onFenced: { _ in }, onEnd: { _ in }))
@@ -173,7 +173,7 @@ struct PeerDialTests {
             let dialer = PeerDialer(loop: loop, identity: own) { key, _ in tell.yield(.shown(key)) }
             dialer.dial(address, attempt: 0, publicKey: expected.publicKey) { result in
                 guard case .success(let dialled) = result else { return finish(.failed) }
-                dialled.transport.close()
+                dialled.close()
                 finish(.connected)
             }
         }
@@ -190,7 +190,7 @@ struct PeerDialTests {
             loop.execute { [other] in
                 do {
                     let context = try TLSContext.server(
-                        identity: other.tls, peerIdentity: nil, alpn: PeerProtocol.names)
+                        identity: other.tls, peerIdentity: nil, alpn: [PeerProtocol.name])
                     var accepted: [TLSStream] = []
                     let listener = try StreamListener.listen(on: .loopback(port: 0), loop: loop) { stream in
                         guard let secure = try? TLSStream(over: stream, context: context) else { return stream.close() }

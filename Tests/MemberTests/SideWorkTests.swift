@@ -44,7 +44,7 @@ struct SideWorkTests {
             // The stopped member's log may already go beyond its state.
             let operation = StorageOperation(
                 id: point.position.index.rawValue, entries: entries.filter { $0.index > worker.log.lastIndex })
-            worker.append(operation, featureLevel: state.featureLevel, drainLater: {})
+            worker.append(operation, drainLater: {})
             if writesLogFirst { worker.drain() }
             worker.record(packed, through: point)
         }

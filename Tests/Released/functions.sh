@@ -4,7 +4,6 @@
 : "${SPARE_PORT:?a free port on the loopback interface}"
 : "${CREATED:?the file that collects tokens and keys, whose verdicts the test compares}"
 
-# The CLI of 0.1.0 loses its arguments if libfaketime sets a variable at its start. With env, that happens before the exec.
 credence() {
     case "$1 ${2-}" in
     "token create" | "token rotate" | "token sign" | "auth create-token") env "$0" "$@" | tee -a "$CREATED" ;;

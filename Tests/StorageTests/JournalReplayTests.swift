@@ -17,7 +17,6 @@ struct JournalReplayTests {
         let store = try LogStore.create(
             path: scratch.file("log.db"), identity: Samples.identity, entries: Samples.entries(1...2),
             hardState: HardState(term: Term(1)))
-        store.featureLevel = LogJournal.featureLevel
         scratch.copy(["log.db", "log.db-wal"].filter(scratch.exists), to: killed)
         try store.perform([StorageOperation(id: 1, entries: Samples.entries(3...5))])
         try store.perform([StorageOperation(id: 2, entries: Samples.entries(6...9))])

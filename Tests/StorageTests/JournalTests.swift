@@ -15,7 +15,6 @@ struct JournalTests {
         store = try LogStore.create(
             path: scratch.file("log.db"), identity: Samples.identity, entries: Samples.entries(1...2),
             hardState: HardState(term: Term(1)))
-        store.featureLevel = LogJournal.featureLevel
         logReachesDisk()
     }
 
@@ -53,15 +52,6 @@ struct JournalTests {
         let log = try cutPower()
         try expectWhole(log, Samples.entries(1...90))
         #expect(log.lastChain == store.lastChain)
-    }
-
-    @Test("the journal is not used while an upgrade can still be rolled back")
-    func formerLevel() throws {
-        store.featureLevel = LogJournal.featureLevel - 1
-        try append(3...5)
-        #expect(scratch.read("log.db.journal").allSatisfy { $0 == 0 })
-        #expect(
-            try AckMarkFile.open(path: scratch.file("log.db.mark")).content?.mark.position == Samples.entry(5).position)
     }
 
     @Test("a state that reached the disk before its log is not treated as corruption")
@@ -125,7 +115,6 @@ struct JournalTests {
         scratch.write("log.db.mark", older)
         let log = try cutPower()
         try expectWhole(log, Samples.entries(1...5))
-        log.featureLevel = LogJournal.featureLevel
         let again = Scratch()
         left.copy(["log.db", "log.db-wal"], to: again)
         try log.perform([StorageOperation(id: 6, entries: [Samples.entry(6)])])
@@ -184,11 +173,9 @@ struct JournalTests {
         try expectWhole(try cutPower(), Samples.entries(1...5))
     }
 
-    @Test(
-        "a batch that hit a full disk can be retried in parts, as the reserve allows",
-        arguments: ["log.db.journal", "log.db.mark"])
-    func triedInParts(file: String) throws {
-        if file == "log.db.mark" { store.featureLevel = LogJournal.featureLevel - 1 }
+    @Test("a batch that hit a full disk can be retried in parts, as the reserve allows")
+    func triedInParts() throws {
+        let file = "log.db.journal"
         let operations = (UInt64(3)...6).map { StorageOperation(id: $0, entries: [Samples.entry($0)]) }
         let fault = try #require(DescriptorFault(DescriptorFault.full, under: scratch.file(file)))
         #expect(throws: StorageError.diskFull(file: scratch.file(file))) { try store.perform(Array(operations[..<3])) }
@@ -222,7 +209,6 @@ struct JournalTests {
             try AckMarkFile.open(path: scratch.file("log.db.mark")).content?.mark.position == Samples.entry(5).position)
         scratch.remove("log.db.journal")
         let log = try LogStore.open(path: scratch.file("log.db"), identity: Samples.identity, isSpaceShort: true)
-        log.featureLevel = LogJournal.featureLevel
         try log.perform([StorageOperation(id: 6, entries: [Samples.entry(6)])])
         try expectWhole(log, Samples.entries(1...6))
         #expect(!scratch.exists("log.db.journal"))

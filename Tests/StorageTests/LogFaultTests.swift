@@ -14,6 +14,13 @@ struct LogFaultTests {
         StorageOperation(id: 1, hardState: nil, truncateFrom: nil, entries: entries)
     }
 
+    /// Without a journal, each batch syncs the WAL and writes a mark.
+    private func createWithoutJournal() throws -> LogStore {
+        try LogStore.create(path: path, identity: Samples.identity).close()
+        scratch.remove("log.db.journal")
+        return try LogStore.open(path: path, identity: Samples.identity, isSpaceShort: true)
+    }
+
     private func open(_ identity: StoreIdentity = Samples.identity) throws(StorageError) -> LogStore {
         try LogStore.open(path: path, identity: identity)
     }
@@ -269,7 +276,7 @@ struct LogFaultTests {
 
     @Test("after a failed fsync nothing is acknowledged any more, though the disk works again")
     func latch() throws {
-        let store = try LogStore.create(path: path, identity: Samples.identity)
+        let store = try createWithoutJournal()
         try store.perform([append(Samples.entries(1...3))])
         let fault = try #require(DescriptorFault(DescriptorFault.failingSync, under: path + "-wal"))
         let first = try #require(throws: StorageError.self) { try store.perform([append(Samples.entries(4...4))]) }
@@ -288,7 +295,7 @@ struct LogFaultTests {
 
     @Test("the hole that a failed fsync leaves in the WAL is not copied over what was acknowledged")
     func holeInTheWAL() throws {
-        let store = try LogStore.create(path: path, identity: Samples.identity)
+        let store = try createWithoutJournal()
         try store.perform([append(Samples.entries(1...3))])
         let fault = try #require(DescriptorFault(DescriptorFault.failingSync, under: path + "-wal"))
         #expect(throws: StorageError.self) { try store.perform([append(Samples.entries(4...4))]) }
@@ -298,9 +305,21 @@ struct LogFaultTests {
         #expect(try open().all() == Samples.entries(1...3))
     }
 
+    @Test("a batch without space for its ack mark can be retried in parts")
+    func markInParts() throws {
+        let store = try createWithoutJournal()
+        let operations = (UInt64(1)...4).map { StorageOperation(id: $0, entries: [Samples.entry($0)]) }
+        let fault = try #require(DescriptorFault(DescriptorFault.full, under: LogStore.markPath(path)))
+        #expect(throws: StorageError.diskFull(file: LogStore.markPath(path))) { try store.perform(Array(operations[..<3])) }
+        fault.heal()
+        for part in [0..<1, 1..<2, 2..<4] { try store.perform(Array(operations[part])) }
+        try store.close()
+        #expect(try open().all() == Samples.entries(1...4))
+    }
+
     @Test("no space for the ack mark is tried again, and nothing is in the log twice")
     func fullDiskForTheMark() throws {
-        let store = try LogStore.create(path: path, identity: Samples.identity)
+        let store = try createWithoutJournal()
         try store.perform([StorageOperation(id: 1, entries: Samples.entries(1...3))])
         let before = scratch.read("log.db.mark")
         let fault = try #require(DescriptorFault(DescriptorFault.full, under: LogStore.markPath(path)))

@@ -23,10 +23,9 @@ struct PackedUseReportTests {
         (1...60).map { report($0, (1_000..<1_400).map { "AAAAAAAAAAAAAAAAAA\($0)" }) }
     }
 
-    private func archive(_ name: String, isPacked: Bool) throws -> AuditArchive {
+    private func archive(_ name: String) throws -> AuditArchive {
         let log = try LogStore.create(path: scratch.file(name + ".log"), identity: Samples.identity, entries: entries)
         let archive = AuditArchive(path: scratch.file(name), identity: Samples.identity)
-        archive.packsUseReports = isPacked
         try archive.takeAll(of: log, through: 60)
         try archive.close()
         return AuditArchive(path: archive.path, identity: Samples.identity)
@@ -34,18 +33,15 @@ struct PackedUseReportTests {
 
     @Test("the archive is much smaller, and every reader gets the original entries")
     func readers() throws {
-        let packed = try archive("packed", isPacked: true)
-        let plain = try archive("plain", isPacked: false)
-        #expect(scratch.read("packed").count * 3 < scratch.read("plain").count)
-        #expect(try AuditFileCheck.check([packed.path]).chain == AuditFileCheck.check([plain.path]).chain)
+        let packed = try archive("packed")
+        #expect(scratch.read("packed").count * 3 < entries.reduce(0) { $0 + $1.payload.count })
+        let log = try LogStore.open(path: scratch.file("packed.log"), identity: Samples.identity)
+        #expect(try AuditFileCheck.check([packed.path]).chain == log.lastChain)
         let run = try AuditArchive.read(path: packed.path, after: .zero, through: .max, countMax: 99, bytesMax: .max)
         #expect(run?.records.map(\.entry) == entries)
         let page = AuditPageReader(endOf: LogIndex(1)...LogIndex(60), countMax: 99, bytesMax: 35_000)
         #expect(try page.read(from: packed)?.records.map(\.entry) == Array(entries.suffix(3)))
-        let formats = try [packed, plain].map {
-            try $0.read { try FileHeader.read($0, file: "", formats: 4...5)["format"] }
-        }
-        #expect(formats == ["5", "4"])
+        #expect(try packed.read { try FileHeader.read($0, file: "", formats: 4...5)["format"] } == "5")
 
         let partial = try AuditArchive.read(
             path: packed.path, after: .zero, through: .max, countMax: 1, bytesMax: .max, useReports: .partial)
@@ -58,7 +54,7 @@ struct PackedUseReportTests {
         "a changed or missing ID fails the check",
         arguments: ["UPDATE used_ids SET item = x'2241222c'", "DELETE FROM used_ids"])
     func damage(statement: String) throws {
-        let packed = try archive("packed", isPacked: true)
+        let packed = try archive("packed")
         try packed.write { try $0.execute(statement + " WHERE number = 7") }
         #expect(throws: AuditFileError.self) { try AuditFileCheck.check([packed.path]) }
     }

@@ -7,7 +7,7 @@ package enum SuiteSize: Comparable, Sendable {
     case quick
     /// What `swift test` and `Tests/Scripts/only` run.
     case standard
-    /// Adds all releases, the manual's examples and the proxies.
+    /// Adds the manual's examples and the proxies.
     case ci
     /// Adds slow repetitions, and the other third-party programs.
     case long

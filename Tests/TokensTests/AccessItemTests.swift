@@ -11,7 +11,6 @@ struct AccessItemTests {
     @Test("lists a principal's own credentials and everything created with them transitively, and nothing else")
     func lineage() throws {
         var world = AuthorityWorld(now: World.now)
-        world.apply(RaiseFeatureLevel(2))
         let key = try TestKeys.make(.es256)
         world.sign(with: key)
         func enter(_ name: String, by actor: String) throws -> String {
@@ -73,7 +72,6 @@ struct AccessItemTests {
     @Test("an issuer is listed under the principal that added it")
     func issuer() {
         var world = AuthorityWorld(now: World.now)
-        world.apply(RaiseFeatureLevel(2))
         world.apply(
             NewIssuer(name: "own", issuer: "https://own.example", audiences: ["a"], source: .discovery), by: "alice")
         #expect(AccessGraph(of: .holder("alice"), in: world.view, at: world.now).items.map(\.kind) == [.issuer])
@@ -82,23 +80,15 @@ struct AccessItemTests {
 
     @Test("a certificate enrolled with an add token is attributed to the creator of that token")
     func invited() throws {
-        let founded = AuthorityWorld(now: World.now)
+        var world = AuthorityWorld(now: World.now)
         let guest = try World.Client(.es256).certificate
-        func redeem(_ level: Int64) -> String? {
-            var world = founded
-            if level > 1 { world.apply(RaiseFeatureLevel(level)) }
-            let hash = [UInt8](repeating: 7, count: 32)
-            world.apply(
-                NewAddToken(
-                    id: "i", secretHash: hash, name: "guest", isRestricted: false, projects: [], expiresAt: nil),
-                by: "alice")
-            world.apply(
-                RedeemAddToken(secretHash: hash, fingerprint: guest.fingerprint, certificate: guest.der),
-                by: guest.fingerprint)
-            return world.state.certificates[guest.fingerprint]?.createdBy
-        }
-        #expect(redeem(2) == "alice")
-        // At feature level 1 the result must match the first version, which some members may still run.
-        #expect(redeem(1) == guest.fingerprint)
+        let hash = [UInt8](repeating: 7, count: 32)
+        world.apply(
+            NewAddToken(id: "i", secretHash: hash, name: "guest", isRestricted: false, projects: [], expiresAt: nil),
+            by: "alice")
+        world.apply(
+            RedeemAddToken(secretHash: hash, fingerprint: guest.fingerprint, certificate: guest.der),
+            by: guest.fingerprint)
+        #expect(world.state.certificates[guest.fingerprint]?.createdBy == "alice")
     }
 }

@@ -241,10 +241,10 @@ struct AttackTests {
         expectRefused(try world.token(payload: nested), view, .malformed, "nested 10,000 deep")
     }
 
-    @Test("a token that is exactly as long as allowed is accepted, one byte more is not", arguments: [(2, 8_192), (3, 16_384)])
-    func sizeBound(featureLevel: Int, bytesMax: Int) throws {
-        var world = try World(.edDSA)
-        world.featureLevel = Int64(featureLevel)
+    @Test("a token that is exactly as long as allowed is accepted, one byte more is not")
+    func sizeBound() throws {
+        let bytesMax = 16_384
+        let world = try World(.edDSA)
         let view = try world.view()
         let frame = try world.token(claims: ["x": ""])
         var fill = (bytesMax - frame.count) / 4 * 3 - 8

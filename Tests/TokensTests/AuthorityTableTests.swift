@@ -22,8 +22,7 @@ struct AuthorityTableTests {
         var lists: [(list: String, of: String)] = []
         var days: Int64 = 0
         var isAccepted: Bool
-        /// Set if the verdict changes at that feature level.
-        var atLevel7: Bool?
+        var lacksPolicy = false
     }
 
     @Test("over all cases, with and without revocation", .slow)
@@ -52,11 +51,11 @@ struct AuthorityTableTests {
             Case(name: "the CA is none", leaf: "under-no-ca", sent: ["no-ca", "middle"], isAccepted: false),
             Case(name: "the CA does not say that it is one", leaf: "under-silent", sent: ["silent", "middle"], isAccepted: false),
             Case(name: "the CA is for servers only", leaf: "under-server-ca", sent: ["server-ca", "middle"], isAccepted: false),
-            Case(name: "strictly: the CA's basic constraints are not critical", leaf: "under-lax", sent: ["lax", "middle"], isAccepted: false, atLevel7: true),
-            Case(name: "the CA has no key usage and no key identifiers", leaf: "under-bare", sent: ["bare"], isAccepted: false, atLevel7: true),
+            Case(name: "the CA's basic constraints are not critical", leaf: "under-lax", sent: ["lax", "middle"], isAccepted: true),
+            Case(name: "the CA has no key usage and no key identifiers", leaf: "under-bare", sent: ["bare"], isAccepted: true),
             Case(name: "the required policy", leaf: "with-policy", sent: ["policed"], isAccepted: true),
-            Case(name: "another policy than the required one", leaf: "other-policy", sent: ["policed"], isAccepted: true, atLevel7: false),
-            Case(name: "no policy although one is required", leaf: "no-policy", sent: ["policed"], isAccepted: true, atLevel7: false),
+            Case(name: "another policy than the required one", leaf: "other-policy", sent: ["policed"], isAccepted: false, lacksPolicy: true),
+            Case(name: "no policy although one is required", leaf: "no-policy", sent: ["policed"], isAccepted: false, lacksPolicy: true),
             Case(name: "path length exceeded", leaf: "too-deep", sent: ["deep", "narrow"], isAccepted: false),
             Case(name: "a name that the CA may not give", leaf: "outside", sent: ["named"], isAccepted: false),
             Case(name: "a name that the CA may give", leaf: "inside", sent: ["named"], isAccepted: true),
@@ -76,18 +75,15 @@ struct AuthorityTableTests {
         let made = Int64(Date().timeIntervalSince1970)
         for one in cases {
             let now = made + one.days * Self.day
-            for (level, expected) in [(6, one.isAccepted), (7, one.atLevel7 ?? one.isAccepted)] as [(Int64, Bool)] {
-                let theirs = try await shop.accepts(one.leaf, sent: one.sent, root: one.root, lists: one.lists.map(\.list), isStrict: level < 7, at: now)
-                let ours = try accepts(one, shop, level: level, at: now)
-                #expect(ours == theirs, "\(one.name) at level \(level): ours \(ours), openssl \(theirs)")
-                #expect(ours == expected, "\(one.name) at level \(level)")
-            }
+            let theirs = try await shop.accepts(one.leaf, sent: one.sent, root: one.root, lists: one.lists.map(\.list), at: now)
+            let ours = try accepts(one, shop, at: now)
+            #expect(ours == theirs, "\(one.name): ours \(ours), openssl \(theirs)")
+            #expect(ours == one.isAccepted, "\(one.name)")
         }
     }
 
-    private func accepts(_ one: Case, _ shop: Shop, level: Int64, at now: Int64) throws -> Bool {
+    private func accepts(_ one: Case, _ shop: Shop, at now: Int64) throws -> Bool {
         var world = AuthorityWorld(now: now)
-        world.apply(RaiseFeatureLevel(level))
         world.trust(try shop.certificate(one.root))
         // Whoever has a list is an authority here.
         if !one.lists.isEmpty { for name in one.sent { world.trust(try shop.certificate(name)) } }
@@ -99,27 +95,13 @@ struct AuthorityTableTests {
         let refusal = world.refusal(leaf, sent: sent)
         let explained = CertificateExplainer.explain(leaf, sent: sent, in: world.view, now: now)
         #expect(explained.reason == refusal && explained.steps.contains { $0.outcome == .fail } == (refusal != nil), "\(one.name): \(explained)")
-        if one.atLevel7 == false, level == 7 { #expect("\(explained)".contains("requires a certificate policy"), "\(explained)") }
+        if one.lacksPolicy { #expect("\(explained)".contains("requires a certificate policy"), "\(explained)") }
         return refusal == nil
-    }
-
-    @Test("a CA whose clients would all be refused is known by itself, in the words of OpenSSL")
-    func hopeless() async throws {
-        let shop = try Shop()
-        try await shop.root("root")
-        for (name, extensions, flaw) in [
-            ("good", Shop.authority, nil), ("named", Shop.authority + ["nameConstraints=critical,permitted;DNS:inside.test"], nil),
-            ("silent", ["basicConstraints=critical,CA:TRUE"], "key usage"), ("lax", ["basicConstraints=CA:TRUE", Shop.authority[1]], "asic Constraints"),
-        ] as [(String, [String], String?)] {
-            try await shop.issue(name, by: "root", days: 1000, extensions: extensions)
-            let found = try shop.certificate(name).flawAsAuthority(under: .strict, at: Int64(Date().timeIntervalSince1970))
-            #expect(flaw.map { found?.contains($0) ?? false } ?? (found == nil), "\(name): \(found ?? "no flaw")")
-        }
     }
 
     private static let noKeyIDs = ["subjectKeyIdentifier=none", "authorityKeyIdentifier=none"]
 
-    @Test("without the strict rules, a CA still needs CA:TRUE and the right purpose")
+    @Test("a CA needs CA:TRUE and the right purpose")
     func standardRules() async throws {
         let shop = try Shop()
         try await shop.root("root")
@@ -129,9 +111,9 @@ struct AuthorityTableTests {
         try await shop.root("silent", extensions: ["keyUsage=keyCertSign"])
         try await shop.issue("leaf", by: "silent", extensions: Shop.client)
         let now = Int64(Date().timeIntervalSince1970)
-        #expect(try shop.certificate("bare").flawAsAuthority(under: .standard, at: now) == nil)
-        #expect(try shop.certificate("server").flawAsAuthority(under: .standard, at: now)?.contains("purpose") == true)
-        #expect(try !accepts(Case(name: "no CA:TRUE", sent: [], root: "silent", isAccepted: false), shop, level: 7, at: now))
+        #expect(try shop.certificate("bare").flawAsAuthority(at: now) == nil)
+        #expect(try shop.certificate("server").flawAsAuthority(at: now)?.contains("purpose") == true)
+        #expect(try !accepts(Case(name: "no CA:TRUE", sent: [], root: "silent", isAccepted: false), shop, at: now))
     }
 
     @Test("a hint names the certificate that has the defect")
@@ -145,7 +127,6 @@ struct AuthorityTableTests {
         try await shop.issue("below", by: "web-ca", extensions: Shop.client)
         try await shop.issue("foreign", by: "stranger", extensions: Shop.client)
         var world = AuthorityWorld(now: Int64(Date().timeIntervalSince1970))
-        world.apply(RaiseFeatureLevel(7))
         world.trust(try shop.certificate("root"))
         func hint(_ leaf: String, sending sent: String...) throws -> String {
             let explained = CertificateExplainer.explain(
@@ -166,7 +147,6 @@ struct AuthorityTableTests {
             try await shop.issue("under-\(name)", by: name, extensions: Shop.client + Self.noKeyIDs)
         }
         var world = AuthorityWorld(now: Int64(Date().timeIntervalSince1970))
-        world.apply(RaiseFeatureLevel(7))
         for name in ["old", "new"] { world.trust(try shop.certificate(name)) }
         for name in ["old", "new", "stranger"] {
             #expect(try (world.refusal(shop.certificate("under-\(name)")) == nil) == (name != "stranger"), "\(name)")
@@ -180,7 +160,6 @@ struct AuthorityTableTests {
         try await shop.issue("plain", by: "root", extensions: Shop.authority)
         try await shop.issue("policed", by: "root", extensions: Shop.authority + ["policyConstraints=requireExplicitPolicy:0"])
         var world = AuthorityWorld(now: Int64(Date().timeIntervalSince1970))
-        world.apply(RaiseFeatureLevel(7))
         for name in ["root", "plain", "policed"] { world.trust(try shop.certificate(name)) }
         let removal = world.view.removal(ofAuthority: try shop.certificate("root").fingerprint, at: world.now)
         #expect(try removal.freed == [shop.certificate("policed").fingerprint])
@@ -192,7 +171,6 @@ struct AuthorityTableTests {
         try await shop.root("root")
         try await shop.issue("policed", by: "root", extensions: Shop.authority + ["policyConstraints=requireExplicitPolicy:1"])
         var world = AuthorityWorld(now: Int64(Date().timeIntervalSince1970))
-        world.apply(RaiseFeatureLevel(7))
         var mentions: [Bool] = []
         for name in ["policed", "root"] {
             let before = world.view

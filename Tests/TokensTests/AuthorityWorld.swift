@@ -20,6 +20,7 @@ struct AuthorityWorld {
             member: NewMember(id: MemberID(high: 1, low: 1), name: "m1", addresses: ["10.0.0.1:8443"], publicKey: [1], certificate: [2]),
             signingKeys: [])
         apply(founding)
+        apply(RaiseFeatureLevel(TrustState.featureLevel))
     }
 
     @discardableResult

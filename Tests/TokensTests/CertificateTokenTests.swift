@@ -123,11 +123,11 @@ struct CertificateTokenTests {
         func verify(at now: Int64) throws { _ = try ClientAssertion.verify(assertion.span, in: view, path: "/oauth2/token", now: now) }
         #expect(throws: Never.self) { try verify(at: World.now + 59) }
         #expect(throws: RejectionReason.expired) { try verify(at: World.now + 60) }
-        // A member of the first version would take it again once its use is forgotten.
         let ofAnHour = try client.token(
             claims: ["iss": .string(client.fingerprint), "aud": .string(try world(client).issuer), "iat": .integer(World.now), "exp": .integer(World.now + 3_600)])
-        #expect(view.state.featureLevel == 1)
-        #expect(throws: RejectionReason.notYetValid) { try ClientAssertion.verify(ofAnHour.span, in: view, path: "/oauth2/token", now: World.now) }
+        func verifyLong(at now: Int64) throws { _ = try ClientAssertion.verify(ofAnHour.span, in: view, path: "/oauth2/token", now: now) }
+        #expect(throws: Never.self) { try verifyLong(at: World.now) }
+        #expect(throws: RejectionReason.expired) { try verifyLong(at: World.now + ClientAssertion.usableSecondsMax) }
     }
 
     @Test("a token with an issuer is somebody else's")

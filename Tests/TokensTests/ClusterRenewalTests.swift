@@ -20,7 +20,7 @@ struct ClusterRenewalTests {
         init(lifetime: Int64 = 30 * day, by actor: TrustStore.Actor? = nil) throws {
             self.lifetime = lifetime
             history = TrustHistory(
-                now: World.now, signing: try TestKeys.make(.es256), featureLevel: TrustState.featureLevel)
+                now: World.now, signing: try TestKeys.make(.es256))
             authorityKey = try PrivateKey.generate(.p256)
             authority = try Certificate.issue(
                 CertificateTemplate(commonName: "CA", notBeforeAt: 0, notAfterAt: 4_000_000_000, isAuthority: true),

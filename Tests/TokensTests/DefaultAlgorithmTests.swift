@@ -32,10 +32,4 @@ struct DefaultAlgorithmTests {
         }
         #expect(refusal.message.contains("key rotate --algorithm PS512"))
     }
-
-    @Test("setting the algorithm requires feature level 2, and other settings do not")
-    func level() {
-        #expect(ChangeSettings(SettingsChange([.tokenAlgorithm: "RS256"])).featureLevel == 2)
-        #expect(ChangeSettings(SettingsChange([.votersMax: 5])).featureLevel == 1)
-    }
 }

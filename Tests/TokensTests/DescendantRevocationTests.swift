@@ -86,7 +86,7 @@ struct DescendantRevocationTests {
 
     @Test("a chain of distinct principals ends with an error at the limit, but one subject can renew itself forever")
     func limit() throws {
-        let history = TrustHistory(now: World.now, signing: key, featureLevel: TrustState.featureLevel)
+        let history = TrustHistory(now: World.now, signing: key)
         func depth(_ subject: (Int) -> String) throws -> Int {
             var trace = IssuanceTrace()
             for depth in 0..<100 {
@@ -106,7 +106,7 @@ struct DescendantRevocationTests {
 
     @Test("a principal can issue again after the revocation, and a second revocation keeps the first in force")
     func periods() throws {
-        var history = TrustHistory(now: World.now, signing: key, featureLevel: TrustState.featureLevel)
+        var history = TrustHistory(now: World.now, signing: key)
         var tokens: [(bytes: [UInt8], isRevoked: Bool)] = []
         for _ in 0..<4 {
             for isRevoked in [false, true] {
@@ -126,7 +126,7 @@ struct DescendantRevocationTests {
 
     @Test("a revocation after a restore covers tokens whose log index is ahead of the restored log")
     func restoredLog() throws {
-        var history = TrustHistory(now: World.now, signing: key, featureLevel: TrustState.featureLevel)
+        var history = TrustHistory(now: World.now, signing: key)
         var trace = IssuanceTrace()
         trace.add(.init(principal: Principal.digest(of: "ann"), index: LogIndex(5_000), seconds: history.now))
         let token = try mint("x", trace, in: history)
@@ -145,9 +145,8 @@ struct DescendantRevocationTests {
             id: "old", name: "old", subject: "ghost", scopes: ["admin"], keyID: key.keyID, issuedAt: history.now,
             expiresAt: history.now + 9_000)
         history.apply(record, by: TrustStore.Actor(id: "ann", method: "token", address: nil))
-        #expect(history.view.untracedTokensIssuedUntil(at: history.now) == .max)
         history.now += 100
-        history.apply(RaiseFeatureLevel(3))
+        history.apply(RaiseFeatureLevel(TrustState.featureLevel))
         let upgradedAt = history.now
         history.now += 100
         let child = try mint("x", history.view.trace(ofCaller: "ghost", at: history.now), in: history)
@@ -175,7 +174,7 @@ struct DescendantRevocationTests {
                 id: "old", name: "old", subject: "shared", scopes: ["admin"], keyID: key.keyID, issuedAt: history.now,
                 expiresAt: history.now + 10), by: ann)
         history.now += 100
-        history.apply(RaiseFeatureLevel(3))
+        history.apply(RaiseFeatureLevel(TrustState.featureLevel))
         history.now += 100
         let child = try mint("x", history.view.trace(ofCaller: certificate.fingerprint, at: history.now), in: history)
         let unrelated = try mint("y", history.view.trace(ofCaller: "shared", at: history.now), in: history)
@@ -188,7 +187,7 @@ struct DescendantRevocationTests {
 
     @Test("a member that joined with the owner's join token is reported")
     func member() throws {
-        var history = TrustHistory(now: World.now, signing: key, featureLevel: TrustState.featureLevel)
+        var history = TrustHistory(now: World.now, signing: key)
         let hash = [UInt8](repeating: 7, count: 32)
         let trace = history.view.trace(ofCaller: "ann", at: history.now)
         history.apply(

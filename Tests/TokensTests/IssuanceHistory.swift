@@ -36,7 +36,7 @@ struct IssuanceHistory {
 
     init(seed: UInt64, key: JWSSigningKey, certificates: [Certificate], fault: Fault?) {
         let start = certificates.map(\.notBeforeAt).max() ?? 0
-        history = TrustHistory(now: start, signing: key, featureLevel: TrustState.featureLevel)
+        history = TrustHistory(now: start, signing: key)
         random = SplitMix64(seed: seed)
         self.certificates = certificates
         self.fault = fault

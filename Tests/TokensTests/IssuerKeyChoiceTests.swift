@@ -12,7 +12,6 @@ struct IssuerKeyChoiceTests {
         var issuer = try World.Issuer("corp", .es256)
         issuer.keys = try (0..<count).map { .init(signing: try .generate(.es256), keyID: name($0), algorithm: .es256) }
         world.issuers = [issuer]
-        world.featureLevel = Feature.issuerExtensions.level
         return world
     }
 
@@ -23,15 +22,13 @@ struct IssuerKeyChoiceTests {
         return reason
     }
 
-    @Test("Each candidate is tried, but only when all members do the same", arguments: [nil, "shared"])
+    @Test("Each candidate is tried", arguments: [nil, "shared"])
     func severalCandidates(keyID: String?) throws {
-        var world: World = try world(keys: 2) { _ in keyID }
+        let world: World = try world(keys: 2) { _ in keyID }
         let tokens: [[UInt8]] = try (0..<2).map { try world.issuers[0].token(key: $0) }
         let forged: [UInt8] = try World.Issuer("corp", .es256).token(header: ["kid": keyID.map(JSON.string)])
         #expect(try tokens.map { try reason($0, world) } == [nil, nil])
         #expect(try reason(forged, world) == .badSignature)
-        world.featureLevel = 2
-        #expect(try tokens.map { try reason($0, world) } == [.unknownKey, .unknownKey])
     }
 
     @Test("A derived token depends on the key that signed its parent")
@@ -69,12 +66,10 @@ struct IssuerKeyChoiceTests {
 
     @Test("Only an external issuer may use the type JOSE")
     func joseType() throws {
-        var world: World = try world(keys: 1)
+        let world: World = try world(keys: 1)
         let token: [UInt8] = try world.issuers[0].token(header: ["typ": "JOSE"])
         #expect(try reason(token, world) == nil)
         #expect(try reason(try world.issuers[0].token(header: ["typ": "logout+jwt"]), world) == .malformed)
         #expect(try reason(try world.token(header: ["typ": "JOSE"]), world) == .malformed)
-        world.featureLevel = 2
-        #expect(try reason(token, world) == .malformed)
     }
 }

@@ -54,7 +54,7 @@ struct IssuerTokenTests {
         try expect(try world.issuers[0].token(), world, .insufficientScope, asking: Expectation(scope: "read"))
     }
 
-    @Test("A token without a kid is accepted if one key of the issuer matches, and rejected if two do")
+    @Test("A token without a kid is accepted if one key of the issuer matches")
     func withoutKeyID() throws {
         var world = try world()
         let token = try world.issuers[0].token(header: ["kid": nil])
@@ -62,7 +62,7 @@ struct IssuerTokenTests {
         world.issuers[0].keys.append(.init(signing: try TestKeys.make(.rs256), keyID: "for-others", algorithm: .rs256))
         try expect(token, world, nil)
         world.issuers[0].keys.append(.init(signing: try .generate(.es256), keyID: "key-2", algorithm: .es256))
-        try expect(token, world, .unknownKey, says: "several possible keys")
+        try expect(token, world, nil)
     }
 
     @Test("An RSA key without an algorithm is valid for any RSA algorithm")

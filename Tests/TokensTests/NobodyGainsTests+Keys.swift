@@ -22,7 +22,7 @@ extension NobodyGainsTests {
         var random = SplitMix64(seed: seed)
         func pick<Value>(_ values: [Value]) -> Value { values[Int.random(in: values.indices, using: &random)] }
         var history = TrustHistory(
-            now: World.now, signing: try TestKeys.make(.es256), featureLevel: TrustState.featureLevel)
+            now: World.now, signing: try TestKeys.make(.es256))
         var actors = ["admin": Actor(id: "admin", method: "token", address: nil)]
         for (name, subjects) in [("own", "a/*"), ("peer", "a/*"), ("far", "b/*")] {
             history.apply(

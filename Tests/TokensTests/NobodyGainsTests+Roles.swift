@@ -90,7 +90,7 @@ private struct RoleSearch {
     init(seed: UInt64, key: JWSSigningKey, fault: NobodyGainsTests.RoleFault?) {
         self.fault = fault
         random = SplitMix64(seed: seed)
-        history = TrustHistory(now: World.now, signing: key, featureLevel: TrustState.featureLevel)
+        history = TrustHistory(now: World.now, signing: key)
         view = history.view
         lagging = (view, [:])
     }

@@ -61,8 +61,7 @@ struct NobodyGainsTests {
             self.cast = cast
             self.fault = fault
             history = TrustHistory(
-                now: cast.beginsAt, signing: key,
-                featureLevel: seed % 5 == 0 && fault == nil ? 1 : TrustState.featureLevel)
+                now: cast.beginsAt, signing: key)
             random = SplitMix64(seed: seed)
         }
 
@@ -286,12 +285,6 @@ extension NobodyGainsTests.Run {
         return isDone("restrict \(cast.people[place].name)", change) ? Allowance() : nil
     }
 
-    private mutating func takePrecaution(for record: TrustedCertificateRecord) {
-        for command in history.view.precaution(for: record, expecting: nil) {
-            _ = isDone("first \(command.kind)", command)
-        }
-    }
-
     private func replacement(of record: TrustedCertificateRecord, by new: Certificate, isRenewal: Bool) -> any Change {
         var replacement = history.view.replacement(of: record, by: new, isRenewal: isRenewal)
         if fault == .replacementLeavesNothing { replacement.formerUntil = nil }
@@ -315,7 +308,6 @@ extension NobodyGainsTests.Run {
             TokenView.mayRenew(record, by: new.certificate, at: history.now)
         else { return nil }
         let most = history.view.power(of: holder.certificate, sent: cast.chain, at: history.now)
-        takePrecaution(for: record)
         guard
             isDone(
                 "\(holder.name) renews his certificate: \(new.name)'s",
@@ -330,7 +322,6 @@ extension NobodyGainsTests.Run {
         guard let (place, record) = entry(), let next = cast.people.indices.randomElement(using: &random) else {
             return nil
         }
-        takePrecaution(for: record)
         guard
             isDone(
                 "put \(cast.people[next].name) in place of \(cast.people[place].name)",
@@ -395,7 +386,6 @@ extension NobodyGainsTests.Run {
         guard isDone("revoke \(name): \(target)", Revoke(target, reason: nil)) else { return nil }
         guard case .certificate = target, let place = cast.people.firstIndex(where: { $0.fingerprint == fingerprint })
         else { return Allowance() }
-        guard history.state.featureLevel > 1 else { return Allowance() }
         let heirs = formers.filter { heir, formers in
             formers.contains(place) && history.state.certificates[cast.people[heir].fingerprint] != nil
         }

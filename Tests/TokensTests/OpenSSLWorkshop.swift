@@ -119,7 +119,7 @@ final class OpenSSLWorkshop {
     private static func isHex(_ text: String) -> Bool { text.utf8.count > 20 && text.allSatisfy(\.isHexDigit) }
 
     /// What `openssl verify` says of a client certificate.
-    func accepts(_ leaf: String, sent: [String], root: String, lists: [String], isStrict: Bool = true, at now: Int64) async throws -> Bool {
+    func accepts(_ leaf: String, sent: [String], root: String, lists: [String], at now: Int64) async throws -> Bool {
         func joined(_ names: [String], _ suffix: String, as file: String) throws -> String {
             try write(file, names.map { String(decoding: try read("\($0).\(suffix)"), as: UTF8.self) }.joined())
             return path(file)
@@ -128,7 +128,7 @@ final class OpenSSLWorkshop {
             "verify", "-purpose", "sslclient", "-auth_level", "2", "-no-CApath", "-no-CAstore", "-attime", "\(now)",
             "-CAfile", path("\(root).pem"),
         ]
-        arguments += isStrict ? ["-x509_strict"] : ["-policy_check", "-policy", "2.5.29.32.0"]
+        arguments += ["-policy_check", "-policy", "2.5.29.32.0"]
         if !sent.isEmpty { arguments += ["-untrusted", try joined(sent, "pem", as: "sent.bundle")] }
         if !lists.isEmpty { arguments += ["-crl_check_all", "-CRLfile", try joined(lists, "crl", as: "lists.bundle")] }
         do {

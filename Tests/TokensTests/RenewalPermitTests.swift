@@ -129,19 +129,4 @@ struct RenewalPermitTests {
         certificate = try Self.forced(certificate, in: &world)
         #expect(certificate.notAfterAt == world.history.now + 3_600)
     }
-
-    @Test("below feature level 4, a role cannot issue a renewable certificate, and a new CA does not make one due")
-    func olderMembers() throws {
-        var world = try RenewalWorld(featureLevel: 3)
-        let throughRole = try world.issue("a", throughRole: true)
-        let issued = try world.issue("b")
-        #expect(throughRole == nil)
-        let certificate = try #require(issued)
-        try world.rotate()
-        #expect(try world.permit(certificate).cause == .age)
-        world.history.now += RenewalWorld.lifetime - 1
-        let permit: RenewalPermit = try world.permit(certificate)
-        let next: Certificate = try world.sign(permit)
-        #expect(RenewalSerial(next.serial) == nil && permit.change(to: next).featureLevel == 3)
-    }
 }

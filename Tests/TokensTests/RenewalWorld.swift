@@ -29,12 +29,12 @@ struct RenewalWorld {
     /// The rules do not depend on the key, so all clients share one.
     let publicKey: PublicKey
 
-    init(featureLevel: Int64 = TrustState.featureLevel) throws {
+    init() throws {
         let authority = try Authority()
         self.authority = authority
         publicKey = try PrivateKey.generate(.p256).publicKey
         history = TrustHistory(
-            now: World.now, signing: try TestKeys.make(.es256), featureLevel: featureLevel,
+            now: World.now, signing: try TestKeys.make(.es256),
             authority: authority.certificate.der)
         history.apply(PutRole(name: "plant", newID: "r1", limits: Self.roleLimits))
     }

@@ -92,7 +92,6 @@ struct SharedSignatureCacheTests {
         var issuer = try World.Issuer("corp", .es256)
         issuer.keys = try (0..<3).map { _ in .init(signing: try .generate(.es256), keyID: "same", algorithm: .es256) }
         world.issuers = [issuer]
-        world.featureLevel = Feature.issuerExtensions.level
         let token: [UInt8] = try issuer.token(key: 2)
         for _ in 0..<2 { #expect(try reason(token, world) == nil) }
         #expect(shared.statistics.sharedHits == 1)

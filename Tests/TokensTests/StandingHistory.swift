@@ -32,7 +32,7 @@ struct StandingHistory {
         self.certificate = certificate
         signingKeyID = key.keyID
         random = SplitMix64(seed: seed)
-        history = TrustHistory(now: World.now, signing: key, featureLevel: TrustState.featureLevel)
+        history = TrustHistory(now: World.now, signing: key)
         view = history.view
         apply(PutRole(name: "shop", newID: Self.roleID, limits: Self.limits(scopes: ["s:*"])))
         apply(
@@ -120,7 +120,7 @@ struct StandingHistory {
     private mutating func issueNodeToken(by actor: Actor) {
         let request = NodeTokenRequest(permissions: NodeTokenRequest.permissions, lifetimeSeconds: pick([100, 5_000]))
         guard let minted = try? TokenMinter.mint(request, trace: actor.trace, in: view, now: now),
-            let record = minted.nodeTokenRecord(in: view), apply(record, by: actor)
+            let record = minted.nodeTokenRecord(), apply(record, by: actor)
         else { return }
         tokens.append(Token(id: minted.id, text: minted.token))
     }

@@ -33,7 +33,9 @@ struct TrustHistory {
     /// Unix seconds.
     var now: Int64
 
-    init(now: Int64, signing key: JWSSigningKey, featureLevel: Int64, authority: [UInt8] = [7]) {
+    init(
+        now: Int64, signing key: JWSSigningKey, featureLevel: Int64 = TrustState.featureLevel, authority: [UInt8] = [7]
+    ) {
         self.now = now
         apply(
             FoundCluster(
@@ -58,7 +60,7 @@ struct TrustHistory {
         index += 1
         let proposal = TrustStore.Proposal(
             requestID: RequestID(high: 1, low: index), proposedAfter: LogIndex(index - 1),
-            actor: actor.recorded(for: body, atFeatureLevel: state.featureLevel), change: body)
+            actor: actor.recorded(for: body), change: body)
         let command = Command(proposal, stampedAtMilliseconds: now * 1_000)
         commands.append(command)
         let transition = state.applying(command, at: LogIndex(index))

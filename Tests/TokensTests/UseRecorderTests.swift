@@ -13,7 +13,6 @@ struct UseRecorderTests {
 
     init() throws {
         world = try World(.hs256)
-        world.featureLevel = Feature.useTracking.level
     }
 
     private var record: RecordToken {

@@ -52,7 +52,7 @@ struct World {
     /// By `jti`.
     var revoked: Set<String> = []
     var appliedAtMilliseconds: Int64 = 0
-    var featureLevel: Int64 = 1
+    var featureLevel: Int64 = TrustState.featureLevel
     var clients: [Client] = []
     var issuers: [Issuer] = []
     var broadlyRevoked: [RevocationTarget] = []

@@ -82,23 +82,9 @@ struct APIKeyCommandTests {
 
     static func importing(_ keys: [ImportAPIKeys.Key]) -> ImportAPIKeys { ImportAPIKeys.parts(of: keys)[0] }
 
-    private static func log() -> Log {
-        var log = Log.founded()
-        log.apply(RaiseFeatureLevel(Feature.apiKeys.level))
-        return log
-    }
-
-    @Test("keys and the larger table need feature level 4")
-    func featureLevel() {
-        #expect(Self.changes.map(\.featureLevel) == [4, 4, 4] && Self.edits.allSatisfy { $0.featureLevel == 5 })
-        #expect(Log.founded().state.namedTokensMax == 100_000 && Self.log().state.namedTokensMax == 1_000_000)
-    }
-
-    @Test("a conditional change needs feature level 6, and fails if the key has changed", arguments: 0..<3)
+    @Test("a conditional change fails if the key has changed", arguments: 0..<3)
     func condition(position: Int) throws {
-        #expect(Self.conditions.allSatisfy { $0.featureLevel == 6 })
-        var log = Self.log()
-        log.apply(RaiseFeatureLevel(6))
+        var log = Log.founded()
         log.apply(Self.created(1))
         let before = try #require(log.state.namedTokens[Self.hash(1).tokenID]).editableValues
         log.apply(Self.rotation(of: 1, to: 2, overlap: 60))
@@ -112,7 +98,7 @@ struct APIKeyCommandTests {
 
     @Test("the log rejects a key without an audience, or with access to the cluster")
     func grant() {
-        var log = Self.log()
+        var log = Log.founded()
         for scope in ["read", "write", "sign", "admin", "role:shop"] {
             var token = Self.created(1)
             token.scopes = [scope]
@@ -123,21 +109,20 @@ struct APIKeyCommandTests {
         #expect(log.apply(token).refusal == .invalid && !log.state.hasAPIKeys)
     }
 
-    @Test("both secrets are found after any number of rotations, also after a restart")
+    @Test("the secrets in their overlaps are found after several rotations, also after a restart")
     func rotations() throws {
-        var log = Self.log()
+        var log = Log.founded()
         log.apply(Self.importing([Self.key(1)]))
         for next in 2...4 { #expect(log.apply(Self.rotation(of: 1, to: next, overlap: 60)).refusal == nil) }
         #expect(try log.reloaded() == log.state)
-        #expect((2...4).map { log.state.apiKey(withHash: Self.hash($0)) != nil } == [false, true, true])
+        #expect((2...4).map { log.state.apiKey(withHash: Self.hash($0)) != nil } == [true, true, true])
         log.apply(Self.rotation(of: 1, to: 5, overlap: 0))
         #expect((3...5).map { log.state.apiKey(withHash: Self.hash($0)) != nil } == [false, false, true])
     }
 
     @Test("an overlap never shortens an earlier one, up to a limit, and each secret has its own last use")
     func overlaps() throws {
-        var log = Self.log()
-        log.apply(RaiseFeatureLevel(5))
+        var log = Log.founded()
         log.apply(Self.created(1))
         let last = StateLimits.previousSecretsMax + 1
         for next in 2...last {
@@ -155,8 +140,7 @@ struct APIKeyCommandTests {
 
     @Test("a table that is full of keys still has room for an admin token", .long)
     func fullTable() {
-        var log = Self.log()
-        log.apply(RaiseFeatureLevel(5))
+        var log = Log.founded()
         var record = NamedTokenRecord(token: Self.created(0))
         var state = log.state
         record.token.apiKey?.prefix = nil
@@ -178,7 +162,7 @@ struct APIKeyCommandTests {
 
     @Test("a rotation does not move a key out of a revocation of its issuer's descendants")
     func rotationAfterRevocation() {
-        var log = Self.log()
+        var log = Log.founded()
         var actor = Fixtures.actor
         let principal = "AAAAAAAAAAAAAAAA"
         actor.trace.add(.init(principal: principal, index: LogIndex(log.index), seconds: Fixtures.startSeconds))
@@ -190,7 +174,7 @@ struct APIKeyCommandTests {
 
     @Test("an import never brings back a key that was revoked, deleted or rotated")
     func secondImport() throws {
-        var log = Self.log()
+        var log = Log.founded()
         let soon = Fixtures.startSeconds + 60
         let first = log.apply(
             Self.importing([Self.key(1, expiresAt: soon), Self.key(2), Self.key(3), Self.key(4, expiresAt: 1)]))
@@ -219,7 +203,7 @@ struct APIKeyCommandTests {
 
     @Test("setting the time back keeps the keys from the wrong time revoked")
     func timeSetBack() {
-        var log = Self.log()
+        var log = Log.founded()
         log.apply(Self.created(1, issuedAt: Fixtures.startSeconds + 86_400), after: 86_400_000)
         log.clock = Fixtures.start
         #expect(log.apply(SetTime(seconds: Fixtures.startSeconds, keyIDs: ["k0"])).refusal == nil)
@@ -229,7 +213,7 @@ struct APIKeyCommandTests {
 
     @Test("a list through an index equals the filtered whole list, from any place and in both directions")
     func indexes() throws {
-        var log = Self.log()
+        var log = Log.founded()
         for batch in 0..<4 {
             log.apply(Self.importing((1...30).map { Self.key(batch * 30 + $0, subject: "s\($0 % 3)") }), after: 1_000)
         }
@@ -252,7 +236,7 @@ struct APIKeyCommandTests {
 
     @Test("the search for obsolete tokens stops at its limit, and takes the oldest")
     func obsoleteLimit() {
-        var log = Self.log()
+        var log = Log.founded()
         log.apply(Self.importing((1...10).map { Self.key($0, expiresAt: Fixtures.startSeconds + Int64($0)) }))
         let found = RoleQuota.obsoleteTokens(in: log.state, at: Fixtures.startSeconds + 100, countMax: 3)
         #expect(found == Set((1...3).map { Self.hash($0).tokenID }))

@@ -17,7 +17,7 @@ struct AdmissionTests {
 
     private func withEphemeralVerifiers() -> Log {
         var log = Log.founded()
-        for change in [RaiseFeatureLevel(5), token(Self.ephemeral), machine(2), machine(3)] as [any Change] {
+        for change in [token(Self.ephemeral), machine(2), machine(3)] as [any Change] {
             #expect(log.apply(change).refusal == nil)
         }
         return log
@@ -58,7 +58,6 @@ struct AdmissionTests {
             log.state.members.count == 1 && log.state.removedMembers.count == 2 && log.state.previousMembers.isEmpty)
         #expect(log.apply(machine(4)).refusal == (isRestore ? nil : .joinTokenUnknown))
         #expect(try log.reloaded() == log.state)
-        #expect(token(Self.ephemeral).featureLevel == 5)
         #expect(log.apply(token(Admission(isEphemeral: true), for: "m9")).refusal == .invalid)
     }
 
@@ -71,7 +70,6 @@ struct AdmissionTests {
     private func machine(_ number: UInt64) -> JoinMember {
         var member = Fixtures.member(number, name: "m2-0000000\(number)")
         member.id = MemberID(high: number << 32, low: 0)
-        member.featureLevel = TrustState.featureLevel
         return Fixtures.join("t1", member)
     }
 
@@ -111,11 +109,5 @@ struct AdmissionTests {
         #expect(log.apply(Fixtures.rotation(members: [1, 2], signing: ["k0"])).refusal == .dataKeyChanged)
         #expect(log.apply(Fixtures.rotation(members: [1], signing: ["k0"])).refusal == nil)
         #expect(try log.reloaded() == log.state)
-    }
-
-    @Test("verifier tokens and multi-use tokens require feature level 2")
-    func level() {
-        let admissions = [Admission(), Admission(isForVerifiers: true), Admission(replicas: 2)]
-        #expect(admissions.map { token($0).featureLevel } == [1, 2, 2])
     }
 }

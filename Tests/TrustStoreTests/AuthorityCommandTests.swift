@@ -41,7 +41,7 @@ struct AuthorityCommandTests {
     @Test("an authority is trusted once, and goes with all of its lists")
     func addedAndRemoved() throws {
         var log = logWithAuthority()
-        #expect(log.state.authorities[a]?.version == LogIndex(2))
+        #expect(log.state.authorities[a]?.version == LogIndex(3))
         #expect(log.apply(Fixtures.authority("a")).refusal == .authorityExists)
         imported(&log, "1", [[1], [2]])
         log.apply(BeginRevocationList(authority: a, contents: Fixtures.list("2")))
@@ -73,7 +73,7 @@ struct AuthorityCommandTests {
         for seconds in [Int64(9), 604_801, -1] {
             #expect(log.apply(ChangeAuthority(fingerprint: a, listRefreshSeconds: seconds)).refusal == .invalid)
         }
-        #expect(log.apply(ChangeAuthority(fingerprint: a, listURL: "https://ca.example/a.crl")).refusal == .invalid)
+        #expect(log.apply(ChangeAuthority(fingerprint: a, listURL: "ftp://ca.example/a.crl")).refusal == .invalid)
     }
 
     @Test("the address of a CRL is http or https, names a host, and holds nothing that a request line could not")
@@ -90,18 +90,16 @@ struct AuthorityCommandTests {
         #expect(RevocationListURL.flaw(in: "ldap:///CN=office")?.contains("LDAP") == true)
     }
 
-    @Test("a URL that earlier versions reject needs feature level 7", arguments: ["https://h/", "http://h/a b"])
+    @Test("a URL that was rejected below feature level 7 is rejected again in a replay", arguments: ["https://h/", "http://h/a b"])
     func newerAddresses(url: String) {
-        var log = Log.founded()
-        log.apply(RaiseFeatureLevel(6))
+        var log = Log.founded(level: 6)
         log.apply(Fixtures.authority("a"))
         var added = Fixtures.authority("b")
         added.listURL = url
         let changes: [any Change] = [added, ChangeAuthority(fingerprint: a, listURL: url)]
-        for change in changes { #expect(change.featureLevel == 7 && log.apply(change).refusal == .invalid) }
+        for change in changes { #expect(log.apply(change).refusal == .invalid) }
         log.apply(RaiseFeatureLevel(7))
         for change in changes { #expect(log.apply(change).refusal == nil) }
-        #expect(ChangeAuthority(fingerprint: a, listURL: "http://h/").featureLevel == 1)
     }
 
     @Test("the bound of authorities holds at one more")

@@ -18,9 +18,9 @@ struct BroadRevocationTests {
         #expect(stored.target == .subject("bob", before: now + 3) && stored.id == done.id && stored.reason == "left")
     }
 
-    @Test("a later time replaces an earlier one, an earlier or the same is answered with what stands")
+    @Test("in a replay of level 3, a later time replaces an earlier one, and any other changes nothing")
     func replaced() throws {
-        var log = Log.founded()
+        var log = Log.founded(level: 3)
         let first = log.apply(Revoke(.subject("bob", before: now - 100), reason: nil)).result
         #expect(log.apply(Revoke(.subject("bob", before: now - 200), reason: nil)).result == first)
         #expect(log.apply(Revoke(.subject("bob", before: now - 100), reason: nil)).result == first)

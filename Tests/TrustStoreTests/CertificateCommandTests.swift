@@ -18,7 +18,7 @@ struct CertificateCommandTests {
     func addedOnce() throws {
         var log = logWithCertificate()
         let record = try #require(log.state.certificates[a])
-        #expect(record.name == "ci" && record.version == LogIndex(2) && record.createdBy == "alice" && record.tokenHash == nil)
+        #expect(record.name == "ci" && record.version == LogIndex(3) && record.createdBy == "alice" && record.tokenHash == nil)
         let second = log.apply(Fixtures.certificate("a", name: "other"))
         #expect(second.refusal == .certificateExists)
         #expect(log.state.certificates[a]?.name == "ci")
@@ -28,15 +28,15 @@ struct CertificateCommandTests {
     func versions() throws {
         var log = logWithCertificate()
         log.apply(Fixtures.certificate("b"))
-        #expect(log.state.certificates[a]?.version == LogIndex(2))
-        let change = ChangeCertificate(fingerprint: a, expectedVersion: LogIndex(2), name: "first")
+        #expect(log.state.certificates[a]?.version == LogIndex(3))
+        let change = ChangeCertificate(fingerprint: a, expectedVersion: LogIndex(3), name: "first")
         #expect(log.apply(change).result?.id == a)
-        #expect(log.state.certificates[a]?.version == LogIndex(4))
-        let late = log.apply(ChangeCertificate(fingerprint: a, expectedVersion: LogIndex(2), name: "second"))
+        #expect(log.state.certificates[a]?.version == LogIndex(5))
+        let late = log.apply(ChangeCertificate(fingerprint: a, expectedVersion: LogIndex(3), name: "second"))
         #expect(late.refusal == .certificateChanged)
         #expect(log.state.certificates[a]?.name == "first")
-        #expect(log.apply(RemoveCertificate(fingerprint: a, expectedVersion: LogIndex(2))).refusal == .certificateChanged)
-        #expect(log.apply(RemoveCertificate(fingerprint: a, expectedVersion: LogIndex(4))).result != nil)
+        #expect(log.apply(RemoveCertificate(fingerprint: a, expectedVersion: LogIndex(3))).refusal == .certificateChanged)
+        #expect(log.apply(RemoveCertificate(fingerprint: a, expectedVersion: LogIndex(5))).result != nil)
         #expect(log.apply(RemoveCertificate(fingerprint: a, expectedVersion: nil)).refusal == .certificateUnknown)
     }
 

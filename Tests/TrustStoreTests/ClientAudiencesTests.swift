@@ -16,10 +16,4 @@ struct ClientAudiencesTests {
         rule.audiences = ["docs"]
         return [client, edit, AddIssuerRule(rule, to: "github")]
     }
-
-    @Test("a list needs feature level 4, because older members would ignore the limit")
-    func featureLevel() {
-        #expect(Self.changes.map(\.featureLevel) == [4, 4, 4])
-        #expect(Fixtures.client(1).featureLevel < 4)
-    }
 }

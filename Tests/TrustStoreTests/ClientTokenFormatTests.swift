@@ -16,9 +16,4 @@ struct ClientTokenFormatTests {
         withDefaultType.tokenType = .accessToken
         return [client, withoutClaims, withDefaultType]
     }
-
-    @Test("each of the fields needs feature level 6")
-    func featureLevel() {
-        #expect(Self.changes.map(\.featureLevel) == [6, 6, 6])
-    }
 }

@@ -123,7 +123,7 @@ struct CommandCodingTests {
             }
             guard let command = try? Command(decoding: bytes) else { continue }
             // What is read must also apply, at whatever state.
-            _ = Log.founded().state.applying(command, at: LogIndex(2))
+            _ = Log.founded().state.applying(command, at: LogIndex(3))
         }
     }
 

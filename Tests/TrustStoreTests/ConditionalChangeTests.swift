@@ -30,9 +30,7 @@ struct ConditionalChangeTests {
         #expect(log.apply(creations[number % 3]).refusal == nil)
         let version: LogIndex = log.state.lastCommandIndex
         var change: any ConditionalChange = changes[number]
-        #expect(change.featureLevel < 3)
         change.expectedVersion = LogIndex(version.rawValue - 1)
-        #expect(change.featureLevel == 3)
         #expect(log.apply(change).refusal == .versionChanged)
         change.expectedVersion = version
         #expect(log.apply(change).refusal == nil)

@@ -25,8 +25,14 @@ enum Fixtures {
         NewMember(
             id: memberID(number), name: name ?? "m\(number)", addresses: ["10.0.0.\(number % 250):8443"],
             publicKey: [key ?? UInt8(truncatingIfNeeded: number), 1], certificate: [2, 3],
-            // Fixed, because the recorded formats contain it.
-            featureLevel: 2)
+            featureLevel: TrustState.featureLevel)
+    }
+
+    /// A member with the feature level that the recorded formats contain.
+    static func recordedMember(_ number: UInt64, key: UInt8? = nil) -> NewMember {
+        var member = member(number, key: key)
+        member.featureLevel = 2
+        return member
     }
 
     static func key(
@@ -41,7 +47,7 @@ enum Fixtures {
         FoundCluster(
             id: "0123456789abcdef0123456789abcdef", name: "test", issuer: "https://auth.example",
             caCertificate: [7], sealedCAKey: [8], serverCertificate: [[9], [10]], sealedServerKey: [11],
-            member: member(1), signingKeys: keys)
+            member: recordedMember(1), signingKeys: keys)
     }
 
     static func joinToken(_ id: String = "t1", for name: String = "m2", secret: UInt8 = 1, in seconds: Int64 = hour) -> AddJoinToken {
@@ -153,7 +159,7 @@ enum Fixtures {
         founding(keys: [key("k0"), key("h", .hs256, .pending(activateInSeconds: 5))]),
         joinToken(),
         RemoveJoinToken(id: "t1"),
-        join(),
+        join("t1", recordedMember(2)),
         ChangeMemberAddresses(member: memberID(1), addresses: ["[::1]:8443", "a.example:1"]),
         ChangeMember(memberID(2), isLeaving: true),
         ChangeMember(
@@ -226,11 +232,11 @@ enum Fixtures {
             ])),
         imported("i1"),
         RemoveImportedKey(id: "i1"),
-        RebuildCluster(origin: .backup, member: member(9), revokeBefore: 7),
-        RebuildCluster(origin: .survivor, member: member(1)),
+        RebuildCluster(origin: .backup, member: recordedMember(9), revokeBefore: 7),
+        RebuildCluster(origin: .survivor, member: recordedMember(1)),
         SetTime(seconds: startSeconds, keyIDs: ["k0"]),
         ChangeSettings(SettingsChange([.issuer: "https://auth.example"])),
-        ChangeSettings(SettingsChange([.votersMax: 5]), expecting: Log.founded().state.cluster.map(ExpectedSettings.init)),
+        ChangeSettings(SettingsChange([.votersMax: 5]), expecting: Log.founded(level: 1).state.cluster.map(ExpectedSettings.init)),
         client(1),
         ChangeOAuthClient(id: client(1).id),
         ChangeOAuthClient(id: client(1).id, name: "n", scopes: [], secret: .init(hash: secretHash(2), formerSeconds: 60)),
@@ -294,10 +300,11 @@ struct Log {
     var clock = Fixtures.start
     private var requests: UInt64 = 0
 
-    /// A log whose first entry founds the cluster.
-    static func founded() -> Log {
+    /// The first entry founds the cluster, and the second raises its feature level. Only tests of replay choose one.
+    static func founded(level: Int64 = TrustState.featureLevel) -> Log {
         var log = Log()
         log.apply(Fixtures.founding())
+        if level > TrustState.firstFeatureLevel { log.apply(RaiseFeatureLevel(level), after: 0) }
         return log
     }
 

@@ -37,8 +37,7 @@ struct FormatTests {
             return [
                 "command " + String(decoding: Command(proposal, stampedAtMilliseconds: 12).encode(), as: UTF8.self),
                 "shown   " + String(decoding: JSON.object(body.summary).encoded(), as: UTF8.self),
-                "level   \(body.featureLevel)",
-            ]
+            ] + (body.featureLevel > TrustState.featureLevelMin ? ["level   \(body.featureLevel)"] : [])
         }
         for row in LoadingTests.rows.sorted(by: { ($0.collection, $0.key) < ($1.collection, $1.key) }) {
             lines.append("row     \(row.collection) \(row.key) \(String(decoding: row.value, as: UTF8.self))")

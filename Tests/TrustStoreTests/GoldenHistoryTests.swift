@@ -25,7 +25,7 @@ struct GoldenHistoryTests {
 
     private static func write(level: Int64) throws {
         var log = Log()
-        let lines = SampleHistory(level: level).commands.map { command in
+        let lines = SampleHistory().commands.map { command in
             "\(hash(of: log.apply(command))) \(String(decoding: command.encode(), as: UTF8.self))\n"
         }
         try Data(lines.joined().utf8).write(to: file(ofLevel: level))
@@ -44,7 +44,7 @@ struct GoldenHistoryTests {
     @Test("every entry changes the recorded rows, and the rows load as the same state", arguments: levels)
     func replay(level: Int64) throws {
         let isWriting = ProcessInfo.processInfo.environment["CREDENCE_WRITE_HISTORY"] != nil
-        if isWriting { try Self.write(level: level) }
+        if isWriting, level == TrustState.featureLevel { try Self.write(level: level) }
         var log = Log()
         for (hash, command) in try Self.history(ofLevel: level) {
             let transition = log.apply(command)

@@ -8,10 +8,10 @@ struct ImportedKeyTests {
     @Test("a key is kept as it came, with who brought it and the entry that did")
     func kept() {
         var log = Log.founded()
-        #expect(log.apply(Fixtures.imported("i1", .lotus), after: 2_000).result == CommandResult(id: "i1", index: LogIndex(2)))
+        #expect(log.apply(Fixtures.imported("i1", .lotus), after: 2_000).result == CommandResult(id: "i1", index: LogIndex(3)))
         let record = ImportedKeyRecord(
             imported: ImportKey(id: "i1", origin: .lotus, name: "node of i1", sealedSecret: [12, 13]), createdAt: Fixtures.startSeconds + 2,
-            createdBy: "alice", version: LogIndex(2))
+            createdBy: "alice", version: LogIndex(3), isFirstImport: true)
         #expect(log.state.importedKeys["i1"] == record)
     }
 
@@ -20,7 +20,7 @@ struct ImportedKeyTests {
         var log = Log.founded()
         log.apply(Fixtures.imported("i1", .forest))
         let before = log.state.importedKeys
-        #expect(log.apply(Fixtures.imported("i1", .lotus)).result == CommandResult(id: "i1", index: LogIndex(2)))
+        #expect(log.apply(Fixtures.imported("i1", .lotus)).result == CommandResult(id: "i1", index: LogIndex(3)))
         #expect(log.state.importedKeys == before)
     }
 
@@ -28,7 +28,7 @@ struct ImportedKeyTests {
     func oneOwnKey() {
         var log = Log.founded()
         log.apply(Fixtures.imported("c1", .cluster))
-        #expect(log.apply(Fixtures.imported("c2", .cluster)).result == CommandResult(id: "c1", index: LogIndex(2)))
+        #expect(log.apply(Fixtures.imported("c2", .cluster)).result == CommandResult(id: "c1", index: LogIndex(3)))
         #expect(log.state.importedKeys.count == 1 && log.state.clusterImportedKey?.id == "c1")
         log.apply(RemoveImportedKey(id: "c1"))
         #expect(log.apply(Fixtures.imported("c2", .cluster)).result?.id == "c2")
@@ -42,7 +42,7 @@ struct ImportedKeyTests {
         #expect(log.state.importedKeys.isEmpty)
         #expect(log.apply(RemoveImportedKey(id: "i1")).refusal == .importedKeyUnknown)
         log.apply(Fixtures.imported("i1"))
-        #expect(log.state.importedKeys["i1"]?.version == LogIndex(5))
+        #expect(log.state.importedKeys["i1"]?.version == LogIndex(6))
     }
 
     @Test("there is a small bound on them; a known one is still answered when they are all taken")
@@ -52,7 +52,7 @@ struct ImportedKeyTests {
             #expect(log.apply(Fixtures.imported("i\(number)")).result != nil)
         }
         #expect(log.apply(Fixtures.imported("one-more")).refusal == .limitReached)
-        #expect(log.apply(Fixtures.imported("i1")).result?.index == LogIndex(2))
+        #expect(log.apply(Fixtures.imported("i1")).result?.index == LogIndex(3))
         log.apply(RemoveImportedKey(id: "i1"))
         #expect(log.apply(Fixtures.imported("one-more")).result != nil)
     }

@@ -40,14 +40,8 @@ struct ImportedRotationTests {
 
     private func log() -> Log {
         var log = Log.founded()
-        log.apply(RaiseFeatureLevel(Feature.importedRotations.level))
         #expect(log.apply(Keys.importing([Self.moved])).result.map(ImportAPIKeys.counts) == [2, 0, 0, 0])
         return log
-    }
-
-    @Test("no member of an earlier version receives the changes")
-    func levels() {
-        #expect(Self.changes.map(\.featureLevel) == [7, 7, 7, 7, 7])
     }
 
     @Test("each secret finds the key, also after a restart")

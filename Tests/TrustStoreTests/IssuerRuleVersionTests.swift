@@ -25,29 +25,4 @@ struct IssuerRuleVersionTests {
         rule.version = 2
         #expect(rule.matches(Self.claims) == new)
     }
-
-    @Test("Changes that version 0.2.0 cannot decode require feature level 3")
-    func featureLevels() {
-        var rule = IssuerRule(match: [ClaimMatch("sub", ["a"])], scopes: [])
-        #expect(AddIssuerRule(rule.asNew(in: TrustState()), to: "corp").featureLevel == 2)
-        rule.version = 2
-        #expect(AddIssuerRule(rule, to: "corp").featureLevel == 3)
-        #expect(
-            [4, 5].map { ChangeIssuer(name: "corp", authorities: Array(repeating: [1], count: $0)).featureLevel } == [
-                2, 3,
-            ])
-
-        var key = IssuerKey(keyID: "k", algorithm: .es256, publicKey: [1])
-        key.thumbprints = ["AAAA"]
-        let list = IssuerKeyList([key], skipped: [SkippedIssuerKey("too short")])
-        for level: Int64 in [2, 3] {
-            var change: ChangeIssuer = ChangeIssuer(name: "corp", keys: list.storable(atFeatureLevel: level).keys)
-            change.skippedKeys = list.storable(atFeatureLevel: level).skipped
-            #expect(change.featureLevel == level)
-        }
-
-        var renewed: IssuerKey = key
-        renewed.thumbprints = ["BBBB"]
-        #expect(IssuerKeyList([key, renewed]).storable(atFeatureLevel: 2).keys.count == 1)
-    }
 }

@@ -182,21 +182,9 @@ struct IssuersTests {
         log.apply(Revoke(.session("s/1", issuer: Self.name), reason: nil))
         let session = RevocationTarget.name(ofSession: "s/1", issuer: Self.name)
         #expect(log.state.broadRevocations[session] != nil)
-        log.apply(Revoke(.session("s2", issuer: Self.name), reason: nil), after: (Revoke.sessionSecondsMax + 1) * 1_000)
+        log.apply(Revoke(.session("s2", issuer: Self.name), reason: nil), after: 2 * Revoke.sessionSecondsMax * 1_000)
+        log.apply(ForgetBroadRevocations())
         #expect(log.state.broadRevocations[session] == nil && log.state.broadRevocations.count == 2)
         #expect(try log.reloaded() == log.state)
-    }
-
-    @Test("issuer changes require feature level 2")
-    func level() {
-        let changes: [any Change] = [
-            Fixtures.issuer(), ChangeIssuer(name: "a"), RemoveIssuer(name: "a"), SetIssuerKeys([], of: IssuerRecord()),
-            NoteIssuerFetch(fault: nil, of: IssuerRecord()), AskForIssuerKeys(of: "a"),
-            AddIssuerRule(Fixtures.rule, to: "a"),
-            RemoveIssuerRule("b", of: "a"), Revoke(.issuer("a", before: nil), reason: nil),
-            Revoke(.session("s", issuer: "a"), reason: nil),
-        ]
-        #expect(changes.allSatisfy { $0.featureLevel == 2 })
-        #expect(Revoke(.subject("a", before: nil), reason: nil).featureLevel == 1)
     }
 }

@@ -18,8 +18,8 @@ struct KeyAndTokenCommandTests {
         #expect(state(log, "k0") == .retiring && state(log, "k1") == .active && state(log, "e") == .active)
         let old = try #require(log.state.signingKeys["k0"])
         #expect(old.retireAfter == Fixtures.startSeconds + 10 + log.state.settings.tokenSecondsMax && old.retiringAt == Fixtures.startSeconds + 10)
-        #expect(old.version == LogIndex(4) && log.state.signingKeys["k1"]?.version == LogIndex(4))
-        #expect(log.state.signingKeys["e"]?.version == LogIndex(2))
+        #expect(old.version == LogIndex(5) && log.state.signingKeys["k1"]?.version == LogIndex(5))
+        #expect(log.state.signingKeys["e"]?.version == LogIndex(3))
     }
 
     @Test("activating the active key again changes nothing")
@@ -110,9 +110,9 @@ struct KeyAndTokenCommandTests {
             record
                 == RevocationRecord(
                     tokenID: "j1", reason: "lost", expiresAt: 5, createdAt: Fixtures.startSeconds + 1, createdBy: "alice",
-                    index: LogIndex(2)))
-        #expect(first.result == CommandResult(id: record.id, index: LogIndex(2)))
-        let again = RevokeToken(tokenID: "j1", expiresAt: nil, reason: "other")
+                    index: LogIndex(3)))
+        #expect(first.result == CommandResult(id: record.id, index: LogIndex(3)))
+        let again = RevokeToken(tokenID: "j1", expiresAt: 5, reason: "other")
         let second = log.apply(again, by: Actor(id: "bob", method: "unix", address: nil))
         #expect(second.outcome == first.outcome && !second.isRepeat)
         #expect(log.state.revokedTokens["j1"] == record)
@@ -132,7 +132,7 @@ struct KeyAndTokenCommandTests {
         let removal = log.apply(RemoveNamedToken(id: "j1", reason: nil))
         #expect(log.state.namedTokens.isEmpty)
         #expect(log.state.revokedTokens["j1"]?.expiresAt == Fixtures.startSeconds + Fixtures.hour)
-        #expect(removal.result == CommandResult(id: "3", index: LogIndex(3)))
+        #expect(removal.result == CommandResult(id: "4", index: LogIndex(4)))
         #expect(log.apply(RemoveNamedToken(id: "j1", reason: nil)).refusal == .namedTokenUnknown)
         #expect(log.state.revokedTokens.contains("j1"))
     }

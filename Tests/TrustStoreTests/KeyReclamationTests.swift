@@ -21,9 +21,8 @@ struct KeyReclamationTests {
     }
 
     /// Eight keys of one role. Each has its number as its subject.
-    private func cluster(level: Int64 = 6) -> Log {
-        var log = Log.founded()
-        log.apply(RaiseFeatureLevel(level))
+    private func cluster(level: Int64 = TrustState.featureLevel) -> Log {
+        var log = Log.founded(level: level)
         let limits = RoleLimits(allow: [.tokens, .revoke], subjects: ["**"], scopes: ["orders"], audiences: ["api"])
         log.apply(PutRole(name: "backend", newID: "r", limits: limits))
         for number in ids.indices {
@@ -60,7 +59,6 @@ struct KeyReclamationTests {
         #expect(selected(limit: 9, after: Self.month) == [ids[1], ids[3]])
         #expect(selected(limit: 8, after: 0) == [ids[3]])
         #expect(selected(limit: 4, after: Self.month) == [ids[1], ids[3], ids[5]])
-        #expect(!KeyReclamation(cluster(level: 5).state, limit: 4).isDue)
     }
 
     @Test("no secret of a deleted key can be imported, even after an undo")
@@ -124,9 +122,9 @@ struct KeyReclamationTests {
         #expect([1, 20, 21].map { step.state.revokedTokens.contains(Keys.hash($0).tokenID) } == [true, true, false])
     }
 
-    @Test("a bulk revocation names as many subjects as fit into its entry", arguments: [5, 6] as [Int64])
-    func subjects(level: Int64) {
-        var log = cluster(level: level)
+    @Test("a bulk revocation names as many subjects as fit into its entry")
+    func subjects() {
+        var log = cluster()
         let keys = (100..<100 + RevokeTokens.countMax).map {
             Keys.key($0, subject: "\($0)" + String(repeating: "\"", count: 250))
         }
@@ -136,7 +134,7 @@ struct KeyReclamationTests {
         let proposal = TrustStore.Proposal(
             requestID: log.nextRequest(), proposedAfter: .zero, actor: backend, change: change)
         #expect(Command(proposal, stampedAtMilliseconds: 0).encode().count < TrustStore.Proposal.encodedBytesMax)
-        #expect(change.subjects(in: TrustState()).isEmpty == (level == 5) && change.isKnown(at: level))
+        #expect(!change.subjects(in: TrustState()).isEmpty)
     }
 
     @Test("a role can offboard more than 50,000 customers", .slow, arguments: [5, 6] as [Int64])

@@ -22,13 +22,12 @@ struct LastUseTests {
 
     /// The credentials are created on day 0, and tracking starts on `start`.
     private func log(trackingFrom start: Int64 = 0) -> Log {
-        var log: Log = Log.founded()
-        log.apply(RaiseFeatureLevel(2))
+        var log: Log = Log.founded(level: 2)
         for change in [Fixtures.named("j1"), Fixtures.certificate(), Fixtures.client(1)] as [any Change] {
             log.apply(change)
         }
         #expect(UseTracking(log.state) == nil)
-        log.apply(RaiseFeatureLevel(3), after: start * Self.dayMilliseconds)
+        log.apply(RaiseFeatureLevel(TrustState.featureLevel), after: start * Self.dayMilliseconds)
         return log
     }
 
@@ -106,7 +105,7 @@ struct LastUseTests {
         let full = NoteUse(Array(repeating: longest, count: NoteUse.credentialsMax), on: day(0))
         let proposal = TrustStore.Proposal(
             requestID: RequestID(high: 1, low: 1), proposedAfter: .zero, actor: Fixtures.actor, change: full)
-        #expect(try TrustStore.Proposal(decoding: proposal.encode()) == proposal && full.featureLevel == 3)
+        #expect(try TrustStore.Proposal(decoding: proposal.encode()) == proposal)
         #expect(throws: CommandRefusal.self) { try NoteUse(full.credentials + [token], on: day(0)).check() }
     }
 

@@ -11,9 +11,9 @@ struct LoadingTests {
 
     /// Rows of every collection.
     static let rows: [Row] = {
-        var log = Log.founded()
+        var log = Log.founded(level: 1)
         log.apply(Fixtures.joinToken())
-        log.apply(Fixtures.join())
+        log.apply(Fixtures.join("t1", Fixtures.recordedMember(2)))
         log.remove(2)
         log.apply(Fixtures.joinToken("t3", for: "m3"))
         log.apply(Fixtures.named("j1"))
@@ -68,7 +68,7 @@ struct LoadingTests {
         #expect(!text.contains("certificate_fingerprint"))
         var bound = Fixtures.named("j9")
         bound.certificateFingerprint = Fixtures.fingerprint("a")
-        var log = Log.founded()
+        var log = Log.founded(level: 1)
         log.apply(bound)
         let written = try #require(log.rows[.namedTokens]?["j9"])
         #expect(String(decoding: written, as: UTF8.self).contains(Fixtures.fingerprint("a")))

@@ -15,7 +15,7 @@ struct ManyRevocationsTests {
         log.apply(RevokeToken(tokenID: "b", expiresAt: nil, reason: "first"))
         #expect(log.apply(tokens(["a", "b", "c", "a"])).result?.id == "2", "how many were new")
         let listed = log.state.revokedTokens.sorted()
-        #expect(listed.map(\.tokenID) == ["b", "a", "c"] && listed.map(\.id) == ["2", "3", "3.1"])
+        #expect(listed.map(\.tokenID) == ["b", "a", "c"] && listed.map(\.id) == ["3", "4", "4.1"])
         #expect(listed[0].reason == "first")
         #expect(try log.reloaded() == log.state)
         #expect(log.apply(WithdrawRevocation(id: "3.1")).refusal == .revocationUnknown)
@@ -24,8 +24,7 @@ struct ManyRevocationsTests {
 
     @Test("a token that is revoked again stays so until the latest end; at level 1, as released, until the first", arguments: [1, 2] as [Int64])
     func prolonged(level: Int64) throws {
-        var log = Log.founded()
-        if level > 1 { log.apply(RaiseFeatureLevel(level)) }
+        var log = Log.founded(level: level)
         try #require(log.state.featureLevel == level)
         let soon = Fixtures.startSeconds + 10, ids = ["later", "for-good", "named", "sooner"]
         log.apply(Fixtures.named("named"))

@@ -31,13 +31,14 @@ struct MemberCommandTests {
 
     @Test("the feature level only rises, is stored with the state, and a member that does not know it may not join")
     func featureLevel() throws {
-        var log = logWithToken()
+        var log = Log.founded(level: TrustState.firstFeatureLevel)
+        log.apply(Fixtures.joinToken())
         #expect(log.state.featureLevel == TrustState.firstFeatureLevel)
         #expect(log.apply(RaiseFeatureLevel(TrustState.firstFeatureLevel)).refusal == .invalid)
         #expect(log.apply(RaiseFeatureLevel(3)).refusal == nil)
         #expect(log.apply(RaiseFeatureLevel(2)).refusal == .invalid)
         #expect(try log.reloaded().featureLevel == 3)
-        #expect(log.apply(Fixtures.join()).refusal == .memberTooOld)
+        #expect(log.apply(Fixtures.join("t1", Fixtures.recordedMember(2))).refusal == .memberTooOld)
     }
 
     @Test("a founding refused half-way leaves nothing")
@@ -60,11 +61,11 @@ struct MemberCommandTests {
     func join() throws {
         var log = logWithToken()
         let transition = log.apply(Fixtures.join(), after: 2_000)
-        #expect(transition.result == CommandResult(id: Fixtures.memberID(2).description, index: LogIndex(3)))
+        #expect(transition.result == CommandResult(id: Fixtures.memberID(2).description, index: LogIndex(4)))
         let member = try #require(log.state.members[Fixtures.memberID(2)])
         #expect(member.joinedAt == Fixtures.startSeconds + 2)
         #expect(log.state.joinTokens.isEmpty)
-        #expect(Set(transition.changes.map(\.collection)) == [.meta, .requests, .members, .joinTokens])
+        #expect(Set(transition.changes.map(\.collection)) == [.meta, .requests, .members, .joinTokens, TrustChangeRecord.collection])
     }
 
     @Test("the same machine asking again, under a new request, gets the same success")

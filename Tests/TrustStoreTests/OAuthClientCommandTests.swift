@@ -15,7 +15,7 @@ struct OAuthClientCommandTests {
         #expect(log.apply(change, after: milliseconds).refusal == nil)
     }
 
-    @Test("a new secret invalidates the old one immediately or after the overlap, and at most two are valid")
+    @Test("a new secret invalidates the old one immediately or after the overlap")
     func rotation() throws {
         var log = Log.founded()
         log.apply(Self.client)
@@ -27,7 +27,7 @@ struct OAuthClientCommandTests {
         changed(&log, secret: 2, overlap: 60)
         #expect(good(at: 59) == [2, 1] && good(at: 60) == [2])
         changed(&log, secret: 3, overlap: 60)
-        #expect(good(at: 59) == [3, 2])
+        #expect(good(at: 59) == [3, 2, 1])
         changed(&log, secret: 4, overlap: 0)
         #expect(good() == [4])
         #expect(try log.reloaded() == log.state)
@@ -50,7 +50,6 @@ struct OAuthClientCommandTests {
     @Test("setting the time back does not extend the validity of an old secret")
     func timeSetBack() throws {
         var log = Log.founded()
-        log.apply(RaiseFeatureLevel(2))
         log.apply(Fixtures.key("k1", .es256, .pending(activateInSeconds: nil)))
         log.apply(Self.client, after: 86_400_000)
         changed(&log, secret: 2, overlap: 60)
@@ -58,16 +57,5 @@ struct OAuthClientCommandTests {
         #expect(
             log.state.oauthClients[Self.client.id]?.secretHashes(at: Fixtures.startSeconds) == [Fixtures.secretHash(2)])
         #expect(try log.reloaded() == log.state)
-    }
-
-    @Test("client changes and a change of the issuer name require feature level 2")
-    func level() {
-        for body in [
-            Self.client, ChangeOAuthClient(id: ""), RemoveOAuthClient(id: ""),
-            ChangeSettings(SettingsChange([.issuer: "https://a"])),
-        ] as [any Change] {
-            #expect(body.featureLevel == 2)
-        }
-        #expect(ChangeSettings(SettingsChange([.votersMax: 3])).featureLevel == 1)
     }
 }

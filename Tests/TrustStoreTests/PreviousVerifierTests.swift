@@ -17,8 +17,7 @@ struct PreviousVerifierTests {
     static var rareChanges: [any Change] {
         var token = Fixtures.joinToken("t8", for: "web", secret: 8)
         token.admission = Admission(isForVerifiers: true)
-        var member = Fixtures.member(8, name: "web")
-        member.featureLevel = TrustState.featureLevel
+        let member = Fixtures.member(8, name: "web")
         let rebuild = RebuildCluster(origin: .survivor, member: Fixtures.member(1, name: "m1"))
         return [token, Fixtures.join("t8", secret: 8, member), rebuild, RemovePreviousVerifier(named: "web")]
             + Fixtures.allBodies.filter { $0.kind.name.hasSuffix("_role") || $0 is MarkTestCopy }
@@ -31,14 +30,12 @@ struct PreviousVerifierTests {
     }
 
     private func join(_ number: UInt8, in log: inout Log) -> RefusalCode? {
-        var member = Fixtures.member(UInt64(number), name: "web")
-        member.featureLevel = TrustState.featureLevel
+        let member = Fixtures.member(UInt64(number), name: "web")
         return log.apply(Fixtures.join("t\(number)", secret: number, member)).refusal
     }
 
-    private func rebuilt(atLevel level: Int64 = 6) -> Log {
-        var log = Log.founded()
-        log.apply(RaiseFeatureLevel(level))
+    private func rebuilt(atLevel level: Int64 = TrustState.featureLevel) -> Log {
+        var log = Log.founded(level: level)
         invite(2, by: Actor(id: "ops", method: "token", address: nil, trace: Self.trace), in: &log)
         #expect(join(2, in: &log) == nil)
         log.apply(RebuildCluster(origin: .survivor, member: Fixtures.member(1, name: "m1")))

@@ -18,9 +18,6 @@ struct RenewalSerialTests {
         return [renewal, ChangeSettings(SettingsChange([.renewAfterExpirySeconds: 60]))]
     }
 
-    @Test("the new kinds of renewal need feature level 4")
-    func levels() { #expect(Self.changes.map(\.featureLevel) == [4, 4]) }
-
     @Test("the layout is permanent, because certificates outlive releases")
     func layout() {
         let serial = RenewalSerial(

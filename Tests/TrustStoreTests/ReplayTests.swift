@@ -39,14 +39,14 @@ struct ReplayTests {
         let seconds: Int64 = ([0, 5, 60] as [Int64]).randomElement(using: &random) ?? 0
         let digit = ["a", "b", "c"].randomElement(using: &random) ?? "a"
         switch Int.random(in: 0..<kinds, using: &random) {
-        case 33: return Fixtures.allBodies.filter { $0.kind.featureLevel >= 3 }.randomElement(using: &random) ?? ForgetBroadRevocations()
+        case 33: return Fixtures.allBodies.drop { !($0 is RecordBackup) }.randomElement(using: &random) ?? ForgetBroadRevocations()
         // Seldom: it takes members and tokens away.
         case 0 where Int.random(in: 0..<40, using: &random) == 0:
-            return RebuildCluster(origin: .backup, member: Fixtures.member(small), revokeBefore: Bool.random(using: &random) ? seconds : nil)
+            return RebuildCluster(origin: .backup, member: Fixtures.recordedMember(small), revokeBefore: Bool.random(using: &random) ? seconds : nil)
         case 0: return Fixtures.founding()
         case 1, 2: return Fixtures.joinToken("t\(small)", for: "m\(small % 3 + 1)", in: seconds * 50)
         case 3: return RemoveJoinToken(id: "t\(small)")
-        case 4: return Fixtures.join("t\(small)", Fixtures.member(small % 3 + 1, key: UInt8(seconds)))
+        case 4: return Fixtures.join("t\(small)", Fixtures.recordedMember(small % 3 + 1, key: UInt8(seconds)))
         case 5:
             let member = Fixtures.memberID(small)
             return switch Int.random(in: 0..<5, using: &random) {
@@ -54,7 +54,7 @@ struct ReplayTests {
             case 2: Fixtures.rotation(UInt8(small), signing: [kid])
             case 3 where Bool.random(using: &random): Fixtures.newAuthority(UInt8(small) + 20, after: [7], overlap: seconds)
             case 3: EndAuthorityOverlap(former: [7], shown: [9], chain: Bool.random(using: &random) ? [[9], [20]] : nil)
-            case 1: RenewMemberCertificate(member, publicKey: Fixtures.member(small).publicKey, certificate: [8, UInt8(small)])
+            case 1: RenewMemberCertificate(member, publicKey: Fixtures.recordedMember(small).publicKey, certificate: [8, UInt8(small)])
             default: ChangeMemberAddresses(member: member, addresses: ["h\(small):\(small)"])
             }
         case 6:
@@ -71,7 +71,7 @@ struct ReplayTests {
         case 11: return RevokeToken(tokenID: jti, expiresAt: nil, reason: "r")
         // Seldom: from then on joiners of the first level are refused.
         // The recorded histories use fewer kinds, and stay within the released feature levels.
-        case 12 where Int.random(in: 0..<20, using: &random) == 0: return RaiseFeatureLevel(min(Int64(small), kinds > 33 ? .max : 3))
+        case 12 where Int.random(in: 0..<20, using: &random) == 0: return RaiseFeatureLevel(kinds > 33 && small == 4 ? TrustState.featureLevel : min(Int64(small), 3))
         case 13:
             let policy = StalenessPolicy.allCases.randomElement(using: &random) ?? .refuse
             guard Bool.random(using: &random) else { return ChangeSettings(SettingsChange([.issuer: .string("https://h\(UInt64.random(in: 0...20, using: &random))")])) }
@@ -215,12 +215,10 @@ struct ReplayTests {
         }
         // A renewal needs a renewable certificate in the second half of its lifetime, which random commands do not reach.
         var renewing = Log.founded()
-        renewing.apply(RaiseFeatureLevel(TrustState.featureLevel))
         for change in Fixtures.renewals + APIKeyCommandTests.changes + APIKeyCommandTests.edits + AdmissionTests.changes where renewing.apply(change, after: 20_000).refusal == nil { granted.insert(change.kind) }
         for change in PreviousVerifierTests.rareChanges where renewing.apply(change).refusal == nil { granted.insert(change.kind) }
         // A difference needs the ID of an earlier CRL, which random commands do not name.
         var refreshing = Log.founded()
-        refreshing.apply(RaiseFeatureLevel(TrustState.featureLevel))
         for change in RevocationListDifferenceTests.refreshes(afterEntry: Int(refreshing.index)) + [Fixtures.authority("b"), SharedRevocationListTests.failedFetch]
         where refreshing.apply(change).refusal == nil {
             granted.insert(change.kind)
@@ -243,7 +241,7 @@ struct ReplayTests {
 
     @Test("the log's own text of a founded state is stable: a change here is a change of format")
     func stableBytes() throws {
-        var log = Log.founded()
+        var log = Log.founded(level: 1)
         log.apply(RevokeToken(tokenID: "j1", expiresAt: 7, reason: nil))
         let row = try #require(log.rows[.revokedTokens]?["j1"])
         #expect(

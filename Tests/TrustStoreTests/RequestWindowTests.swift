@@ -42,7 +42,7 @@ struct RequestWindowTests {
         #expect(log.apply(Fixtures.joinToken(), request: request).refusal == .requestReused)
         #expect(log.state.joinTokens.isEmpty)
         // The first answer stays the answer.
-        #expect(log.apply(revocation, request: request).result?.index == LogIndex(2))
+        #expect(log.apply(revocation, request: request).result?.index == LogIndex(3))
     }
 
     @Test("an answer is remembered for exactly the window", arguments: [0, 1] as [UInt64])
@@ -51,8 +51,8 @@ struct RequestWindowTests {
         let request = log.nextRequest()
         log.apply(revocation, request: request)
         #expect(log.state.answer(to: request, kind: revocation.kind) != nil)
-        // The entry that answered has index 2; others between are of no interest.
-        log.index = 2 + window - 2 + beyond
+        // The entry that answered has index 3; others between are of no interest.
+        log.index = 3 + window - 2 + beyond
         log.apply(RemoveJoinToken(id: "x"))
         #expect((log.state.answer(to: request, kind: revocation.kind) != nil) == (beyond == 0))
         #expect(try log.reloaded() == log.state)
@@ -104,7 +104,7 @@ struct RequestWindowTests {
     @Test("a proposal from after its own entry is refused")
     func fromTheFuture() {
         var log = Log.founded()
-        #expect(log.apply(revocation, proposedAfter: 2).refusal == .invalid)
+        #expect(log.apply(revocation, proposedAfter: 3).refusal == .invalid)
         #expect(log.apply(revocation, proposedAfter: LogIndex.max.rawValue).refusal == .invalid)
         #expect(log.state.revokedTokens.isEmpty)
     }
@@ -113,9 +113,9 @@ struct RequestWindowTests {
     func gaps() throws {
         var log = Log.founded()
         for _ in 0..<5 { log.apply(RemoveJoinToken(id: "x")) }
-        log.index = 3 + window - 1
+        log.index = 4 + window - 1
         log.apply(RemoveJoinToken(id: "x"))
-        // Entries 1...3 left; 4, 5, 6 and the new one stay.
+        // Entries 1...4 left; 5, 6, 7 and the new one stay.
         #expect(log.state.rememberedRequestsCount == 4)
         #expect(log.rows[.requests]?.count == 4)
         log.index = 1 << 60
@@ -129,11 +129,11 @@ struct RequestWindowTests {
         var log = Log.founded()
         let requests = (0..<50).map { _ in log.nextRequest() }
         for request in requests { log.apply(revocation, request: request) }
-        log.index = window
+        log.index = window + 1
         log.apply(revocation)
         for (place, request) in requests.enumerated() {
             let proposal = TrustStore.Proposal(requestID: request, proposedAfter: .zero, actor: Fixtures.actor, change: revocation)
-            let (command, index) = (Command(proposal, stampedAtMilliseconds: 0), LogIndex(UInt64(2 + place)))
+            let (command, index) = (Command(proposal, stampedAtMilliseconds: 0), LogIndex(UInt64(3 + place)))
             #expect(log.state.answer(to: request, kind: revocation.kind) != nil && log.state.outcome(of: command, at: index) != nil)
             let removed = log.apply(revocation).changes.filter { $0.value == nil }
             #expect(removed.map(\.key) == [RequestRowKey.text(index)])

@@ -124,7 +124,7 @@ struct RestoredStateTests {
             #expect(
                 changed.isSubset(of: [
                     .meta, .requests, .cluster, .members, .removedMembers, .joinTokens, AddTokenRecord.collection,
-                    UseTrackingRecord.collection,
+                    UseTrackingRecord.collection, TrustChangeRecord.collection, TracingStartRecord.collection,
                 ]))
             #expect(restored.state.settings == original.state.settings, "seed \(seed)")
             #expect(validTokens(in: restored.state) == validTokens(in: original.state), "seed \(seed)")
@@ -151,58 +151,9 @@ struct RestoredStateTests {
         #expect(replayed.undone.map(\.index) == [7, 8])
     }
 
-    /// The state after `--audit-export`, or the reason for its refusal.
-    private func exported(_ history: History, after index: Int) throws -> Result<TrustState, StartError> {
-        var later = LaterEntries(after: UInt64(index), chain: history.chains[index])
-        try history.export(into: &later)
-        let backup = try history.backup(at: index)
-        var rebuilding = try Rebuilding(
-            after: backup, hardState: HardState(), RebuildCluster(origin: .backup, member: Fixtures.member(99)))
-        do {
-            _ = try AuditExportReview(
-                later, after: backup, in: &rebuilding,
-                custody: KeyCustody(dataKey: SecretBytes(count: 32), clusterID: "c"))
-        } catch let error as StartError {
-            return .failure(error)
-        }
-        return .success(rebuilding.state)
-    }
-
     private func isRefused(_ result: Result<TrustState, StartError>, at index: Int) -> Bool {
         guard case .failure(let error) = result else { return false }
         return error.description.contains("cannot repeat entry \(index),")
-    }
-
-    @Test("a restore that grants nothing removes a rule that was added again with other terms")
-    func replacedRule() throws {
-        var narrower = Fixtures.rule
-        narrower.projects = ["other"]
-        let changes: [any Change] = [
-            Fixtures.issuer(), AddIssuerRule(Fixtures.rule, to: "github"), RemoveIssuerRule("deploy", of: "github"),
-            AddIssuerRule(narrower, to: "github"),
-        ]
-        #expect(try exported(History(Self.start + changes), after: 4).get().issuers["github"]?.rules == [])
-    }
-
-    @Test("a restore that grants nothing repeats lasting suspensions, and fails for a narrowed key")
-    func laterEdits() throws {
-        let history = History(Self.start + APIKeyCommandTests.changes + APIKeyCommandTests.edits)
-        #expect(try exported(history, after: 6).get().suspensions(after: nil).map(\.subject) == ["bob"])
-        #expect(try isRefused(exported(history, after: 5), at: 6))
-    }
-
-    @Test(
-        "a restore reports the CRL URL that it would lose with a CA's renewed certificate",
-        arguments: [nil, "http://h/"])
-    func renewedAuthority(url: String?) throws {
-        let founding = try Founding(
-            id: Fixtures.memberID(1), name: "m1", advertise: ["10.0.0.1:8443"], now: Fixtures.startSeconds)
-        let certificate = founding.command.caCertificate
-        let old = NewAuthority(fingerprint: Fixtures.fingerprint("a"), certificate: certificate, name: "old")
-        let new = NewAuthority(
-            fingerprint: Fixtures.fingerprint("b"), certificate: certificate, name: "new", listURL: url)
-        let history = History(Self.start + [old, new])
-        #expect(try isRefused(exported(history, after: 3), at: 4) == (url != nil))
     }
 
     @Test(
@@ -221,8 +172,6 @@ struct RestoredStateTests {
         let comparison = RevocationComparison(
             before: backup, after: try history.backup(at: 6).state, sinceIndex: backup.lastCommandIndex)
         #expect(comparison.authorityRemovals(in: backup).isEmpty == (type == .client))
-        // The option --audit-export repeats every removal.
-        #expect(try exported(history, after: 3).get().authorities.isEmpty)
     }
 
     @Test("a limit outside the export, a gap and an oversized export are refused")

@@ -41,12 +41,6 @@ struct ReversibleRevocationTests {
         return trace
     }
 
-    private static func log(level: Int64 = 6) -> Log {
-        var log = Log.founded()
-        log.apply(RaiseFeatureLevel(level))
-        return log
-    }
-
     private static func id(_ change: any Change, in log: inout Log, by name: String? = nil) throws -> String {
         let actor = name.map { Actor(id: $0, method: "token", address: nil) } ?? Fixtures.actor
         return try #require(log.apply(change, by: actor).result).id
@@ -55,7 +49,7 @@ struct ReversibleRevocationTests {
     @Test("after each undo, the cutoffs are the latest ones of the remaining revocations", arguments: UInt64(0)..<20)
     func everything(seed: UInt64) throws {
         var random = SplitMix64(seed: seed)
-        var log = Self.log()
+        var log = Log.founded()
         var active: [(id: String, change: Revoke, before: Int64)] = []
         for step in 0..<30 {
             // A revocation that a permanent one covers has the ID of that one.
@@ -82,7 +76,7 @@ struct ReversibleRevocationTests {
         arguments: UInt64(0)..<20)
     func descendants(seed: UInt64) throws {
         var random = SplitMix64(seed: seed)
-        var log = Self.log()
+        var log = Log.founded()
         var active: [(id: String, since: Int64, isReversible: Bool)] = []
         for step in 0..<30 {
             let undoable = active.indices.filter { active[$0].isReversible }
@@ -103,7 +97,7 @@ struct ReversibleRevocationTests {
 
     @Test("what an earlier version stored stays permanent, also below a revocation that is undone")
     func permanent() throws {
-        var log = Self.log(level: 5)
+        var log = Log.founded(level: 5)
         let old = [
             try Self.id(Self.everything(5, isReversible: false), in: &log),
             try Self.id(Self.descendants(nil), in: &log),
@@ -120,7 +114,7 @@ struct ReversibleRevocationTests {
 
     @Test("beyond the limit, the oldest revocations become permanent")
     func limits() throws {
-        var log = Self.log()
+        var log = Log.founded()
         var ids: [String] = []
         for number in 1...Int64(40) {
             ids.append(try Self.id(Self.everything(number), in: &log))
@@ -135,7 +129,7 @@ struct ReversibleRevocationTests {
 
     @Test("a subject's revocation that was pruned still applies when the others are undone")
     func pruned() throws {
-        var log = Self.log()
+        var log = Log.founded()
         let ids = try (Int64(1)...20).map { try Self.id(Self.revoke(.subject("cart", before: $0), nil), in: &log) }
         for id in ids + ids { log.apply(WithdrawRevocation(id: id)) }
         let rest = try #require(log.state.broadRevocations[RevocationTarget.name(ofSubject: "cart")])
@@ -146,7 +140,7 @@ struct ReversibleRevocationTests {
 
     @Test("a logout is stored although an administrator's revocation covers it, and a later logout keeps it")
     func logouts() throws {
-        var log = Self.log()
+        var log = Log.founded()
         func logOut(at cutoff: Int64) throws -> String {
             let target = Revoke.Target.subject("corp:ann", before: cutoff)
             #expect(!SignOuts.isCovered(target, in: log.state, at: 0))
@@ -164,7 +158,7 @@ struct ReversibleRevocationTests {
 
     @Test("a certificate that two administrators revoked needs both undos")
     func certificate() throws {
-        var log = Self.log()
+        var log = Log.founded()
         let change = Self.revoke(.certificate(fingerprint: Self.fingerprint), nil)
         let ids = try ["ann", "bob", "ann"].map { try Self.id(change, in: &log, by: $0) }
         #expect(ids[0] == ids[2])
@@ -176,7 +170,7 @@ struct ReversibleRevocationTests {
 
     @Test("an undo keeps a certificate that a permanent revocation of descendants has skipped")
     func skippedByEarlierVersion() throws {
-        var log = Self.log(level: 5)
+        var log = Log.founded(level: 5)
         log.apply(
             Fixtures.certificate(), by: Actor(id: "laptop", method: "token", address: nil, trace: Self.trace(at: 1)))
         let id = try Self.id(Self.revoke(.certificate(fingerprint: Self.fingerprint), nil), in: &log)
@@ -188,7 +182,7 @@ struct ReversibleRevocationTests {
 
     @Test("an owner's revocation covers a certificate that it has skipped, but not one that is revoked later")
     func skippedByOwner() throws {
-        var log = Self.log()
+        var log = Log.founded()
         log.apply(Fixtures.certificate())
         let certificate = Self.revoke(.certificate(fingerprint: Self.fingerprint), nil)
         let name = RevocationTarget.name(ofCertificate: Self.fingerprint)
@@ -206,7 +200,7 @@ struct ReversibleRevocationTests {
 
     @Test("setting the time back replaces all revocations of all tokens with a permanent one")
     func setTime() throws {
-        var log = Self.log()
+        var log = Log.founded()
         log.clock += 1_000_000
         let ids = try [500, 900].map { try Self.id(Self.everything(Fixtures.startSeconds + $0), in: &log) }
         #expect(log.apply(SetTime(seconds: Fixtures.startSeconds, keyIDs: ["k0"])).result != nil)

@@ -62,9 +62,8 @@ struct RevocationListDifferenceTests {
         ]
     }
 
-    private func log(atLevel level: Int64 = 6) -> Log {
+    private func log() -> Log {
         var log = Log.founded()
-        log.apply(RaiseFeatureLevel(level))
         log.apply(Fixtures.authority("a"))
         return log
     }
@@ -112,10 +111,10 @@ struct RevocationListDifferenceTests {
 
     @Test(
         "after random changes and abandoned uploads, the active CRL is exactly the last whole one", .slow,
-        arguments: 0..<20, [6, 7])
-    func randomChanges(seed: UInt64, level: Int64) throws {
+        arguments: 0..<20)
+    func randomChanges(seed: UInt64) throws {
         var random = SplitMix64(seed: seed)
-        var log = log(atLevel: level)
+        var log = log()
         var everListed: Set<[UInt8]> = []
         var serials: Set<[UInt8]> = []
         var revisionCount = 0
@@ -129,8 +128,7 @@ struct RevocationListDifferenceTests {
                 serials.insert((0..<length).map { _ in UInt8.random(in: 0...40, using: &random) })
             }
             let changes = try begin(groups(serials), in: &log)
-            revisionCount += changes.count { level == 6 ? $0 is ReviseRevokedSerials : $0.featureLevel == 7 }
-            #expect(changes.allSatisfy { $0.isKnown(at: level) })
+            revisionCount += changes.count { $0 is ReviseRevokedSerials || ($0 as? CommitRevocationList)?.base != nil }
             let isAbandoned = Int.random(in: 0..<4, using: &random) == 0
             for change in isAbandoned ? changes.prefix(.random(in: 0..<changes.count, using: &random)) : changes[...] {
                 #expect(active(in: log.state) == committed, "an upload has no effect before its last entry")
@@ -158,7 +156,7 @@ struct RevocationListDifferenceTests {
 
     @Test("one new serial number changes a few small rows")
     func amendment() throws {
-        var log = log(atLevel: 7)
+        var log = log()
         try upload([numbers(1...10_000, length: 20)], to: &log)
         let rows = try begin([numbers(0...10_000, length: 20)], in: &log).flatMap { log.apply($0).changes }
         #expect(rows.count < 8 && rows.compactMap(\.value).joined().count < 1_024)
@@ -167,7 +165,7 @@ struct RevocationListDifferenceTests {
 
     @Test("a CRL is rewritten when its amendments are too many or too large", .slow, arguments: [false, true])
     func compaction(isLarge: Bool) throws {
-        var log = log(atLevel: 7)
+        var log = log()
         let step = isLarge ? 4_900 : 1
         let first = isLarge ? 100 : 1
         let fitting = isLarge ? RevocationListParts.amendmentBytesMax / (20 * step) : RevocationListParts.amendmentsMax
@@ -179,7 +177,7 @@ struct RevocationListDifferenceTests {
 
     @Test("an amendment of another base, with another result or out of order is rejected")
     func invalidAmendments() throws {
-        var log = log(atLevel: 7)
+        var log = log()
         try upload([numbers(1...100, length: 3)], to: &log)
         let valid = try #require(try begin([numbers(0...100, length: 3)], in: &log).first as? CommitRevocationList)
         var invalid = [CommitRevocationList](repeating: valid, count: 7)
@@ -203,18 +201,14 @@ struct RevocationListDifferenceTests {
         #expect(difference > StateLimits.revokedSerialsBytesMax && difference < whole / 3)
     }
 
-    @Test("below feature level 6, the whole CRL is uploaded")
-    func olderCluster() throws {
-        var log = log(atLevel: 5)
-        try upload([numbers(1...100, length: 3)], to: &log)
-        #expect(try begin([numbers(0...100, length: 3)], in: &log).allSatisfy { $0.isKnown(at: 5) })
-    }
-
     @Test("a revision of another base, beyond the base or out of order is rejected")
     func invalidRevisions() throws {
         var log = log()
-        try upload([numbers(1...100, length: 3)], to: &log)
-        let valid = try #require(try begin([numbers(0...100, length: 3)], in: &log).first as? ReviseRevokedSerials)
+        // After the last amendment that fits, the next change is a revision.
+        for last in 100...100 + RevocationListParts.amendmentsMax {
+            try upload([numbers(1...900 + last, length: 3)], to: &log)
+        }
+        let valid = try #require(try begin([numbers(0...1_000, length: 3)], in: &log).first as? ReviseRevokedSerials)
         var invalid = [ReviseRevokedSerials](repeating: valid, count: 5)
         invalid[0].base = valid.list
         invalid[1].count += 1

@@ -15,7 +15,6 @@ struct RoleCommandTests {
     /// A cluster with the role `shop`, and an actor that acts through it.
     private func withRole(_ limits: RoleLimits = Self.limits) throws -> (log: Log, holder: Actor) {
         var log: Log = Log.founded()
-        log.apply(RaiseFeatureLevel(Feature.roles.level))
         log.apply(PutRole(name: "shop", newID: "r1", limits: limits))
         var holder = Actor(id: "portal", method: "token", address: nil)
         holder.role = ActingRole(try #require(log.state.role(named: "shop")))
@@ -147,7 +146,7 @@ struct RoleCommandTests {
             RevokeTokens([.init(id: "unknown", expiresAt: nil)], reason: nil),
             Self.issued("a") { $0.entry.isRestricted = false }, Self.issued("a") { $0.entry.type = .metrics },
             Self.issued("a") { $0.entry.projects = ["p1", "other"] }, Self.issued("a") { $0.expiresAt += 60 },
-            Self.issued("a") { $0.renewsForSeconds = 60 }, Self.issued("a").entry,
+            Self.issued("a").entry,
             RemoveCertificate(fingerprint: Fixtures.fingerprint("f"), expectedVersion: nil),
             Revoke(.certificate(fingerprint: Fixtures.fingerprint("e")), reason: nil),
             Revoke(.subject("shop/a", before: nil), reason: SignOuts.reason(issuer: "portal")),
@@ -189,16 +188,16 @@ struct RoleCommandTests {
         #expect(refusals == [.roleForbids, nil])
     }
 
-    @Test("with half of the revocations used, a role is refused and an administrator is not", .slow)
+    @Test("with half of the revocations used, a role is refused and an administrator is not", .long)
     func revocationQuota() throws {
         var (log, holder) = try withRole()
-        for number in 1..<StateLimits.earlierBroadRevocationsMax / 2 {
+        for number in 1..<StateLimits.broadRevocationsMax / 2 {
             let record = BroadRevocationRecord(target: .subject("shop/\(number)", before: 1))
             log.insert(record)
         }
         func revocation(_ subject: String) -> Revoke { Revoke(.subject(subject, before: nil), reason: nil) }
         #expect(log.apply(revocation("shop/last"), by: holder).refusal == nil)
-        #expect(log.apply(revocation("shop/more"), by: holder).refusal == .limitReached)
+        #expect(log.apply(revocation("shop/more"), by: holder).refusal == .roleShareFull)
         #expect(log.apply(revocation("shop/last"), by: holder, after: 2_000).refusal == nil, "this needs no new entry")
         log.apply(Self.issued("a"), by: holder)
         let replacement = ChangeCertificate.Replacement(
@@ -219,10 +218,10 @@ struct RoleCommandTests {
                 token: Self.token("t\(number)"), roleID: number == 0 ? "r2" : "r1")
             log.insert(record)
         }
-        #expect(log.apply(Self.token("j1"), by: holder).refusal == .limitReached)
+        #expect(log.apply(Self.token("j1"), by: holder).refusal == .roleShareFull)
         log.apply(RemoveRole(name: "other"))
         #expect(log.apply(Self.token("j1"), by: holder).refusal == nil && log.state.namedTokens["t0"] == nil)
-        #expect(log.apply(Self.token("j2"), by: holder).refusal == .limitReached)
+        #expect(log.apply(Self.token("j2"), by: holder).refusal == .roleShareFull)
         #expect(log.apply(Self.token("j2")).refusal == nil)
     }
 }

@@ -8,9 +8,8 @@ import Testing
 @Suite("Each role has a share of every table")
 struct RoleShareTests {
     /// A cluster with the roles `a` and `b`, whose IDs equal their names.
-    private func cluster(level: Int64 = Feature.roleShares.level) -> Log {
-        var log: Log = Log.founded()
-        log.apply(RaiseFeatureLevel(level))
+    private func cluster(level: Int64 = TrustState.featureLevel) -> Log {
+        var log: Log = Log.founded(level: level)
         for name in ["a", "b"] {
             let limits = RoleLimits(
                 allow: [.tokens, .certificates, .revoke], subjects: ["**"], audiences: ["x"], projects: ["p*"])

@@ -5,8 +5,8 @@ import Raft
 
 @testable import TrustStore
 
-/// Generates the commands of a golden history. It has every kind of change that its level allows, and a case for each
-/// rule that depends on the level. It ends with an upgrade, so that newer rules meet older rows.
+/// Generates the commands of the newest golden history. It has every kind of change, and a case for each rule that
+/// depends on the feature level.
 struct SampleHistory {
     private typealias Keys = APIKeyCommandTests
 
@@ -16,9 +16,9 @@ struct SampleHistory {
     private(set) var commands: [Command] = []
     private var log = Log()
 
-    init(level: Int64) {
+    init() {
         add(Fixtures.founding())
-        if level > 1 { add(RaiseFeatureLevel(level), after: 5_000) }
+        add(RaiseFeatureLevel(TrustState.featureLevel), after: 5_000)
         addMembers()
         addTokens()
         addKeys()
@@ -30,11 +30,8 @@ struct SampleHistory {
         addIssuers()
         addRoles()
         addRevocations()
-        addRandomChanges(seed: UInt64(level), count: 40)
+        addRandomChanges(seed: UInt64(TrustState.featureLevel), count: 40)
         addRecovery()
-        guard level < 8 else { return }
-        add(RaiseFeatureLevel(8), after: 5_000)
-        addRandomChanges(seed: UInt64(level) + 100, count: 20)
     }
 
     private var now: Int64 { log.clock / 1_000 }
@@ -46,13 +43,12 @@ struct SampleHistory {
         return actor
     }
 
-    /// Skips a change that the cluster's level does not allow.
     private mutating func add(_ changes: any Change..., by actor: Actor? = nil, after milliseconds: Int64 = 1_000) {
-        for change in changes where change.isKnown(at: log.state.featureLevel) {
+        for change in changes {
             log.clock += milliseconds
             let proposal = TrustStore.Proposal(
                 requestID: log.nextRequest(), proposedAfter: LogIndex(log.index),
-                actor: (actor ?? tracedActor).recorded(for: change, atFeatureLevel: log.state.featureLevel),
+                actor: (actor ?? tracedActor).recorded(for: change),
                 change: change)
             let command = Command(proposal, stampedAtMilliseconds: log.clock)
             log.apply(command)
@@ -68,10 +64,7 @@ struct SampleHistory {
         var token = Fixtures.joinToken("t\(number)", for: name, secret: number)
         token.expiresAt = now + Fixtures.hour
         token.admission = admission
-        var member = Fixtures.member(UInt64(number), name: name)
-        member.featureLevel = log.state.featureLevel
-        guard token.isKnown(at: log.state.featureLevel) else { return }
-        add(token, Fixtures.join("t\(number)", secret: number, member))
+        add(token, Fixtures.join("t\(number)", secret: number, Fixtures.member(UInt64(number), name: name)))
     }
 
     private mutating func remove(_ number: UInt64) {
@@ -195,9 +188,7 @@ struct SampleHistory {
 
     /// Returns the ID of the CRL.
     @discardableResult private mutating func addList(_ contents: RevocationListContents) -> String {
-        let begin = BeginRevocationList(authority: Fixtures.fingerprint("b"), contents: contents)
-        guard begin.isKnown(at: log.state.featureLevel) else { return "" }
-        add(begin)
+        add(BeginRevocationList(authority: Fixtures.fingerprint("b"), contents: contents))
         let id = RevocationListRecord.id(LogIndex(log.index))
         add(Fixtures.serials(id, [[1], [2]]), CommitRevocationList(id: id))
         return id
@@ -214,12 +205,7 @@ struct SampleHistory {
         var narrower = Fixtures.list("3")
         narrower.isForUsersOnly = true
         addList(narrower)
-        // Older versions could decode this URL, and rejected it.
-        let secure = ChangeAuthority(fingerprint: fingerprint, listURL: "https://ca.example/b.crl")
-        let proposal = TrustStore.Proposal(
-            requestID: log.nextRequest(), proposedAfter: LogIndex(log.index), actor: Fixtures.actor, change: secure)
-        commands.append(Command(proposal, stampedAtMilliseconds: log.clock))
-        log.apply(commands[commands.count - 1])
+        add(ChangeAuthority(fingerprint: fingerprint, listURL: "https://ca.example/b.crl"))
         add(ChangeAuthority(fingerprint: fingerprint, listURL: "http://ca.example/other.crl"))
         add(Fixtures.authority("d"), RemoveAuthority(fingerprint: Fixtures.fingerprint("d")))
     }
@@ -261,7 +247,6 @@ struct SampleHistory {
         )
         for change in ReversibleRevocationTests.changes { add(change) }
 
-        guard log.state.issuers["github"] != nil else { return }
         let provider = Actor(id: "github", method: SignOuts.method, address: nil)
         let reason = SignOuts.reason(issuer: "github")
         add(Revoke(.session("s1", issuer: "github"), reason: reason), by: provider)
@@ -287,8 +272,7 @@ struct SampleHistory {
         var token = Fixtures.joinToken("t7", for: "edge", secret: 7)
         token.expiresAt = now + Fixtures.hour
         token.admission = Admission(isForVerifiers: true)
-        var member = Fixtures.member(7, name: "edge")
-        member.featureLevel = log.state.featureLevel
+        let member = Fixtures.member(7, name: "edge")
         add(token, Fixtures.join("t7", secret: 7, member), RemovePreviousVerifier(named: "web"), by: actor)
         var key = Fixtures.key("k9", .es256, .pending(activateInSeconds: nil))
         key.sealedPrivateKey = sealed(9)

@@ -14,8 +14,8 @@ struct SecondClusterStateTests {
     }
 
     /// m2 is left behind, unless it was removed before.
-    private func rebuilt(atLevel level: Int64 = 7, afterRemoval: Bool = false) -> Log {
-        var log = Log.founded()
+    private func rebuilt(atLevel level: Int64 = TrustState.featureLevel, afterRemoval: Bool = false) -> Log {
+        var log = Log.founded(level: 1)
         log.apply(Fixtures.joinToken())
         log.apply(Fixtures.join())
         if afterRemoval { log.remove(2) }
@@ -28,7 +28,6 @@ struct SecondClusterStateTests {
     func addresses() {
         #expect(rebuilt().state.previousMembers.map(\.addresses) == [["10.0.0.2:8443"]])
         #expect(rebuilt(atLevel: 6).state.previousMembers.map(\.addresses) == [[]])
-        #expect(Self.changes.allSatisfy { !$0.isKnown(at: 6) && $0.isKnown(at: 7) })
     }
 
     @Test("a member of a second cluster is recorded once, until it has stopped")

@@ -9,8 +9,8 @@ import Testing
 struct ServingRemovedMemberTests {
     private let id = Fixtures.memberID(2)
 
-    private func log(level: Int64 = 7) -> Log {
-        var log = Log.founded()
+    private func log(level: Int64 = TrustState.featureLevel) -> Log {
+        var log = Log.founded(level: 1)
         log.apply(Fixtures.joinToken())
         log.apply(Fixtures.join())
         log.apply(RaiseFeatureLevel(level))

@@ -39,7 +39,6 @@ struct SettingsTests {
         let later = log.state.cluster.map(ExpectedSettings.init)
         log.apply(ChangeSettings(SettingsChange([.issuer: "https://other.example"])))
         #expect(log.apply(ChangeSettings(SettingsChange([.votersMax: 7]), expecting: later)).refusal == .settingsChanged)
-        #expect(ChangeSettings(SettingsChange([.votersMax: 5]), expecting: seen).featureLevel == 2)
     }
 
     @Test("only a change of the bound or the policy of staleness is remembered as one")

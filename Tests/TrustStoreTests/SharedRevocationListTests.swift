@@ -33,12 +33,6 @@ struct SharedRevocationListTests {
         return removal
     }
 
-    private func upgradedLog() -> Log {
-        var log = Log.founded()
-        log.apply(RaiseFeatureLevel(7))
-        return log
-    }
-
     private func addOldCertificate(to log: inout Log) throws {
         log.apply(Fixtures.authority("b"))
         let begun = log.apply(BeginRevocationList(authority: Self.old, contents: Fixtures.list("1")))
@@ -49,7 +43,7 @@ struct SharedRevocationListTests {
 
     @Test("the CRL is retained if its heir was removed meanwhile")
     func heirIsGone() throws {
-        var log = upgradedLog()
+        var log = Log.founded()
         try addOldCertificate(to: &log)
         log.apply(Self.removal(heir: Self.new))
         #expect(log.state.revocationLists.values.map(\.retainedFor) == ["office"])
@@ -57,7 +51,7 @@ struct SharedRevocationListTests {
 
     @Test("beyond the limit, the oldest retained CRL is deleted")
     func retainedLimit() throws {
-        var log = upgradedLog()
+        var log = Log.founded()
         for number in 0...StateLimits.retainedRevocationListsMax {
             try addOldCertificate(to: &log)
             log.apply(Self.removal(identity: "\(number)"))
@@ -69,7 +63,7 @@ struct SharedRevocationListTests {
 
     @Test("a retained CRL is deleted only when an import needs its room")
     func room() throws {
-        var log = upgradedLog()
+        var log = Log.founded()
         try addOldCertificate(to: &log)
         log.apply(Self.removal())
         for digit in ["a", "c", "d"] {
@@ -85,9 +79,9 @@ struct SharedRevocationListTests {
 
     @Test("a URL from before the upgrade requires no CRL until it changes")
     func earlierURL() {
-        var log = Log.founded()
+        var log = Log.founded(level: 6)
         log.apply(Fixtures.authority("b"))
-        log.apply(RaiseFeatureLevel(7))
+        log.apply(RaiseFeatureLevel(TrustState.featureLevel))
         log.apply(
             ChangeAuthority(fingerprint: Self.old, name: "renamed", overdue: .warn, listURL: Self.failedFetch.url))
         #expect(log.state.authorities[Self.old]?.requiresList == false)
@@ -99,7 +93,7 @@ struct SharedRevocationListTests {
 
     @Test("a failed fetch is logged once, keeps the CA's version, and applies only to its URL")
     func fetchFailure() throws {
-        var log = upgradedLog()
+        var log = Log.founded()
         log.apply(Fixtures.authority("b"))
         let version = log.state.authorities[Self.old]?.version
         let note = Self.failedFetch

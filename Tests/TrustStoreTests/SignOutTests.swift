@@ -13,9 +13,8 @@ struct SignOutTests {
     private static let provider = Actor(id: issuer, method: SignOuts.method, address: nil)
     private static let day: Int64 = 86_400_000
 
-    private static func log(level: Int64 = Feature.signOutLimits.level) -> Log {
-        var log = Log.founded()
-        log.apply(RaiseFeatureLevel(level))
+    private static func log(level: Int64 = TrustState.featureLevel) -> Log {
+        var log = Log.founded(level: level)
         log.apply(Fixtures.issuer())
         return log
     }
@@ -44,7 +43,7 @@ struct SignOutTests {
         #expect(refusal(Self.logout(.session("s", issuer: Self.issuer)), by: Self.provider, level: 3) == .limitReached)
         #expect(
             refusal(stolen, by: Fixtures.actor, level: 2) == .limitReached,
-            "members of 0.2.0 must reach the same result")
+            "a replay of level 2 must reach the same result")
         for number in full.count..<full.count + SignOuts.reservedRows { full[String(number)] = BroadRevocationRecord() }
         #expect(refusal(stolen, by: Fixtures.actor, level: 3) == .limitReached)
     }

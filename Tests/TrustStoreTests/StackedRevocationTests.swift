@@ -10,8 +10,7 @@ struct StackedRevocationTests {
     private static let key = RevocationTarget.name(ofSubject: "cart")
 
     private static func log(level: Int64, cutoffs: [Int64]) -> Log {
-        var log = Log.founded()
-        log.apply(RaiseFeatureLevel(level))
+        var log = Log.founded(level: level)
         for cutoff in cutoffs { log.apply(Revoke(.subject("cart", before: cutoff), reason: nil)) }
         return log
     }

@@ -37,7 +37,6 @@ struct TableIndexTests {
     @Test("obsolete tokens are those that have expired or whose role is gone")
     func obsoleteTokens() {
         var log = Log.founded()
-        log.apply(RaiseFeatureLevel(TrustState.featureLevel))
         for id in ["r1", "r3"] {
             log.apply(PutRole(name: id, newID: id, limits: RoleLimits(allow: [.revoke], subjects: ["shop/*"])))
         }
@@ -69,9 +68,8 @@ struct TableIndexTests {
 
     @Test("below feature level 3, a logout removes exactly the ended sessions, in the order of their keys")
     func endedSessions() {
-        var log = Log.founded()
+        var log = Log.founded(level: 2)
         let issuer: String = Fixtures.issuer().name
-        log.apply(RaiseFeatureLevel(2))
         log.apply(Fixtures.issuer())
         for session in ["b", "a", "c"] {
             log.apply(Revoke(.session(session, issuer: issuer), reason: nil), after: 1_000)

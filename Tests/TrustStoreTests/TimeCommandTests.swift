@@ -14,7 +14,6 @@ struct TimeCommandTests {
     /// join token and an add token were created.
     private static func poisoned() -> Log {
         var log = Log.founded()
-        log.apply(RaiseFeatureLevel(2))
         log.apply(Fixtures.key("k1", .es256, .pending(activateInSeconds: nil)))
         log.apply(Revoke(.subject("bob", before: nil), reason: nil), after: year * 1_000)
         log.apply(Fixtures.joinToken(in: year + 600))
@@ -62,7 +61,4 @@ struct TimeCommandTests {
         #expect(log.apply(SetTime(seconds: ahead - 60, keyIDs: ["gone"])).refusal == .signingKeyUnknown)
         #expect(log.state.appliedAtMilliseconds / 1_000 == ahead)
     }
-
-    @Test("SetTime requires feature level 2")
-    func level() { #expect(SetTime(seconds: 0, keyIDs: ["k"]).featureLevel == 2) }
 }

@@ -16,16 +16,15 @@ struct TrustChangeTests {
         let proposal = TrustStore.Proposal(
             requestID: RequestID(high: 77, low: log.state.lastCommandIndex.rawValue),
             proposedAfter: log.state.lastCommandIndex,
-            actor: actor.recorded(for: change, atFeatureLevel: log.state.featureLevel), change: change)
+            actor: actor.recorded(for: change), change: change)
         return Command(proposal, stampedAtMilliseconds: Fixtures.start)
     }
 
-    @Test("changes are recorded with their trace at feature level 4 only", arguments: [Int64(3), 4])
+    @Test("changes are recorded with their trace from feature level 4", arguments: [3, TrustState.featureLevel])
     func recorded(level: Int64) throws {
         var kinds: Set<TrustChangeRecord.Kind> = []
         for seed in UInt64(0)..<12 {
-            var log = Log.founded()
-            log.apply(RaiseFeatureLevel(level))
+            var log = Log.founded(level: level)
             log.apply(Revoke(.subject("cart", before: 1), reason: nil))
             var member = Fixtures.member(2)
             member.featureLevel = level
@@ -51,8 +50,7 @@ struct TrustChangeTests {
 
     @Test("a full table drops its oldest record and reports the gap")
     func full() {
-        var log = Log.founded()
-        log.apply(RaiseFeatureLevel(4), after: 0)
+        let log = Log.founded()
         var state = log.state
         #expect(state.trustChangesMissingUntil == nil)
         for number in 0..<TrustChangeRecord.countMax {

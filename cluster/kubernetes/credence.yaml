@@ -43,7 +43,7 @@ spec:
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: { name: credence, labels: { app: credence }, annotations: { credence/template-hash: "21f8372bf91a77ae" } }
+metadata: { name: credence, labels: { app: credence }, annotations: { credence/template-hash: "1404ba506eebf548" } }
 spec:
   serviceName: credence-members
   replicas: 3

@@ -181,16 +181,6 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, name: b }
             exp_annotations: { summary: "The CRL of b cannot be fetched", alarm: an-authoritys-crl }
-  - name: CredenceListDue
-    interval: 1m
-    input_series:
-      - { series: "credence_crl_next_update_timestamp_seconds{instance=\"a\", name=\"b\"}", values: "80000x20" }
-    alert_rule_test:
-      - eval_time: 15m
-        alertname: CredenceListDue
-        exp_alerts:
-          - exp_labels: { severity: warning, instance: a, name: b }
-            exp_annotations: { summary: "The CRL of b is missing, incomplete, overdue or due soon", alarm: an-authoritys-crl }
   - name: CredenceIssuerNotFetched
     interval: 1m
     input_series:

@@ -78,11 +78,8 @@ groups:
         annotations:
           summary: "The CA {{ $labels.name }}, or a CA above it, expires soon"
           alarm: a-trusted-ca
-      # The second line is for members before 0.7.0, which report no status.
       - alert: CredenceListDue
-        expr: |
-          max without (kind) (credence_authority_problem{kind=~"crl_(due|overdue|missing|delta_missing|partial|narrowed)"})
-          or (credence_crl_next_update_timestamp_seconds - time() < 86400 unless credence_authority_accepts_clients)
+        expr: max without (kind) (credence_authority_problem{kind=~"crl_(due|overdue|missing|delta_missing|partial|narrowed)"})
         for: 10m
         labels: { severity: warning }
         annotations:

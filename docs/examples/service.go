@@ -73,9 +73,6 @@ func ask(member, authorization, scope string, timeout time.Duration) (decision, 
 		return decision{}, fmt.Errorf("HTTP %d is not the decision of a member", status)
 	}
 	validFor, _ := strconv.Atoi(headers.Get("Credence-Valid-For"))
-	if age, err := strconv.Atoi(headers.Get("Credence-Age")); err == nil && headers["Credence-Valid-For"] == nil {
-		validFor = 1000 - age // A member of 0.3.0 reports only its age, so assume the smallest staleness bound.
-	}
 	return decision{status, headers, sent.Add(time.Duration(validFor) * time.Millisecond), member}, nil
 }
 

@@ -45,8 +45,7 @@ async function ask(member, authorization, scope, timeout) {
   const accepted = status === 200 && headers["x-auth-subject"];
   const rejected = [401, 403].includes(status) && !headers["credence-stale"];
   if (!headers["credence-member"] || !(accepted || rejected)) throw new Error(`HTTP ${status} is not the decision of a member`);
-  // A member of 0.3.0 reports only its age, so assume the smallest staleness bound.
-  const validFor = headers["credence-valid-for"] ?? 1000 - headers["credence-age"];
+  const validFor = headers["credence-valid-for"];
   return { status, headers, member, validUntil: sent + (/^\d+$/.test(validFor) ? Number(validFor) : 0) };
 }
 

@@ -47,8 +47,7 @@ def ask(member, authorization, scope, timeout):
     rejected = status in (401, 403) and not headers["Credence-Stale"]
     if not headers["Credence-Member"] or not (accepted or rejected):
         raise HTTPException(f"HTTP {status} is not the decision of a member")
-    # A member of 0.3.0 reports only its age, so assume the smallest staleness bound.
-    valid_for = headers["Credence-Valid-For"] or str(1000 - int(headers["Credence-Age"] or 1000))
+    valid_for = headers["Credence-Valid-For"] or ""
     return Decision(status, headers, sent + (int(valid_for) / 1000 if valid_for.isdecimal() else 0), member)
 
 def in_order():

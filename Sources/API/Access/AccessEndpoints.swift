@@ -31,7 +31,7 @@ enum AccessEndpoints {
         }
         let revocation = AccessRevocation(
             of: .holder(request.of), extent: extent, since: since, reason: request.reason,
-            groupID: RevocationRun.newGroupID(in: view.state))
+            groupID: RequestID.random().description)
         let earlierUndoIDs: [String]? = try await RevocationRun.earlierUndoIDs(exchange)
         let isRetry: Bool = earlierUndoIDs != nil
         let run = try await RevocationRun.perform(revocation, mode: isRetry ? .retry : .whole, exchange)

@@ -44,11 +44,6 @@ enum AccessReport {
     /// Nil if every token that can still be valid, and that was issued at `since` or later, has a trace.
     static func untracedWarning(since: Int64, in view: TokenView, at now: Int64) -> String? {
         guard let until = view.untracedTokensIssuedUntil(at: now), since <= until else { return nil }
-        // The cluster has not reached the feature level of traces, so it still issues tokens without one.
-        guard until != .max else {
-            return
-                "Some members still run a version before 0.3.0, so unnamed tokens cannot be revoked by their issuer. Upgrade all members and revoke again, or revoke all tokens with `credence revoke everything --before now`."
-        }
         let time = RFC3339.text(until)
         return
             "Unnamed tokens issued until \(time) by a version before 0.3.0 have no trace of their issuer and stay valid. `credence revoke everything --before \(time)` revokes them, together with all other tokens of that age."

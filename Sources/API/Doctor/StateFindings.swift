@@ -68,7 +68,7 @@ enum StateFindings {
             Finding(
                 check: StateCheck.clusterList, outcome: .warning,
                 detail: "the CRL lacks revoked or removed certificates, so other software may still accept them",
-                advice: ClusterListDelay.advice(in: state), alarm: "the-clusters-own-crl")
+                advice: ClusterListDelay.advice, alarm: "the-clusters-own-crl")
         ]
     }
 

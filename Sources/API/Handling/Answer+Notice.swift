@@ -28,11 +28,6 @@ extension Answer {
         let now: Int64 = exchange.member.time.roughSeconds
         guard let issued = state.issuedCertificates[record.fingerprint], issued.expiresAt >= now else { return self }
         if let delay: String = ClusterListDelay.warning(in: state, at: now) { return noting(delay) }
-        // A leader of an earlier version does not list a certificate that was only removed.
-        guard state.supports(.clusterListRevisions) else {
-            return noting(
-                Notice.removedCertificateMayBeUnlisted, if: !exchange.newestView.tokens.isRevoked(record, at: now))
-        }
         return noting(Notice.removedIssuedCertificate)
     }
 

@@ -144,23 +144,17 @@ final class Exchange: Sendable {
         var actor = Actor(id: caller.id, method: caller.method, address: request.connection.peerText,
             trace: caller.trace(in: view.tokens, at: member.time.roughSeconds))
         actor.role = caller.actingRole.map(ActingRole.init)
-        if state.supports(.linkedEntries) { actor.request = link }
+        actor.request = link
         return actor
     }
 
     /// Of the `Idempotency-Key`, when the caller sent one.
     var requestID: RequestID? {
-        get throws(Problem) {
-            try IdempotencyKey.requireValid(in: request.head)
-            return uncheckedRequestID
-        }
+        get throws(Problem) { try requestID(actingAs: caller.actingRole) }
     }
 
-    /// Like `requestID`, but accepts any key.
-    var uncheckedRequestID: RequestID? { uncheckedRequestID(actingAs: caller.actingRole) }
-
-    func uncheckedRequestID(actingAs role: RoleRecord?) -> RequestID? {
-        IdempotencyKey.requestID(request, callerID: caller.id + (role.map { "\0" + $0.id } ?? ""))
+    func requestID(actingAs role: RoleRecord?) throws(Problem) -> RequestID? {
+        try IdempotencyKey.requestID(request, callerID: caller.id + (role.map { "\0" + $0.id } ?? ""))
     }
 
     func propose(_ body: any Change) async throws(Problem) -> Committed {
@@ -185,7 +179,7 @@ final class Exchange: Sendable {
     func propose(inOrder commands: [any Change]) async throws(Problem) {
         if commands.count > 1, try await earlierResult() != nil { return }
         for command in commands.dropLast() { _ = try await proposeNext(command) }
-        if let last = commands.last { _ = try await propose(last, uncheckedRequestID) }
+        if let last = commands.last { _ = try await propose(last) }
     }
 
     func propose(_ body: any Change, _ requestID: RequestID?) async throws(Problem) -> Committed {

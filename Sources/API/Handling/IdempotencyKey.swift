@@ -7,8 +7,7 @@ import TrustStore
 enum IdempotencyKey {
     static let bytesMax = 255
 
-    /// Routes that could ignore the header before 0.7.0 omit this check, so that their callers keep working.
-    static func requireValid(in head: HTTPHead) throws(Problem) {
+    private static func requireValid(in head: HTTPHead) throws(Problem) {
         guard let key = head.value(of: .idempotencyKey) else { return }
         guard head.count(of: .idempotencyKey) == 1 else {
             throw .badRequest("header Idempotency-Key is given more than once")
@@ -18,12 +17,13 @@ enum IdempotencyKey {
         }
     }
 
-    /// Nil without the header, and if it is empty or repeated. Bound to the caller, so that nobody learns another's outcome by guessing
+    /// Nil without the header. Bound to the caller, so that nobody learns another's outcome by guessing
     /// keys, and to what is asked, so that a key used again by mistake never makes one write look
     /// done because another was.
-    static func requestID(_ request: IncomingRequest, callerID: String) -> RequestID? {
+    static func requestID(_ request: IncomingRequest, callerID: String) throws(Problem) -> RequestID? {
         let head = request.head
-        guard head.count(of: .idempotencyKey) == 1, let key = head.range(of: .idempotencyKey), !key.isEmpty else { return nil }
+        try requireValid(in: head)
+        guard let key = head.range(of: .idempotencyKey) else { return nil }
         var hash = SHA256Stream()
         for part in [Array(callerID.utf8), Array(head.bytes[key]), Array(head.method.rawValue.utf8), Array(head.bytes[head.targetRange])] {
             // Lengths, so that no two lists of parts read the same.

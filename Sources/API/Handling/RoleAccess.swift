@@ -50,7 +50,7 @@ struct RoleAccess {
     func selfRevocation(of token: VerifiedToken) throws(Problem) -> RevokeToken {
         var change = RevokeToken(tokenID: token.tokenID, expiresAt: token.expiresAt, reason: nil)
         guard !isAdministrator, let roleID: String = exchange.view.tokens.originRoleID(of: token) else { return change }
-        if exchange.state.supports(.roleShares) { change.originRoleID = roleID }
+        change.originRoleID = roleID
         do throws(CommandRefusal) {
             try RoleQuota.check(change, of: roleID, in: exchange.state, at: exchange.member.time.roughSeconds)
         } catch {
@@ -73,8 +73,7 @@ struct RoleAccess {
 
     /// A token holds only the roles that exist when it is issued. This waits for one that another member has just created.
     func learnRoles(namedIn scopes: [String]) async {
-        guard exchange.state.supports(.roles),
-            scopes.compactMap(RoleScope.name(in:)).contains(where: { exchange.state.role(named: $0) == nil })
+        guard scopes.compactMap(RoleScope.name(in:)).contains(where: { exchange.state.role(named: $0) == nil })
         else { return }
         _ = try? await exchange.member.readBarrier(timeout: CatchUp.timeout)
     }

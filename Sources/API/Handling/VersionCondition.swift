@@ -6,27 +6,21 @@ import TrustStore
 /// `ETag` and `If-Match` for a resource whose version is the log index of its last change.
 struct VersionCondition {
     /// The version that the log must still find when it applies the change. Nil makes the change unconditional.
-    private let expected: LogIndex?
-    private let featureLevel: Int64
+    let expected: LogIndex?
 
     /// Fails unless `If-Match` is absent or names this version.
     init(_ exchange: Exchange, version: LogIndex) throws(Problem) {
         expected = try exchange.expectedVersion(of: version)
         guard expected == nil || expected == version else { throw .resourceChanged }
-        featureLevel = exchange.state.featureLevel
     }
 
     static func tag(_ version: LogIndex) -> String { "\"\(version.rawValue)\"" }
 
-    /// Older members cannot repeat the comparison in the log, so in a mixed cluster the change stays unconditional.
     func applied(to change: any Change) -> any Change {
         guard var conditional = change as? any ConditionalChange else { return change }
         conditional.expectedVersion = expected
-        return conditional.isKnown(at: featureLevel) ? conditional : change
+        return conditional
     }
-
-    /// The version for a change of an OAuth client that `Member` builds.
-    var expectedOfClient: LogIndex? { featureLevel >= ChangeOAuthClient.conditionLevel ? expected : nil }
 }
 
 extension Exchange {
@@ -41,18 +35,18 @@ extension Exchange {
         return true
     }
 
-    /// Checks `If-Match`, and makes the log repeat the comparison if every member can.
+    /// Checks `If-Match`, and makes the log repeat the comparison.
     func conditional(_ change: any ConditionalTokenChange, on token: NamedTokenRecord) throws(Problem) -> any Change {
         var conditional: any ConditionalTokenChange = change
         do throws(Problem) {
             guard try requireMatch(of: token.entityTag) else { return change }
             conditional.expectedValues = token.editableValues
-            return conditional.isKnown(at: state.featureLevel) ? conditional : change
+            return conditional
         } catch {
             // An earlier attempt of this request may have changed the token. The log then repeats its outcome, and
             // otherwise rejects these values, which no token has.
             conditional.expectedValues = [0]
-            guard try requestID != nil, conditional.isKnown(at: state.featureLevel) else { throw error }
+            guard try requestID != nil else { throw error }
             return conditional
         }
     }

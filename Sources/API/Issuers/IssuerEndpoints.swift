@@ -73,8 +73,7 @@ enum IssuerEndpoints {
         },
         .post(path + "/{name}/rules", addition, reading: NewIssuerRuleFields.self) {
             (exchange, body) async throws(Problem) in
-            // `asNew` gives the rule the newest version that every member supports.
-            let new = try IssuerRule(body).asNew(in: exchange.state)
+            let new = try IssuerRule(body).asNew
             let issuer = try named(exchange)
             let condition = try VersionCondition(exchange, version: issuer.version)
             let rule = try await exchange.propose(condition.applied(to: AddIssuerRule(new, to: issuer.name))).result.id

@@ -29,7 +29,7 @@ struct IssuerRuleTest {
 
     func result(for stored: IssuerRecord, in state: TrustState) throws -> Body<IssuerTestResultFields> {
         var issuer: IssuerRecord = stored
-        if var rule: IssuerRule = draft?.asNew(in: state) {
+        if var rule: IssuerRule = draft?.asNew {
             try AddIssuerRule(rule, to: issuer.name).check()
             rule.name = Self.draftName
             issuer.rules.append(rule)

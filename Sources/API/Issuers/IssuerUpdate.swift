@@ -33,15 +33,14 @@ struct IssuerUpdate {
             published = try await keys(by: fetch)
             source = keysURL == nil ? .discovery : .url
         }
-        // This omits the fields that older members cannot decode.
-        let list = published.storable(atFeatureLevel: exchange.state.featureLevel)
         // Zero selects the default interval, which is stored as nil.
         let refreshSeconds = fields.refreshSeconds == 0 ? nil : fields.refreshSeconds
         var new = NewIssuer(
             name: name, issuer: issuer, audiences: settings.allAudiences() ?? [],
             clientID: fields.clientID?.unlessEmpty,
-            authorities: authorities, source: source, keysURL: keysURL, refreshSeconds: refreshSeconds, keys: list.keys)
-        new.skippedKeys = list.skipped
+            authorities: authorities, source: source, keysURL: keysURL, refreshSeconds: refreshSeconds,
+            keys: published.keys)
+        new.skippedKeys = published.skipped
         new.audienceClaim = fields.audienceClaim?.unlessEmpty
         new.subjectClaim = fields.subjectClaim?.unlessEmpty
         new.discoveryURL = discoveryURL
@@ -80,9 +79,8 @@ struct IssuerUpdate {
                 by: IssuerKeysFetch(
                     issuer: issuer.issuer, keysURL: keysURL, authorities: authorities, discoveryURL: discoveryURL))
         }
-        let list = published?.storable(atFeatureLevel: exchange.state.featureLevel)
-        change.keys = list?.keys
-        change.skippedKeys = list?.skipped ?? []
+        change.keys = published?.keys
+        change.skippedKeys = published?.skipped ?? []
         return change
     }
 }

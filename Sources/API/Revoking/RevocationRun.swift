@@ -108,13 +108,10 @@ struct RevocationRun {
         }
         guard var problem: Problem = capacityProblem else { return }
         let count: Int = revoked.count { $0.kind == .token }
-        let advice: String =
-            exchange.state.supports(.manyBroadRevocations)
-            ? "Suspend the subject to stop them." : "Upgrade every member for more room."
         let rest: String = round.actions.isEmpty ? "" : "It has more that still work, so repeat the request. "
         problem.message =
             "there is no room to revoke the subject, so \(count) of its API keys and stored tokens were revoked permanently by their IDs. "
-            + "\(rest)JWTs that are not stored still work. \(advice) Do not undo other revocations to make room"
+            + "\(rest)JWTs that are not stored still work. Suspend the subject to stop them. Do not undo other revocations to make room"
         throw problem
     }
 
@@ -160,11 +157,6 @@ struct RevocationRun {
         return exchange.state.broadRevocations.count >= exchange.state.broadRevocationsMax + SignOuts.reservedRows
     }
 
-    /// A new value for `AccessRevocation`'s `groupID`. Nil while a member would not understand it.
-    static func newGroupID(in state: TrustState) -> String? {
-        state.supports(.reversibleRevocations) ? RequestID.random().description : nil
-    }
-
     private var hasRoomForItemChange: Bool { itemChangesCount < Self.itemChangesMax }
 
     /// Plans with the member's newest view, off the request loop.
@@ -184,7 +176,7 @@ struct RevocationRun {
     private mutating func apply(_ action: AccessRevocation.Action, withIdempotencyKey: Bool) async throws(Problem) {
         if !action.items.isEmpty { itemChangesCount += 1 }
         let acting: Exchange = try await RoleAccess(exchange: exchange).acting(.revoke, making: [action.change])
-        let requestID: RequestID? = if withIdempotencyKey { acting.uncheckedRequestID } else { nil }
+        let requestID: RequestID? = if withIdempotencyKey { try acting.requestID } else { nil }
         do throws(ProposeError) {
             let committed: Committed = try await exchange.member.propose(
                 action.change, by: acting.actor, requestID: requestID)

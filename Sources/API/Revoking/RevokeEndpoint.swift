@@ -76,7 +76,7 @@ enum RevokeEndpoint {
             // Without `since`, the time is zero, so that descendants of any age are covered.
             AccessRevocation(
                 of: match, extent: extent, since: request.since ?? 0, reason: request.reason, roles: roles,
-                groupID: RevocationRun.newGroupID(in: exchange.member.view.state))
+                groupID: RequestID.random().description)
         }
         return try await RevocationRuns(revocations, mode: mode, exchange)
     }

@@ -114,7 +114,7 @@ struct TypedRevocation: Sendable {
                 if pending.changes.count > 1 {
                     results.append(try await acting.propose(part: batch))
                 } else {
-                    results.append(try await acting.propose(batch, acting.uncheckedRequestID))
+                    results.append(try await acting.propose(batch))
                 }
             } catch {
                 let revokedCount = min(tokenCount, results.count * RevokeTokens.countMax)
@@ -128,11 +128,7 @@ struct TypedRevocation: Sendable {
     private func commitInOrder(as acting: Exchange) async throws(Problem) -> [Committed] {
         var results: [Committed] = []
         var preparations: [any Change] = pending.changes.dropLast()
-        if !preparations.isEmpty {
-            // The last change rejects an invalid key, which would leave the request half done.
-            try IdempotencyKey.requireValid(in: exchange.request.head)
-            if try await exchange.earlierResult() != nil { preparations = [] }
-        }
+        if !preparations.isEmpty, try await exchange.earlierResult() != nil { preparations = [] }
         for change in preparations {
             results.append(try await acting.propose(part: change))
         }
@@ -166,9 +162,7 @@ struct TypedRevocation: Sendable {
     private static func lastIndex(of results: [Committed]) -> LogIndex { results.map(\.index).max() ?? .zero }
 
     private func responseWithEffect(id: String, index: LogIndex) async -> Response {
-        // As in released versions, `wait=committed` in the query does not override the body.
-        let bodyWait: PropagationWait = request.wait.flatMap(PropagationWait.init) ?? .committed
-        let wait: PropagationWait = exchange.query.wait == .committed ? bodyWait : exchange.query.wait ?? bodyWait
+        let wait: PropagationWait = exchange.query.wait ?? request.wait.flatMap(PropagationWait.init) ?? .committed
         var response = Response()
         response.effect = await RevocationEffect.report(
             id: id, index: index, wait: wait, at: exchange.member)

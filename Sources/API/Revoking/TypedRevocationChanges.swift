@@ -81,7 +81,7 @@ extension TypedRevocationChanges {
             // One text can yield two IDs: that of the stored token that it identifies, and the text itself.
             // The response describes the first ID, so its change must come last.
             let changes: [any Change] = list.ids.reversed().map {
-                RevokeToken(tokenID: $0, expiresAt: tokenExpiry, reason: request.reason)
+                RevokeToken(tokenID: $0, expiresAt: request.expiresAt, reason: request.reason)
             }
             var warnings = ambiguityWarnings(of: list, texts: [text])
             if roles == nil, warnings.isEmpty, let namesake = token(named: text, outside: list, at: now) {
@@ -95,7 +95,7 @@ extension TypedRevocationChanges {
 
         private func forTokenList(_ texts: [String]) -> TypedRevocationChanges {
             let list = TokenList(texts, in: exchange.view.tokens, at: exchange.member.time.roughSeconds, roles: roles)
-            let expiresAt = tokenExpiry
+            let expiresAt = request.expiresAt
             let batches: [any Change] = stride(from: 0, to: list.ids.count, by: RevokeTokens.countMax).map { start in
                 let ids = list.ids[start...].prefix(RevokeTokens.countMax)
                 return RevokeTokens(ids.map { .init(id: $0, expiresAt: expiresAt) }, reason: request.reason)
@@ -104,9 +104,6 @@ extension TypedRevocationChanges {
                 target: .tokenList(tokens(of: list, textCount: texts.count)), changes: batches,
                 warnings: ambiguityWarnings(of: list, texts: texts))
         }
-
-        /// The caller's `expires_at` is used only if the cluster can correct a wrong value.
-        private var tokenExpiry: Int64? { exchange.state.correctsTokenEnds ? request.expiresAt : nil }
 
         /// The list begins with one ID for each text. Any further IDs are revoked, but not counted.
         private func tokens(of list: TokenList, textCount: Int) -> Tokens {
@@ -183,7 +180,7 @@ extension TypedRevocationChanges {
 
         private func forEverything(_ target: Revoke.Target) -> TypedRevocationChanges {
             var change: Revoke = revocation(of: target)
-            change.isReversible = exchange.state.supports(.reversibleRevocations)
+            change.isReversible = true
             var result = TypedRevocationChanges(target: .everything, changes: [change])
             let hasImportedSecrets = exchange.state.importedKeys.values.contains { $0.origin != .cluster }
             if hasImportedSecrets {

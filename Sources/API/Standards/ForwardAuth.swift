@@ -30,7 +30,6 @@ enum ForwardAuth {
 
     static let envoyPath = "/auth/envoy/{path}"
     static let envoyPrefix = Array("/auth/envoy/".utf8)
-    /// Members before 0.7.0 would ignore a project at `envoyPath`. They do not have this route, so they refuse it.
     static let envoyProjectPath: String = "/auth/envoy-project/{path}"
     private static let envoyProjectPrefix: [UInt8] = Array("/auth/envoy-project/".utf8)
     /// Common to the routes for tokens and for certificates, after which Envoy appends its client's target.
@@ -143,7 +142,7 @@ extension APIHandler {
             settings.counters.refused(reason, since: request.requestStart)
             var problem = Self.problem(reason, question.expectation)
             problem.credential = known.map { RejectedCredential(id: $0.tokenID, subject: $0.subject) }
-            // The client libraries of 0.3.0 try another member after a rejection with this header.
+            // Clients try another member after a rejection with this header.
             if !freshness.vouches { problem.fields[.credenceStale] = "true" }
             throw question.places.challenging(problem)
         }

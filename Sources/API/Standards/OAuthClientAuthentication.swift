@@ -85,8 +85,7 @@ struct OAuthClientAuthentication {
             certificate, sent: sent, in: exchange.view, paths: exchange.workspace.value.paths)
         guard record.type == .client else { throw .unknownCertificate }
         guard exchange.state.certificateEntry(presented: record.fingerprint) == nil else { return OAuthClient(record) }
-        guard exchange.state.supports(.authorityClients),
-            let claim = AuthorityClient.claim(certificate, sent: sent, in: exchange.view.tokens)
+        guard let claim = AuthorityClient.claim(certificate, sent: sent, in: exchange.view.tokens)
         else {
             throw .unknownCertificate
         }

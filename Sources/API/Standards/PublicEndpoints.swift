@@ -157,6 +157,12 @@ enum PublicEndpoints {
             }
             throw problem
         }
+        if exchange.state.cluster != nil, exchange.state.isBelowFloor {
+            throw .unavailable(
+                .memberStale,
+                "this member's state is at feature level \(exchange.state.featureLevel), and it serves from level \(TrustState.featureLevelMin); "
+                    + "the level rises once a majority of the voters run version \(CredenceVersion.text)")
+        }
         let freshness = exchange.member.freshness(of: exchange.view)
         guard freshness.vouches else {
             let age = freshness.ageMilliseconds

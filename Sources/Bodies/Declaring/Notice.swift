@@ -32,8 +32,6 @@ package enum Notice {
         "This is the certificate of a CA, and its entry admits none of the CA's clients. To trust them, run `credence authority add FILE`."
     package static let removedIssuedCertificate: String =
         "The cluster CA issued the removed certificate, so its CRL now lists it."
-    package static let removedCertificateMayBeUnlisted: String =
-        "Until every member is upgraded, the cluster's CRL may omit the removed certificate. To list it, revoke it as well."
 
     package static func fetchedList(entries: Int64) -> String {
         "The CRL was fetched from its URL. It lists \(entries) \(entries == 1 ? "certificate" : "certificates")."

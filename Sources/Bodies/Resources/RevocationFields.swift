@@ -127,7 +127,7 @@ package struct MemberEffectFields: Fields {
     package init() {}
 }
 
-/// Whether every member enforces a change. Members before 0.5.0 report this only for revocations.
+/// Whether every member enforces a change.
 package struct ChangeEffectFields: Fields {
     package let effectiveEverywhere = OptionalField(
         "effective_everywhere", .boolean,

@@ -114,7 +114,7 @@ package struct PlanEntryFields: Fields {
     package init() {}
 }
 
-/// The access that remains after a revocation. Members before 0.4.0 do not report it.
+/// The access that remains after a revocation.
 package struct StillWorksFields: Fields {
     package let stillWorks = OptionalField(
         "still_works", .objects(PlanEntryFields.self),

@@ -78,7 +78,6 @@ package struct RemovedRoleFields: Fields {
     package init() {}
 }
 
-/// Members before 0.4.0 do not send these fields.
 package struct RoleEffectFields: Fields {
     package let invalidatedTokens = OptionalField(
         "invalidated_tokens", .integer,

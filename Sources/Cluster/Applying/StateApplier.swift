@@ -83,9 +83,7 @@ struct StateApplier {
         if collections.contains(.certificates) {
             keys.follow(certificates: Set(changes.lazy.filter { $0.collection == .certificates }.map(\.key)), in: state)
         }
-        if collections.contains(.authorities) || !keys.authorities.hasRules(of: state) {
-            keys.follow(authoritiesIn: state)
-        }
+        if collections.contains(.authorities) { keys.follow(authoritiesIn: state) }
         if collections.contains(.issuers) { keys.follow(issuersIn: state) }
     }
 
@@ -143,7 +141,7 @@ struct StateApplier {
 
     private func serverContext(_ server: TLSIdentity, _ cluster: ClusterRecord?) throws -> TLSContext {
         try TLSContext.server(
-            identity: server, peerIdentity: (PeerProtocol.names, identity.tls), alpn: ["http/1.1"],
+            identity: server, peerIdentity: (PeerProtocol.acceptedNames, identity.tls), alpn: ["http/1.1"],
             alternative: ClusterIdentityProof.alternative(for: identity.tls, in: cluster))
     }
 

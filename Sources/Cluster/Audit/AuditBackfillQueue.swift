@@ -81,7 +81,6 @@ final class AuditBackfillQueue {
         guard Self.hasRoom(freeBytes: freeBytes, archiveBytes: archiveBytes) else {
             return deliver(.notStored(reason: "the disk has too little free space; enlarge it, or set --audit-keep"))
         }
-        archive.packsUseReports = stores.state.supports(.packedUseReports)
         side.begin { [retention] () throws(StorageError) in
             try archive.fill(with: page, retention: retention, now: WallClock.nowSeconds())
         } end: { [unowned self] result in

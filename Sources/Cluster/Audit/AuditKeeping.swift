@@ -53,7 +53,6 @@ final class AuditKeeping {
             switch try archive.beginTakeover(from: log, through: limit) {
             case .nothing(let isMoreLeft): end(.success(try forget() || isMoreLeft))
             case .records(let records):
-                archive.packsUseReports = stateStore.supports(.packedUseReports)
                 side.begin(
                     { [archive, stateStore] () throws(StorageError) in
                         try archive.add(records, outcomes: stateStore.outcomes)

@@ -26,9 +26,6 @@ package enum BackupAudit {
 
     /// - Returns: why the entry was not committed, or nil if it was.
     private static func commit(_ change: RecordBackup, on member: Member, by actor: TrustStore.Actor) async -> String? {
-        guard change.isKnown(at: member.view.state.featureLevel) else {
-            return "the cluster is below feature level \(change.featureLevel)"
-        }
         do throws(ProposeError) {
             try await member.propose(change, by: actor, timeout: timeout)
             return nil

@@ -12,7 +12,7 @@ package struct BootstrapRequest: Equatable, Sendable {
     package let proof: [UInt8]
     /// The name to create a join token for. Without it, the request only queries the peer's state.
     package let joiningName: String?
-    /// The address that the client dialed. Clients of 0.3.0 do not send it.
+    /// The address that the client dialed.
     package let address: String?
 
     package init(proof: [UInt8], joiningName: String?, address: String? = nil) {

@@ -82,10 +82,10 @@ final class StorageThread: Sendable {
         }
     }
 
-    func append(_ operation: StorageOperation, featureLevel: Int64) {
+    func append(_ operation: StorageOperation) {
         onWorker { [self] worker in
             // Behind everything that is queued by now, so that all of it shares the transaction.
-            worker.append(operation, featureLevel: featureLevel, drainLater: { onWorker { $0.drain() } })
+            worker.append(operation, drainLater: { onWorker { $0.drain() } })
         }
     }
 

@@ -130,8 +130,7 @@ final class StorageWorker {
         scheduleHousekeeping()
     }
 
-    func append(_ operation: StorageOperation, featureLevel: Int64, drainLater: () -> Void) {
-        log.featureLevel = featureLevel
+    func append(_ operation: StorageOperation, drainLater: () -> Void) {
         operations.append(operation)
         guard !isDrainScheduled else { return }
         isDrainScheduled = true

@@ -236,7 +236,7 @@ actor MemberDriver {
             transport.closeUnresponsiveConnections(lastReports: lastReports)
             if addresses.update() { saveAddresses() }
 
-        case .persist(let operation, let featureLevel): storage.append(operation, featureLevel: featureLevel)
+        case .persist(let operation): storage.append(operation)
         case .load(let request): storage.load(request)
         case .snapshot(let work): storage.perform(work)
         case .audit(let work): storage.onWorker { $0.perform(work) }

@@ -45,8 +45,7 @@ struct FetchIssuerKeys: Duty {
     private static func fetch(_ issuer: IssuerRecord, by context: JobContext) async -> Outcome {
         let time: ClusterTime = context.shared.time
         do throws(IssuerFetchError) {
-            let fetched: IssuerKeyList = try await IssuerKeysFetch(issuer).run(at: { time.roughSeconds })
-            let list = fetched.storable(atFeatureLevel: context.shared.view.state.featureLevel)
+            let list: IssuerKeyList = try await IssuerKeysFetch(issuer).run(at: { time.roughSeconds })
             let keys = list.keys
             if keys != issuer.keys {
                 context.shared.logger.notice(

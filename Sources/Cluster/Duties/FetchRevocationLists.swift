@@ -11,7 +11,6 @@ struct FetchRevocationLists: Duty {
         let url: String
         let refreshSeconds: Int64
         let serverAuthorities: [[UInt8]]?
-        let supportsDeltas: Bool
     }
 
     private typealias Source = FetchSchedule<Settings>.Source
@@ -73,8 +72,7 @@ struct FetchRevocationLists: Duty {
         guard let url: String = authority.listURL else { return nil }
         let settings = Settings(
             url: url, refreshSeconds: authority.listRefreshSeconds ?? AuthorityRecord.listRefreshSecondsDefault,
-            serverAuthorities: authority.listServerAuthorities,
-            supportsDeltas: round.state.supports(.deltaRevocationLists))
+            serverAuthorities: authority.listServerAuthorities)
         var source = Source(name: authority.fingerprint, version: settings, refreshSeconds: settings.refreshSeconds)
         if isFirstRound {
             let dueAt: Int64? = round.state.revocationList(ofAuthority: authority.fingerprint)?.contents.nextUpdateAt

@@ -20,16 +20,12 @@ struct SignClusterList: Duty {
     private var mayDiffer = true
     /// After an attempt to sign it that came to nothing.
     private var hold = HoldBack()
-    private var featureLevel: Int64 = 0
     /// The fingerprint of an expired certificate whose record awaits the next sweep.
     private var forgettable: String?
 
     mutating func perform(_ round: inout Round) {
         if !round.changed.isDisjoint(with: Self.inputs) { mayDiffer = true }
         followIssuedCertificates(in: round)
-        // A higher level lifts the limit on the size.
-        if round.state.featureLevel != featureLevel { hold = HoldBack() }
-        featureLevel = round.state.featureLevel
         let signer = ClusterListSigner(state: round.state, custody: round.identity.custody, time: round.logTime)
         guard signer.mayBeWanted, mayDiffer || signer.isOld, !hold.isOn(now: round.now) else { return }
         let isSent: Bool = round.send("cluster list") { [logger = round.logger] context in
@@ -56,11 +52,6 @@ struct SignClusterList: Duty {
         switch outcome {
         case .upToDate?: return
         case .change?, nil: break
-        case .tooLong(let count)?:
-            hold.begin(now: now)
-            logger.error(
-                "cannot renew the cluster's CRL: it would exceed \(StateLimits.clusterListBytesMax) bytes; upgrade every member to version 0.6.0 or later",
-                metadata: ["entries": "\(count)"])
         case .failed(let reason)?:
             hold.begin(now: now)
             logger.error("failed to sign the cluster's CRL; retrying in ten minutes", metadata: ["reason": "\(reason)"])
@@ -72,12 +63,6 @@ struct SignClusterList: Duty {
 
 /// What the cluster's CRL has to say. Values in, values out.
 enum ClusterList {
-    /// An entry has a serial number of an octet and a date at least, in two more sequences: with so many it cannot fit, and
-    /// need not be signed to see that.
-    private static let entryBytesMin = 20
-
-    static func mayFit(_ count: Int) -> Bool { count <= StateLimits.clusterListBytesMax / entryBytesMin }
-
     /// The revoked ones among the certificates that the CA signed: clients' on record, those of members, and those of
     /// members that were removed, those from before a renewal among them, while they would hold.
     static func entries(of state: TrustState) -> [ClusterListEntry] {

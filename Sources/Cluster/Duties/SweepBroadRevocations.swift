@@ -6,9 +6,7 @@ struct SweepBroadRevocations: Duty {
     private var sweeps = Throttle(.seconds(600))
 
     mutating func perform(_ round: inout Round) {
-        guard round.mayForget, round.state.supports(.signOutLimits), sweeps.admits(round.now) else {
-            return
-        }
+        guard round.mayForget, sweeps.admits(round.now) else { return }
         if ForgetBroadRevocations.isDue(in: round.state, at: round.logTime) { round.propose(ForgetBroadRevocations()) }
     }
 }

@@ -36,7 +36,7 @@ extension Fetches {
             noteEnd(of: authority.fingerprint, error: fetch.error?.description)
         }
         let state: TrustState = destination.view.state
-        guard state.supports(.revocationListFetchFailures), fetch.error?.concernsSource ?? true,
+        guard fetch.error?.concernsSource ?? true,
             let url: String = authority.listURL, let current: AuthorityRecord = state.authorities[authority.fingerprint]
         else { return }
         let member: String = state.members[shared.identity.id]?.name ?? shared.identity.name

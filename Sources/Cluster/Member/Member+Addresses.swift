@@ -33,8 +33,7 @@ extension Member {
             expectedSince = since
             guard .now() - since >= ReachabilityCheck.timeout else { continue }
             let isVoter: Bool = await driver.ask { [id] core, _ in core.voters.contains(id) }
-            let isWelcomed: Bool = hasJoinedNow && view.state.supports(.welcomeDials)
-            guard isVoter || isWelcomed, !shared.hasBeenDialed.load(ordering: .relaxed) else { return }
+            guard isVoter || hasJoinedNow, !shared.hasBeenDialed.load(ordering: .relaxed) else { return }
             let addresses: String = shared.advertisedAddresses.joined(separator: ",")
             return logger.warning(ReachabilityCheck.warning, metadata: ["advertise": "\(addresses)"])
         }

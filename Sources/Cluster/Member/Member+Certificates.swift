@@ -98,7 +98,7 @@ extension Member {
         let id = AddSecret.tokenID(of: secret)
         let token = NewAddToken(
             id: id, secretHash: AddSecret.hash(of: secret), name: name, isRestricted: isRestricted, projects: projects,
-            expiresAt: lifetime == 0 ? nil : now + lifetime, sealedSecret: identity.custody.sealToken(secret, for: .addToken(id: id), in: view.state))
+            expiresAt: lifetime == 0 ? nil : now + lifetime, sealedSecret: identity.custody.sealToken(secret, for: .addToken(id: id)))
         let committed = try await propose(token, by: actor, requestID: requestID)
         // A client's retry finds its first token on record, with another secret.
         guard committed.result.id == token.id else {

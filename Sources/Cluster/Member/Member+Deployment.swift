@@ -42,7 +42,7 @@ extension Member {
             }
             guard cluster.settings.votersMax < count else { return }
             // The condition keeps this change from lowering a value that another member has raised further.
-            let condition: ExpectedSettings? = view.state.supports(.expectedSettings) ? ExpectedSettings(cluster) : nil
+            let condition = ExpectedSettings(cluster)
             let change = ChangeSettings(SettingsChange([.votersMax: .integer(Int64(count))]), expecting: condition)
             guard (try? await propose(change, by: .system)) != nil else { continue }
             return logger.notice("raised voters_max, as --voters requests", metadata: ["voters_max": "\(count)"])

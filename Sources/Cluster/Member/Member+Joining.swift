@@ -33,7 +33,7 @@ extension Member {
         let id = JoinSecret.tokenID(of: secret)
         let new = AddJoinToken(
             id: id, memberName: name, secretHash: JoinSecret.hash(of: secret), expiresAt: token.expiresAt,
-            sealedSecret: admission.isEphemeral ? nil : identity.custody.sealToken(secret, for: .joinToken(id: id), in: state), admission: admission)
+            sealedSecret: admission.isEphemeral ? nil : identity.custody.sealToken(secret, for: .joinToken(id: id)), admission: admission)
         let committed = try await propose(new, by: actor, requestID: requestID)
         // A client's retry finds its first token on record, with another secret.
         guard committed.result.id == id else {
@@ -134,10 +134,10 @@ extension ClusterRecord {
 }
 
 extension TrustState {
-    /// From feature level 3, every member supports `ClusterIdentityProof`, so a token outlives an operator's certificate too.
+    /// Every member supports `ClusterIdentityProof`, so a token outlives an operator's certificate too.
     package var joinTokenFingerprint: String {
         guard let cluster else { return "" }
-        return featureLevel >= 3 ? Hex.encode(SHA256.hash(cluster.shownAuthority)) : cluster.joinFingerprint
+        return Hex.encode(SHA256.hash(cluster.shownAuthority))
     }
 
     /// Waiting to be redeemed, or redeemed by a member that is still here.

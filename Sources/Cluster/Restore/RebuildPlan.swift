@@ -26,16 +26,10 @@ package struct RebuildPlan: Sendable {
     package let isTestCopy: Bool
     /// The names of the previous members that may still be running.
     package let unconfirmedMembers: [String]
-    /// The names of the verifiers that may have followed an earlier rebuild in the lost entries, if the feature level is
-    /// too low to record that.
-    package let untrackedVerifiers: [String]
     /// The secrets that are replaced, because they cannot be decrypted or must not be used again.
     package var replacedSecrets: [EncryptedSecret] = []
     /// The hosts for which the server certificate is replaced.
     package var addedServerHosts: [String] = []
-    /// The outcome of repeating the revocations and removals from after the backup. Nil unless this is a restore with
-    /// `--audit-export`.
-    package var repeated: AuditExportReview?
     /// What becomes of the revocations that are not replayed. Nil for a recovery.
     package var review: RevocationReview?
 
@@ -61,6 +55,5 @@ package struct RebuildPlan: Sendable {
             : DroppedCredentials(in: history.latest, notIn: rebuilding.state, at: WallClock.nowSeconds())
         isTestCopy = rebuilding.state.cluster?.testCopyID != nil
         unconfirmedMembers = rebuilding.state.previousMembers.filter(\.mayBeRunning).map(\.name)
-        untrackedVerifiers = rebuilding.untrackedVerifiers
     }
 }

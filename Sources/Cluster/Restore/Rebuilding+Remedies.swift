@@ -55,7 +55,7 @@ extension Rebuilding {
     }
 
     private mutating func attempt(_ changes: [any Change], trace: IssuanceTrace? = nil) {
-        for change in changes { _ = attempt(state.storable(change).withSubject(in: state), trace: trace) }
+        for change in changes { _ = attempt(change.withSubject(in: state), trace: trace) }
     }
 
     private mutating func revoke(_ tokens: [(token: RevokeTokens.Token, reason: String?)]) {
@@ -74,8 +74,6 @@ extension Rebuilding {
         guard let record: AuthorityRecord = state.authorities[fingerprint] else { return }
         let view = TokenView(state: state, keys: KeyRing.of(state, unseal: { _ in nil }, unsealImported: { _ in nil }))
         let removal: AuthorityRemoval = view.removal(ofAuthority: fingerprint, at: WallClock.nowSeconds())
-        guard !removal.losesList else { return }
-        if let transfer: ChangeAuthority = removal.urlTransfer { attempt([transfer]) }
         attempt(removal.commands(removing: record))
     }
 

@@ -23,19 +23,6 @@ extension TrustState {
         case .retired: return now
         }
     }
-
-    /// The change in a form that this state can store. Before reversible revocations, it cannot be undone.
-    func storable(_ change: any Change) -> any Change {
-        guard !supports(.reversibleRevocations) else { return change }
-        if var revocation = change as? Revoke {
-            revocation.group = nil
-            revocation.isReversible = false
-            return revocation
-        }
-        guard var descendants = change as? RevokeDescendants else { return change }
-        descendants.group = nil
-        return descendants
-    }
 }
 
 extension BroadRevocationRecord {

@@ -24,8 +24,6 @@ package struct RevocationReview: Sendable {
     package private(set) var warnings: [String] = []
     /// The last entry of the mistake. Nil if the files have no change after `--until`.
     package private(set) var mistakeEnd: UInt64?
-    /// False if the feature level is too low for `ReviewHistory`.
-    package private(set) var isRecorded: Bool = true
 
     /// A branch, and what the restore needs to record its review.
     private struct Subject {
@@ -137,7 +135,7 @@ package struct RevocationReview: Sendable {
     }
 
     /// - Parameter isComplete: False if only the dropped entries are settled, so that another restore may apply the rest.
-    private mutating func record(_ subject: Subject, isComplete: Bool, in rebuilding: inout Rebuilding)
+    private func record(_ subject: Subject, isComplete: Bool, in rebuilding: inout Rebuilding)
         throws(StartError)
     {
         let branch: Branch = subject.branch
@@ -145,12 +143,7 @@ package struct RevocationReview: Sendable {
         if branch.unknownThrough != nil { settled = .zero }
         for (history, last) in subject.rebuilds.lastIndexes(upTo: branch.lastIndex).sorted(by: { $0.key < $1.key }) {
             guard last > branch.commonIndex else { continue }
-            let review = ReviewHistory(history, through: min(settled, last), readThrough: last)
-            if review.isKnown(at: rebuilding.state.featureLevel) {
-                try rebuilding.add(review)
-            } else {
-                isRecorded = false
-            }
+            try rebuilding.add(ReviewHistory(history, through: min(settled, last), readThrough: last))
         }
     }
 }

@@ -7,8 +7,6 @@ struct ClusterListSigner: Sendable {
     enum Outcome: Sendable {
         case upToDate
         case change(any Change)
-        /// Below feature level 6, the whole CRL must fit in one log entry.
-        case tooLong(count: Int)
         case failed(reason: String)
     }
 
@@ -40,12 +38,7 @@ struct ClusterListSigner: Sendable {
         let wanted: [ClusterListEntry] = ClusterList.entries(of: state)
         guard needsSigning(wanted, cluster) else { return .upToDate }
         do {
-            if state.supports(.clusterListRevisions) {
-                return .change(try revision(toward: wanted, cluster))
-            }
-            guard ClusterList.mayFit(wanted.count) else { return .tooLong(count: wanted.count) }
-            let list: ClusterListRecord = try signed(wanted, cluster)
-            return list.byteCount <= StateLimits.clusterListBytesMax ? .change(list) : .tooLong(count: wanted.count)
+            return .change(try revision(toward: wanted, cluster))
         } catch {
             return .failed(reason: "\(error)")
         }
@@ -82,7 +75,7 @@ struct ClusterListSigner: Sendable {
         return ReviseClusterList(removed: removed, added: added, list: try ClusterListBytes.split(list, entries))
     }
 
-    /// Backdating must not put a CRL before its predecessor, which an earlier version may have just signed.
+    /// Backdating must not put a CRL before its predecessor.
     private var thisUpdateAt: Int64 {
         let previous: Int64 = min(state.clusterList?.thisUpdateAt ?? 0, time)
         return max(time - Self.backdatedSeconds, previous)

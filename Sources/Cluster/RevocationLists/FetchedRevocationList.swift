@@ -15,7 +15,6 @@ package struct FetchedRevocationList: Sendable {
     var skipped: [RevocationListError] = []
     var omitsPartition: Bool = false
     var omission: RevocationListImport.Omission?
-    var awaitsUpgrade: Bool = false
 
     init(list: RevocationListRecord?, isNew: Bool) {
         self.list = list
@@ -31,7 +30,7 @@ package struct FetchedRevocationList: Sendable {
             let problem: AuthorityProblem = .omittedPartition
             warnings.append("This CA is only partly checked: \(problem.detail). \(problem.advice)")
         }
-        if let refusal: DeltaRefusal = awaitsUpgrade ? .needsUpgrade : deltaRefusal {
+        if let refusal: DeltaRefusal = deltaRefusal {
             warnings.append("The delta CRL is not applied: \(refusal).")
         }
         return warnings

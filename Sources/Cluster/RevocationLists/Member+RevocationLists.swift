@@ -27,13 +27,6 @@ extension Member {
         shared.fetchRecords.lists.withLock { $0.attempts[authority] }
     }
 
-    /// This member's own failed fetches, by the fingerprint of the CA.
-    package var revocationListFailures: [String: RevocationListFetchFailure] {
-        shared.fetchRecords.lists.withLock { $0.attempts }.compactMapValues { attempt in
-            attempt.error.map { RevocationListFetchFailure(member: name, error: $0, since: attempt.attemptedAt) }
-        }
-    }
-
     package var revocationListCounts: RevocationListCounts {
         shared.fetchRecords.lists.withLock { RevocationListCounts(done: $0.doneCount, failed: $0.failedCount) }
     }

@@ -68,8 +68,7 @@ struct RevocationListFetch: Sendable {
 
     /// Only a complete CRL that the CA signed can name the locations. All are asked at once, because any may be stale or slow.
     mutating func downloadDelta(within timeout: Duration = Self.deltaTimeout) async {
-        let state: TrustState = importer.view.state
-        guard state.supports(.deltaRevocationLists), let base: RevocationListContents = complete?.contents(in: state) ?? stored else { return }
+        guard let base: RevocationListContents = complete?.contents ?? stored else { return }
         let urls = base.deltaURLs.prefix(Self.deltaURLsMax)
         let downloads: [Task<RevocationListFile, any Error>] = urls.enumerated().map { position, url in
             Task { [download = download(.delta(position: position), timeout)] in try await download.run(url) }

@@ -106,8 +106,6 @@ struct RevocationListImporter: Sendable {
         result.skipped = file.skipped
         result.omitsPartition = plan.omitsPartition
         result.omission = plan.omission
-        let hasDeltas: Bool = !file.deltas.isEmpty || file.completeLists.contains { $0.deltaPoints != nil }
-        result.awaitsUpgrade = hasDeltas && !state.supports(.deltaRevocationLists)
         return result
     }
 

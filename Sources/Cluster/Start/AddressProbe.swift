@@ -15,7 +15,7 @@ import TLS
 struct AddressProbe: Sendable {
     struct Responder: Sendable {
         let address: String
-        /// Nil for a member before 0.3.0, or behind a proxy that terminates TLS.
+        /// Nil for a member behind a proxy that terminates TLS.
         let member: MemberURI?
     }
 
@@ -61,9 +61,7 @@ struct AddressProbe: Sendable {
         guard let leaf: Certificate = shown.certificate.withLock({ $0 }) else { return nil }
         if let member = MemberURI(in: leaf) { return Responder(address: address, member: member) }
         let body: JSON? = response.flatMap { try? JSON(parsing: $0.body) }
-        // A member before 0.3.0 responds with an error, because it lacks the route.
-        let isOldMember: Bool = leaf.dnsNames.contains(Self.serverName) && body?["type"] == "error"
-        let isMember: Bool = isOldMember || body?["metadata"]?["endorsements"] != nil
+        let isMember: Bool = body?["metadata"]?["endorsements"] != nil
         return isMember ? Responder(address: address, member: nil) : nil
     }
 }

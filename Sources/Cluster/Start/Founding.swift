@@ -69,8 +69,8 @@ struct Founding {
     ///
     /// - Parameter holdsFeatureLevel: see `MemberOptions`.
     func firstEntries(holdsFeatureLevel: Bool, stampedAtMilliseconds stamp: Int64) -> [Entry] {
-        var commands: [any Change] = [command] + (holdsFeatureLevel ? [] : [RaiseFeatureLevel(TrustState.featureLevel)])
-        if let serviceURL, !holdsFeatureLevel { commands.append(ChangeSettings(SettingsChange([.issuer: .string(serviceURL)]))) }
+        var commands: [any Change] = [command, RaiseFeatureLevel(holdsFeatureLevel ? TrustState.featureLevelMin : TrustState.featureLevel)]
+        if let serviceURL { commands.append(ChangeSettings(SettingsChange([.issuer: .string(serviceURL)]))) }
         let voters = Entry(
             index: LogIndex(1), term: Term(1), kind: .configuration, payload: Configuration(voters: [identity.id]).encoded())
         return [voters] + commands.enumerated().map { position, body in

@@ -75,7 +75,7 @@ private final class DialWatch {
 
     func start(as identity: MemberIdentity, on address: SocketAddress, timeout: Duration) {
         do {
-            let context = try TLSContext.server(identity: identity.tls, peerIdentity: nil, alpn: PeerProtocol.names)
+            let context = try TLSContext.server(identity: identity.tls, peerIdentity: nil, alpn: [PeerProtocol.name])
             listener = try StreamListener.listen(on: address, loop: loop) { [weak self] in self?.accept($0, context) }
         } catch {
             return finish(.cannotListen("\(error)"))

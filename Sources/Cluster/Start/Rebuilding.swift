@@ -15,8 +15,6 @@ struct Rebuilding {
     /// The state after the entries.
     private(set) var state: TrustState
     private var lastIndex: LogIndex
-    /// See `RebuildPlan.untrackedVerifiers`.
-    private(set) var untrackedVerifiers: [String] = []
 
     /// - Parameters:
     ///   - kept: has applied the last entry that is kept.
@@ -28,12 +26,13 @@ struct Rebuilding {
         lastIndex = kept.applied.index.next
         entries = [Entry(index: lastIndex, term: term, kind: .configuration, payload: Configuration(voters: [command.member.id]).encoded())]
         try add(command)
+        // The raise must follow the rebuild, because `Generation` finds the last kept entry by counting back from it.
+        if state.isBelowFloor { try add(RaiseFeatureLevel(TrustState.featureLevelMin)) }
 
         let awaited: [RemovedMemberRecord] = kept.state.awaitedVerifiers(at: kept.state.appliedAtMilliseconds / 1_000)
         var doubt = SettlePreviousMembers(awaited.map(\.id))
         doubt.mayHaveFollowed = true
         try settle(doubt)
-        if !doubt.isKnown(at: state.featureLevel) { untrackedVerifiers = awaited.map(\.name) }
     }
 
     var hardState: HardState { HardState(term: term, vote: command.member.id) }
@@ -66,22 +65,17 @@ struct Rebuilding {
         return nil
     }
 
-    /// Does nothing below the feature level that tracks previous members.
     mutating func settle(_ change: SettlePreviousMembers) throws(StartError) {
-        if change.isKnown(at: state.featureLevel), !change.members.isEmpty { try add(change) }
+        if !change.members.isEmpty { try add(change) }
     }
 
-    /// Raises the feature level if necessary. The original's ephemeral verifiers must not join the copy.
+    /// The original's ephemeral verifiers must not join the copy.
     mutating func markAsTestCopy() throws(StartError) {
-        if !state.supports(.testCopies) { try add(RaiseFeatureLevel(Feature.testCopies.level)) }
         try add(MarkTestCopy.withNewID)
         for id in state.joinTokens.keys.sorted() { try add(RemoveJoinToken(id: id)) }
     }
 
-    /// Raises the feature level if necessary, because no earlier level can keep API keys.
     mutating func revokeJWTs(issuedUntil before: Int64) throws(StartError) {
-        let revocation = Revoke(.everything(before: before), reason: "the cluster was rebuilt; later revocations may be lost", keepsAPIKeys: true)
-        if !revocation.isKnown(at: state.featureLevel) { try add(RaiseFeatureLevel(revocation.featureLevel)) }
-        try add(revocation)
+        try add(Revoke(.everything(before: before), reason: "the cluster was rebuilt; later revocations may be lost", keepsAPIKeys: true))
     }
 }

@@ -28,8 +28,6 @@ package struct Restoring: Sendable {
     /// These entries are replayed, up to `until`.
     package var laterEntries: LaterEntries?
     package var until: ReplayLimit?
-    /// If true, only the revocations and removals among `laterEntries` are applied.
-    package var onlyRemovesAccess: Bool = false
     /// The server certificate is replaced if it lacks one of these, unless it is the operator's own.
     package var serverAddresses: [String] = []
     package var review = RevocationReview.Request()
@@ -104,7 +102,7 @@ package struct Restoring: Sendable {
             throw BackupError.damaged(file: path, what: "it does not contain a cluster's state")
         }
         var replay = Replay(state, at: store.applied)
-        let history = try ReplayedHistory(onlyRemovesAccess ? [] : laterEntries?.entries ?? [], after: replay, until: until)
+        let history = try ReplayedHistory(laterEntries?.entries ?? [], after: replay, until: until)
         let secrets = try RestoredSecrets(
             history, cluster: history.kept.state.cluster ?? cluster, backupCustody: Self.custody(of: state, cluster, dataKey, file: path), isTestCopy: isTestCopy)
         let key = try PrivateKey.generate(.p256)
@@ -137,10 +135,6 @@ package struct Restoring: Sendable {
             after: history.kept, hardState: HardState(), RebuildCluster(origin: .backup, member: member, revokeBefore: keepsAPIKeys ? nil : revokeBefore))
         let replaced = try secrets.install(in: &rebuilding)
         let addedHosts = try secrets.cover(serverAddresses, in: &rebuilding)
-        var repeated: AuditExportReview?
-        if let laterEntries, onlyRemovesAccess {
-            repeated = try AuditExportReview(laterEntries, after: history.kept, in: &rebuilding, custody: secrets.custody)
-        }
         if let revokeBefore, keepsAPIKeys { try rebuilding.revokeJWTs(issuedUntil: revokeBefore) }
         let review = try RevocationReview(review, after: history, hasLimit: until != nil, in: &rebuilding, custody: secrets.custody, scratch: scratch)
 
@@ -150,7 +144,7 @@ package struct Restoring: Sendable {
             try rebuilding.settle(SettlePreviousMembers(previous.filter(\.isVerifier).map(\.id), discardThrough: reviewed))
         }
         var plan = RebuildPlan(history, rebuilding)
-        (plan.replacedSecrets, plan.repeated) = (replaced, repeated)
+        plan.replacedSecrets = replaced
         plan.review = review
         plan.addedServerHosts = addedHosts
         return (rebuilding, plan)

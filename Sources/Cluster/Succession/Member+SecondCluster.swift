@@ -59,7 +59,7 @@ extension Member {
             shared.laterCopy.withLock { $0 = LaterCopyContact(member: other, at: .now()) }
             return false
         }
-        guard state.supports(.secondClusters), state.lacksRecord(of: other) else { return true }
+        guard state.lacksRecord(of: other) else { return true }
         // The state machine has the last word, because the other member may have joined this cluster a moment ago.
         _ = try? await propose(SettlePreviousMembers(foundRunning: other), by: .system, timeout: Self.recordingTimeout)
         guard view.state.isSeparated(from: other.id) else { return false }

@@ -6,7 +6,7 @@ import TrustStore
 
 /// Stops the members that a restore or a recovery has left behind (docs/consensus.md §10).
 extension Member {
-    /// The start of the reason that a superseded member reports. CLIs before 0.8.0 match it.
+    /// The start of the reason that a superseded member reports.
     package static let supersededSummary: String = "this member has been superseded"
 
     package var isSuperseded: Bool { shared.lifecycle.isSuperseded }
@@ -57,7 +57,7 @@ extension Member {
 
     /// True for a verifier whose version could not join. It would delete its data first.
     private func isTooOld(_ request: SuccessorRequest) -> Bool {
-        request.verifierIndex != nil && request.history == nil && view.state.supports(.previousVerifiers)
+        request.verifierIndex != nil && request.history == nil
     }
 
     private func noteContact(with request: SuccessorRequest, needsNewToken: Bool) {

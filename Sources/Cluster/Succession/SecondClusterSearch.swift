@@ -62,7 +62,7 @@ package struct SecondClusterSearch: Sendable {
     }
 
     private func search(_ addresses: [String]) async -> [SecondClusterMember] {
-        guard !member.isTestCopy, member.view.state.supports(.secondClusters) else { return [] }
+        guard !member.isTestCopy else { return [] }
         let others: Set<String> = Set(addresses).subtracting(member.shared.advertisedAddresses)
         return await withTaskGroup(of: SecondClusterMember?.self) { group in
             for address in others { group.addTask { await examine(address) } }

@@ -25,7 +25,7 @@ extension Member {
 
     /// Moves the mark of an earlier version into the state, where every member of the copy has it.
     func markTestCopyIfNeeded() async {
-        guard shared.isUnmarkedTestCopy, view.state.supports(.testCopies) else { return }
+        guard shared.isUnmarkedTestCopy else { return }
         _ = try? await propose(MarkTestCopy.withNewID, by: .system)
     }
 }

@@ -71,7 +71,7 @@ final class Connections {
         }
     }
 
-    private func isServedByInbound(_ member: MemberID) -> Bool { inbound[member]?.servesBothWays == true }
+    private func isServedByInbound(_ member: MemberID) -> Bool { inbound[member]?.hasAcceptedHello == true }
 
     func closeLinks() {
         for link in links.values { link.close() }

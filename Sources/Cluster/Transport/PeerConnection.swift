@@ -33,41 +33,28 @@ final class PeerConnection {
 
     let member: MemberID
     private let transport: any Transport
-    private let isDialled: Bool
-    private let peerProtocol: PeerProtocol
     private let clusterID: String
     private let owner: Owner
     private var incoming = FrameAssembler()
     private var outgoing: [UInt8] = []
-    private var hasAcceptedHello = false
+    private(set) var hasAcceptedHello = false
     /// How often `looksDead` has been called since the last bytes arrived.
     private var quietChecks = 0
     /// True once this member has queued its own hello.
-    private var hasGreeted = false
+    private(set) var hasGreeted = false
     /// True if the last enqueued frame is the only one in the queue. The caller must then register this connection for
     /// a flush.
     private(set) var isFirstWaiting = false
 
     /// - Parameter isDialled: True if this member opened the connection.
-    init(
-        _ transport: any Transport, with member: MemberID, speaking peerProtocol: PeerProtocol, isDialled: Bool,
-        clusterID: String, owner: Owner
-    ) {
+    init(_ transport: any Transport, with member: MemberID, isDialled: Bool, clusterID: String, owner: Owner) {
         self.transport = transport
         self.member = member
-        self.isDialled = isDialled
-        self.peerProtocol = peerProtocol
         self.clusterID = clusterID
         self.owner = owner
         transport.writeQueueBytesMax = Self.queueBytesMax + PeerFrame.bytesMax
         if isDialled { greet() }
     }
-
-    /// Whether this connection can replace one in the opposite direction.
-    var servesBothWays: Bool { hasAcceptedHello && peerProtocol == .bothWays }
-
-    /// The protocol of this connection, or nil while this member cannot send on it.
-    var sendingProtocol: PeerProtocol? { hasGreeted ? peerProtocol : nil }
 
     func start() {
         transport.onBytes = { [weak self] bytes in self?.received(bytes) }
@@ -77,9 +64,7 @@ final class PeerConnection {
     }
 
     private func greet() {
-        // On a one-way connection, only the side that dialed sends a hello and other frames.
-        let maySend = isDialled || peerProtocol == .bothWays
-        guard maySend, !hasGreeted else { return }
+        guard !hasGreeted else { return }
         hasGreeted = true
         for frame in owner.greeting() { frame.encode(into: &outgoing) }
     }
@@ -116,8 +101,6 @@ final class PeerConnection {
     }
 
     private func received(_ hello: PeerHello) {
-        let mayReceive = !isDialled || peerProtocol == .bothWays
-        guard mayReceive else { return refuse("this side of the connection accepts only a close reason") }
         guard !hasAcceptedHello else { return refuse("received a second hello") }
         guard hello.clusterID == clusterID else { return refuse("the peer belongs to a different cluster") }
         guard hello.member == member else { return refuse("the member in the hello does not match the peer's key") }
@@ -138,10 +121,8 @@ final class PeerConnection {
 
     // MARK: - Sending
 
-    /// Drops the frame and returns false if this side cannot send, the peer does not support the frame, or the queue is
-    /// full.
+    /// Drops the frame and returns false if this side cannot send yet, or the queue is full.
     @discardableResult func enqueue(_ frame: PeerFrame) -> Bool {
-        guard !frame.needsBothWays || peerProtocol == .bothWays else { return false }
         guard hasGreeted, transport.isOpen, outgoing.count + transport.queuedBytes < Self.queueBytesMax else {
             return false
         }

@@ -5,7 +5,7 @@ import TLS
 /// Opens a TLS connection to another member: this member's own certificate on one side, the other's
 /// pinned key on the other. Confined to the cluster loop.
 struct PeerDialer {
-    typealias Completion = (Result<(transport: any Transport, peerProtocol: PeerProtocol), any Error>) -> Void
+    typealias Completion = (Result<any Transport, any Error>) -> Void
 
     let loop: EventLoop
     let identity: MemberIdentity
@@ -80,7 +80,7 @@ struct PeerDialer {
         let secure: TLSStream
         do {
             // Only now: it costs far more than to find that nobody listens.
-            let context = try TLSContext.client(identity: identity.tls, alpn: PeerProtocol.names, verification: pin)
+            let context = try TLSContext.client(identity: identity.tls, alpn: [PeerProtocol.name], verification: pin)
             secure = try TLSStream(over: stream, context: context)
         } catch {
             stream.close()
@@ -91,7 +91,7 @@ struct PeerDialer {
             timer.cancel()
             switch result {
             case .success:
-                if let agreed = secure.negotiatedProtocol.flatMap(PeerProtocol.init(rawValue:)) { return completion(.success((secure, agreed))) }
+                if secure.negotiatedProtocol == PeerProtocol.name { return completion(.success(secure)) }
                 secure.close()
                 completion(.failure(Problem.wrongProtocol))
             case .failure(let error): completion(.failure(error))

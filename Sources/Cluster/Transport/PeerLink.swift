@@ -32,7 +32,7 @@ final class PeerLink {
     private(set) var peer: Peer
     private var addresses: PeerAddresses
     private var dialer: PeerDialer
-    private let connect: (any Transport, PeerProtocol, @escaping (String) -> Void) -> PeerConnection
+    private let connect: (any Transport, @escaping (String) -> Void) -> PeerConnection
     private let onChange: () -> Void
     private let onProblem: (String) -> Void
     private var state = State.waiting(until: PeerLink.immediately) {
@@ -53,7 +53,7 @@ final class PeerLink {
     ///   - onChange: The link calls this whenever `connection` may have changed.
     init(
         to peer: Peer, hints: [String], dial: PeerDialer,
-        connect: @escaping (any Transport, PeerProtocol, @escaping (String) -> Void) -> PeerConnection,
+        connect: @escaping (any Transport, @escaping (String) -> Void) -> PeerConnection,
         onChange: @escaping () -> Void, onProblem: @escaping (String) -> Void
     ) {
         self.peer = peer
@@ -128,19 +128,19 @@ final class PeerLink {
         dialer.dial(address, attempt: addresses.rounds, publicKey: peer.publicKey) { [weak self] result in
             guard let self, isDialing else {
                 // The link was closed during the dial.
-                if case .success(let dialed) = result { dialed.transport.close() }
+                if case .success(let transport) = result { transport.close() }
                 return
             }
             switch result {
-            case .success(let dialed): startConnection(over: dialed.transport, speaking: dialed.peerProtocol)
+            case .success(let transport): startConnection(over: transport)
             case .failure(let error): scheduleRetry(because: "\(address): \(error)")
             }
         }
         return true
     }
 
-    private func startConnection(over transport: any Transport, speaking peerProtocol: PeerProtocol) {
-        let connection = connect(transport, peerProtocol) { [weak self] reason in self?.scheduleRetry(because: reason) }
+    private func startConnection(over transport: any Transport) {
+        let connection = connect(transport) { [weak self] reason in self?.scheduleRetry(because: reason) }
         state = .ready(connection, since: .now())
         connection.start()
     }

@@ -14,8 +14,8 @@ final class PeerTransport {
     private let shared: SharedMemberState
     private weak let driver: MemberDriver?
     private let connections = Connections()
-    /// The protocol of each usable connection, as last reported to the core.
-    private var reported: [MemberID: PeerProtocol] = [:]
+    /// The peers with a usable connection, as last reported to the core.
+    private var reported: Set<MemberID> = []
 
     init(_ shared: SharedMemberState, driver: MemberDriver) {
         self.shared = shared
@@ -40,10 +40,10 @@ final class PeerTransport {
 
     /// Call this whenever the connection to a peer may have changed.
     private func reportConnection(to peer: MemberID) {
-        let current = connections.connection(to: peer)?.sendingProtocol
-        guard current != reported[peer] else { return }
-        reported[peer] = current
-        handle(.connectionChanged(peer, current))
+        let isOpen: Bool = connections.connection(to: peer)?.hasGreeted ?? false
+        guard isOpen != reported.contains(peer) else { return }
+        reported.formSymmetricDifference([peer])
+        handle(.connectionChanged(peer, isOpen: isOpen))
     }
 
     // MARK: - Peers
@@ -85,8 +85,8 @@ final class PeerTransport {
         }
         return PeerLink(
             to: peer, hints: shared.seedAddresses, dial: dialer,
-            connect: { [unowned self] transport, peerProtocol, onEnd in
-                makeConnection(transport, with: peer.id, speaking: peerProtocol, isDialed: true, onEnd: onEnd)
+            connect: { [unowned self] transport, onEnd in
+                makeConnection(transport, with: peer.id, isDialed: true, onEnd: onEnd)
             },
             onChange: { [weak self] in self?.reportConnection(to: peer.id) },
             onProblem: { [logger = shared.logger] problem in
@@ -132,8 +132,7 @@ final class PeerTransport {
     }
 
     private func listen(to peer: Peer, over stream: TLSStream) {
-        let peerProtocol = stream.negotiatedProtocol.flatMap(PeerProtocol.init(rawValue:)) ?? .oneWay
-        let connection = makeConnection(stream, with: peer.id, speaking: peerProtocol, isDialed: false) {
+        let connection = makeConnection(stream, with: peer.id, isDialed: false) {
             [weak self] reason in
             self?.connections.inboundEnded(from: peer.id)
             self?.reportConnection(to: peer.id)
@@ -146,13 +145,12 @@ final class PeerTransport {
     }
 
     private func makeConnection(
-        _ transport: any Transport, with peer: MemberID, speaking peerProtocol: PeerProtocol, isDialed: Bool,
+        _ transport: any Transport, with peer: MemberID, isDialed: Bool,
         onEnd: @escaping (String) -> Void
     ) -> PeerConnection {
         let isVerifier = query { core, _ in core.isVerifier(peer) } ?? true
         let owner = PeerConnection.Owner(
-            greeting: { [weak self] in self?.query { core, _ in core.greeting(for: peer, speaking: peerProtocol) } ?? []
-            },
+            greeting: { [weak self] in self?.query { core, _ in core.greeting(for: peer) } ?? [] },
             objection: { [weak self] hello in
                 self?.query { $0.objection(to: hello, fromVerifier: isVerifier, at: $1) } ?? nil
             },
@@ -161,7 +159,7 @@ final class PeerTransport {
             onGoodbye: { [weak self] reason in self?.connections.links[peer]?.dismissed(reason) },
             onFenced: { [weak self] reason in self?.handle(.fenced(reason, byVerifier: isVerifier)) }, onEnd: onEnd)
         return PeerConnection(
-            transport, with: peer, speaking: peerProtocol, isDialled: isDialed, clusterID: shared.identity.clusterID,
+            transport, with: peer, isDialled: isDialed, clusterID: shared.identity.clusterID,
             owner: owner)
     }
 

@@ -14,8 +14,7 @@ enum ClientArgument {
         guard !text.isEmpty else { throw .usage("pass the name or ID of a client; see `credence client list`") }
         let listed: [Body<OAuthClientFields>] = try await remote.list(
             "\(ClientCommand.path)?name=\(PercentEncoding.encode(text))", by: \.clientID)
-        // Members before 0.3.0 ignore the parameter.
-        let ids: [String] = listed.filter { $0.name == text }.map(\.clientID)
+        let ids: [String] = listed.map(\.clientID)
         guard let id: String = ids.first else {
             throw .notFound("there is no client with this name or ID; see `credence client list`")
         }

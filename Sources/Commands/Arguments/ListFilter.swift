@@ -42,8 +42,6 @@ struct ListFilter {
         _ target: String, by id: KeyPath<Item, Field<String>>, at connection: ConnectionOptions,
         keeping keep: (Body<Item>) -> Row
     ) async throws(CommandFailure) -> [Row] {
-        if lastFour != nil { try await connection.remote().requireVersion(minor: 5, alternative: "omit --last-four") }
-        if (name ?? status ?? role) != nil { try await requireFieldFilters(at: connection) }
         var parameters: [(name: String, value: String?)] = [
             ("subject", subject), ("scope", scope), ("last_four", lastFour), ("name", name), ("status", status),
             ("role", role),
@@ -68,19 +66,10 @@ struct ListFilter {
         let filtered = Self.appending(query, to: target)
         let list: [Row] = try await connection.remote().list(filtered, id: Body.name(of: id)) {
             (item) throws(CommandFailure) in
-            // A member before 0.3.0 ignores the parameters and returns every credential. Its items lack this field.
-            guard query.isEmpty || item[Body<LastUseFields>.name(of: \.useTrackedSince)] != nil else {
-                throw .refused("this member cannot filter lists; use a member that runs 0.3.0 or later")
-            }
-            return keep(try item.decoded(as: Item.self))
+            keep(try item.decoded(as: Item.self))
         }
         if let warning { Terminal.error(warning) }
         return list
-    }
-
-    /// Earlier members ignore these filters, and return every credential.
-    private func requireFieldFilters(at connection: ConnectionOptions) async throws(CommandFailure) {
-        try await connection.remote().requireVersion(minor: 6, alternative: "omit --name, --status and --role")
     }
 
     private static func appending(_ query: [String], to target: String) -> String {

@@ -40,29 +40,11 @@ package enum Moment {
         return meansNow ? now + 1 : seconds
     }
 
-    /// Returns the cluster's time if the meaning of `text` depends on it, and the local time otherwise. It also returns
-    /// the local time if the member is too old to report its own.
+    /// Returns the cluster's time if the meaning of `text` depends on it, and the local time otherwise.
     static func now(for text: String?, at connection: ConnectionOptions) async throws(CommandFailure) -> Int64 {
-        // Members that run 0.1.0 do not report the time.
-        guard let text, needsClock(text), let time = try await clusterTime(at: connection)
-        else {
-            return WallClock.nowSeconds()
-        }
-        guard let timestamp = time.stringValue, let seconds = RFC3339.seconds(timestamp) else {
-            throw unknownClusterTime
-        }
+        guard let text, needsClock(text) else { return WallClock.nowSeconds() }
+        guard let seconds: Int64 = try await connection.remote().clusterTime().time else { throw unknownClusterTime }
         return seconds
-    }
-
-    /// Returns the `time` field, which is JSON null if the member cannot determine the cluster time. Returns nil if the
-    /// member does not report the field. A member before 0.4.0 does not report it to a caller that holds only a role.
-    private static func clusterTime(at connection: ConnectionOptions) async throws(CommandFailure) -> JSON? {
-        do throws(CommandFailure) {
-            return try await connection.remote().clusterTime()[\.time]
-        } catch {
-            guard error.code == .missingScope else { throw error }
-            return nil
-        }
     }
 
     /// False for text that names one absolute second, and for text that is not a valid time.

@@ -20,7 +20,7 @@ enum StoredTokenArgument {
     }
 
     /// Proxies log URLs, so a secret is looked up by its ID or its hash before the text is sent as a name.
-    static func find(_ text: String, _ remote: Remote) async throws(CommandFailure) -> Body<TokenFields>? {
+    private static func find(_ text: String, _ remote: Remote) async throws(CommandFailure) -> Body<TokenFields>? {
         if let claims: JSON = TokenArgument.claims(text) {
             guard let id: String = claims["jti"]?.stringValue else { return nil }
             return try await token(withID: id, remote)
@@ -40,7 +40,7 @@ enum StoredTokenArgument {
     }
 
     /// The error for a name that several tokens have.
-    static func ambiguity(_ choices: [(id: String, subject: String?)]) -> CommandFailure {
+    private static func ambiguity(_ choices: [(id: String, subject: String?)]) -> CommandFailure {
         let list: [String] = choices.prefix(choicesMax).map { choice in
             choice.subject.map { "\(choice.id) (subject \(Table.printable($0)))" } ?? choice.id
         }

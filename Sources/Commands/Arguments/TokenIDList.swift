@@ -39,13 +39,6 @@ enum TokenIDList {
         return ids
     }
 
-    /// Returns the ID in one argument.
-    static func id(in argument: String, anyFormat: Bool) throws(CommandFailure) -> String {
-        let id = TokenIDText.unwrapped(argument)
-        if let flaw = flaw(of: id, anyFormat: anyFormat) { throw .usage("the argument \(flaw) No token was revoked.") }
-        return id
-    }
-
     /// Produces lines on demand, because an array of them could be 32 times as large as the file. A line that is too long
     /// is cut one character after the limit.
     private static func lines(of text: String) -> some Sequence<Substring> {

@@ -23,14 +23,12 @@ struct ApplyWarnings {
         var label: String = entry?.label ?? "settings"
         if isInterim { label += ", after change \(position + 1) of \(plan.changes.count)" }
 
-        let kinds: [String]? = response["warning_kinds"]?.texts
+        let kinds: [String] = response["warning_kinds"]?.texts ?? []
         for (number, text) in response.warnings.enumerated() {
             let isPredicted: Bool = plan.notices.contains(ConfigurationPlan.notice(predicting: text))
             if isPredicted, !repeatsPredictions { continue }
             let line: String = "Warning: \(label): \(Table.printable(text))"
-            let isAboutDifference: Bool =
-                kinds.map { $0.dropFirst(number).first == AuthorityProblem.Kind.overridden.rawValue }
-                ?? OlderMemberText.isAboutOverriddenSetting(text)
+            let isAboutDifference: Bool = kinds.dropFirst(number).first == AuthorityProblem.Kind.overridden.rawValue
             if plan.isRehearsed, isAboutDifference {
                 heldBack.append(line)
             } else {

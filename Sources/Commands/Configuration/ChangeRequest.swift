@@ -63,10 +63,7 @@ struct ChangeRequest: Sendable {
     private static func requestForm(of rule: JSON, in issuer: ConfigurationEntry) -> JSON {
         let unchanged = zip(issuer.rules, issuer.storedRules).first { canonical, _ in canonical == rule }
         let stored = unchanged.map { _, stored in stored }
-        var object: JSONObject = (stored ?? rule).objectValue ?? JSONObject()
-        // Members before 0.4.0 reject the field.
-        if object["audiences"] == .array([]) { object["audiences"] = nil }
-        return .object(object)
+        return stored ?? rule
     }
 }
 

@@ -11,8 +11,6 @@ struct ClusterConfiguration: Sendable {
     var memberURLs: Set<String> = []
     /// The names of the trusted CAs whose CRL was imported by hand.
     var authoritiesWithImportedCRL: [String] = []
-    /// The roles whose certificates could not be recognized after the role's removal, because the member is older than 0.4.0.
-    var rolesWithUnmarkedCertificates: Set<String> = []
 
     /// The configuration without the settings that only a later version can read. The `issuer` setting is also omitted
     /// if it is a member's URL, because it then identifies this cluster and must not be applied to another.
@@ -64,19 +62,11 @@ extension ClusterConfiguration {
     init(reading remote: Remote, now: Int64) async throws(CommandFailure) {
         configuration.settings =
             try await remote.get(ConfigCommand.path + "?consistency=linearizable").objectValue ?? JSONObject()
-        guard let sources = try await remote.server().authSources?.json else {
-            throw .refused(
-                "\(remote.name) runs a version before 0.3.0; upgrade it, or select an upgraded member with --address")
-        }
-        caller = CallerAccess(sources)
+        caller = CallerAccess(try await remote.server().authSources?.json ?? .null)
         for kind in ResourceKind.allCases {
             let resources: [JSON] = try await Self.list(kind, from: remote).arrayValue ?? []
             configuration.entries[kind] = resources.map { Self.entry(kind, $0, now: now) }
-            switch kind {
-            case .certificates:
-                let unmarked = resources.filter { $0["role_id"] == nil }
-                rolesWithUnmarkedCertificates = Set(unmarked.compactMap { $0["role"]?.stringValue })
-            case .authorities:
+            if kind == .authorities {
                 let sharingURL: [JSON] = resources.filter { $0["crl_url"] != .null }.flatMap {
                     $0["siblings"]?.arrayValue ?? []
                 }
@@ -84,8 +74,6 @@ extension ClusterConfiguration {
                     $0["crl"] != .null && $0["crl_url"] == .null && !sharingURL.contains($0["fingerprint"] ?? .null)
                 }
                 authoritiesWithImportedCRL = withImportedCRL.compactMap { $0["name"]?.stringValue }
-            case .roles, .issuers, .clients:
-                break
             }
         }
         let keys: [Body<KeyFields>] = try await remote.getAll("/1.0/keys", of: KeyFields.self)

@@ -148,11 +148,6 @@ struct ConfigurationPlan {
             guard !matched.contains(position), entry.unmanagedReason == nil else { continue }
             if cluster.caller.depends(on: entry) {
                 notices.append("\(entry.label) is not removed, because your own access depends on it")
-            } else if entry.kind == .roles, cluster.rolesWithUnmarkedCertificates.contains(entry.name) {
-                report(
-                    1,
-                    "cannot remove \(entry.label) through a member before 0.4.0, because the next run would remove the role's certificates; select an upgraded member with --address"
-                )
             } else {
                 removals.append(entry)
             }

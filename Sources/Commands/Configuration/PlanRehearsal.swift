@@ -39,8 +39,6 @@ enum PlanRehearsal {
         let body: [UInt8] = Self.body(steps.map(\.request))
         if probe.status == .forbidden {
             self = .needsAdministrator
-        } else if probe.status == .notFound {
-            self = .unavailable(reason: "the member runs a version before 0.4.0")
         } else if steps.count > RehearsalRequestFields.stepsMax || body.count > RehearsalRequestFields.bytesMax {
             self = .unavailable(reason: "there are too many of them")
         } else {

@@ -7,8 +7,6 @@ import JOSE
 struct Examination {
     /// By then, members have reported a new link, and count a stopped member as offline.
     private static let settlingTime: Duration = .seconds(3)
-    /// Members before 0.8.0 judge the quorum by the number of voters alone.
-    private static let minorVersionMin: Int = 8
 
     let status: Body<ClusterStatusFields>
     let server: Body<ServerFields>
@@ -28,31 +26,32 @@ struct Examination {
                 queries = await MemberQueries(of: status, server).run(as: remote)
             }
         }
-        let reported: Result<[Finding], CommandFailure> = await Self.reportedFindings(remote)
-        let diagnosis = Diagnosis(now: WallClock.nowSeconds())
-        let findings: [Finding]
-        if case .success(let complete) = reported, Remote.olderVersion(of: server, than: Self.minorVersionMin) == nil {
-            findings = complete
-        } else {
-            let checks = ChecksForOlderMembers(remote: remote, diagnosis: diagnosis, reported: reported)
-            findings = try await checks.findings(DirectQuery.completing(status.json, with: queries), server.json)
-        }
+        let findings: [Finding] = await Self.findings(of: server, through: remote)
         self.status = status
         self.server = server
         self.queries = queries
-        self.findings = diagnosis.merging(findings, with: queries)
+        self.findings = Diagnosis(now: WallClock.nowSeconds()).merging(findings, with: queries)
     }
 
-    private static func reportedFindings(_ remote: Remote) async -> Result<[Finding], CommandFailure> {
+    private static func findings(of server: Body<ServerFields>, through remote: Remote) async -> [Finding] {
+        if let problem: String = Remote.versionProblem(of: server) {
+            let advice: String = "upgrade every member"
+            return [
+                Finding(check: "versions", outcome: .failure, detail: problem, advice: advice, alarm: "two-versions")
+            ]
+        }
         do throws(CommandFailure) {
             let rows: [JSON] = try await remote.get("/1.0/doctor").arrayValue ?? []
             let findings: [Finding] = rows.compactMap(Finding.init(json:))
             guard !findings.isEmpty, findings.count == rows.count else {
-                return .failure(.refused("the member's findings cannot be read; use the same version of the CLI"))
+                throw .refused("the member's findings cannot be read; use the same version of the CLI")
             }
-            return .success(findings)
+            return findings
         } catch {
-            return .failure(error)
+            return [
+                Finding(
+                    check: "this member", outcome: .failure, detail: error.message, alarm: "the-doctor-could-not-look")
+            ]
         }
     }
 }

@@ -62,14 +62,12 @@ struct MemberQueries: Sendable {
 
     private func query(_ target: Target, token: String?) async -> DirectQuery.Result {
         do throws(CommandFailure) {
-            let responder: Responder = try await responder(at: target, token: token)
+            let responder: Responder = try await responder(at: target)
             switch responder {
             case .member(target.name): break
             case .member(let name): return .otherResponder("\(name) responds at its address \(target.address)")
             case .stranger:
                 return .otherResponder("a server outside this cluster responds at its address \(target.address)")
-            case .unknownMember:
-                return .inconclusive(reason: "its version is too old to identify itself to this caller")
             }
             guard let token else { return .identified }
             return .status(
@@ -83,11 +81,10 @@ struct MemberQueries: Sendable {
     private enum Responder {
         case member(String)
         case stranger
-        case unknownMember
     }
 
     /// Any certificate is accepted, because the request has no credential. The handshake shows the member certificate.
-    private func responder(at target: Target, token: String?) async throws(CommandFailure) -> Responder {
+    private func responder(at target: Target) async throws(CommandFailure) -> Responder {
         let shown = ShownCertificate()
         let verification = PeerVerification.custom { chain in
             shown.note(chain)
@@ -107,16 +104,8 @@ struct MemberQueries: Sendable {
             default: throw .unreachable("no member responds at \(target.address)")
             }
         }
-        guard let leaf: Certificate = shown.chain.first else { return .stranger }
-        if let uri = MemberURI(in: leaf) {
-            return targets.first { $0.id == uri.memberID }.map { .member($0.name) } ?? .stranger
-        }
-        // Members before 0.3.0 show only the server certificate.
-        guard fingerprint.isEmpty || leaf.fingerprint == fingerprint else { return .stranger }
-        guard let token, let name = try await remote(target, token: token).server().environment?.serverName else {
-            return .unknownMember
-        }
-        return .member(name)
+        guard let leaf: Certificate = shown.chain.first, let uri = MemberURI(in: leaf) else { return .stranger }
+        return targets.first { $0.id == uri.memberID }.map { .member($0.name) } ?? .stranger
     }
 
     private func remote(_ target: Target, token: String?) throws(CommandFailure) -> Remote {

@@ -22,7 +22,6 @@ struct APIKeyExportCommand: Verb {
             throw .usage("the export is always JSON Lines; omit --format")
         }
         let remote: Remote = try connection.remote()
-        try await remote.requireVersion(minor: 6, alternative: "upgrade this one")
         // An export without keys is an empty file, also with --format json.
         Terminal.noteOutput()
         var request = Body<APIKeyExportRequestFields>()

@@ -60,9 +60,6 @@ struct APIKeyImportCommand: Verb {
         }
         let remote: Remote = try connection.remote()
         let secondsMax = try await keyLifetimeSecondsMax(at: remote)
-        let dependsOnState: Bool = updates || role != nil
-        if latest { try await remote.requireVersion(minor: 7, alternative: "pass --update instead") }
-        if dryRun || dependsOnState { try await remote.requireVersion(minor: 5, alternative: "upgrade this one") }
         let keys: APIKeyBatches = try read(secondsMax: secondsMax, now: await Moment.now(for: "now", at: connection))
         guard keys.count > 0 else { throw .usage("\(fileName) contains no keys") }
         try await checkLifetimes(of: keys, at: remote)
@@ -70,8 +67,7 @@ struct APIKeyImportCommand: Verb {
         if sample { try checkSample(among: keys) }
         warnAboutLikelyMistakes(in: keys)
         // The member may reject a later batch because of what it stores, so all batches are rehearsed first.
-        var needsRehearsal: Bool = dependsOnState
-        if keys.hasRotatedKeys, try await remote.olderVersion(than: 7) == nil { needsRehearsal = true }
+        let needsRehearsal: Bool = updates || role != nil || keys.hasRotatedKeys
         if needsRehearsal, !dryRun { try requireAllSecrets(in: try await send(keys, isDryRun: true, to: remote).total) }
         let result: ImportResult = try await send(keys, isDryRun: dryRun, to: remote)
         try report(result, of: keys)
@@ -97,16 +93,12 @@ struct APIKeyImportCommand: Verb {
                 "not authorized: an import requires the admin scope; an administrator can import keys for a role with --role"
             )
         }
-        guard let seconds = settings[ClusterSetting.apiKeySecondsMax.rawValue]?.integerValue else {
-            throw .refused("this member does not support API keys; upgrade every member to 0.4.0 or later")
-        }
-        return seconds
+        return settings[ClusterSetting.apiKeySecondsMax.rawValue]?.integerValue ?? 0
     }
 
     /// Only the member knows whether a key that exceeds the limit is stored already.
     private func checkLifetimes(of keys: APIKeyBatches, at remote: Remote) async throws(CommandFailure) {
         guard let flaw: APIKeyFile.Flaw = keys.excessiveLifetime else { return }
-        guard try await remote.olderVersion(than: 7) == nil else { throw failure(flaw) }
         do throws(CommandFailure) {
             _ = try await send(keys, isDryRun: true, to: remote)
         } catch {

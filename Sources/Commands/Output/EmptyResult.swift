@@ -18,8 +18,6 @@ extension Verb {
     private static func options(in property: Any) -> ConnectionOptions? {
         (property as? OptionGroup<ConnectionOptions>)?.wrappedValue
             ?? (property as? OptionGroup<RevocationOptions>)?.wrappedValue.connection
-            ?? (property as? OptionGroup<RevocationUndo>)?.wrappedValue.connection
-            ?? (property as? OptionGroup<TokenRevocation>)?.wrappedValue.options.connection
             ?? (property as? OptionGroup<SubjectCommand.Request>)?.wrappedValue.connection
     }
 }

@@ -46,8 +46,6 @@ struct ExistingResources {
         }?.json
     }
 
-    /// Members before 0.3.0 ignore the filter and return all tokens, so the caller must check the result.
-    ///
     /// - Parameter subject: limits the result to this subject, and to the role through which the caller would issue a token for it.
     func tokens(withNameOrID text: String, issuingFor subject: String? = nil) async throws(CommandFailure) -> [Body<
         TokenFields

@@ -7,7 +7,7 @@ import JOSE
 struct KnownCluster: Equatable {
     static let addressesMax: Int = 16
 
-    /// These three are nil until a member that runs 0.8.0 or later has accepted the user's credential.
+    /// These three are nil until a member has accepted the user's credential.
     var name: String?
     var issuer: String?
     var isTestCopy: Bool?
@@ -32,7 +32,7 @@ extension RemoteStore {
         "\(directory)/remote-\(PercentEncoding.encode(name)).\(suffix)"
     }
 
-    /// Nil also if the remote has been replaced since, for example by an older version.
+    /// Nil also if the remote has been replaced since.
     func knownCluster(of entry: Entry) -> KnownCluster? {
         do {
             let bytes: [UInt8] = try PrivateFile.read(

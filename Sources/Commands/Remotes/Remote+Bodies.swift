@@ -29,28 +29,8 @@ extension Remote {
     }
 
     /// Returns the cluster's time, and when each member last reported the use of credentials.
-    ///
-    /// It reads the status, which members of every version have. A caller that holds only a role cannot read the
-    /// status, and uses `/1.0/cluster/time` instead.
     func clusterTime() async throws(CommandFailure) -> Body<ClusterTimeFields> {
-        do throws(CommandFailure) {
-            let status: Body<ClusterStatusFields> = try await status()
-            var body = Body<ClusterTimeFields>()
-            // An absent field stays absent. It means an old member, whereas null means that the time is unknown.
-            if status[\.time] != nil { body.time = status.time }
-            body.members = status.members.map { member in
-                Body {
-                    $0.name = member.name
-                    $0.useReportedAt = member.useReportedAt
-                }
-            }
-            return body
-        } catch {
-            guard error.code == .missingScope,
-                let body = try? await get("/1.0/cluster/time", as: ClusterTimeFields.self)
-            else { throw error }
-            return body
-        }
+        try await get("/1.0/cluster/time", as: ClusterTimeFields.self)
     }
 
     /// The join tokens and enrollment tokens that can still be used.

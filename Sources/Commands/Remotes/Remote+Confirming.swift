@@ -4,7 +4,7 @@ import JOSE
 
 extension Remote {
     /// Sends a change that can take access away, and waits until every member enforces it. Prints a warning if one may
-    /// not. Members before 0.6.0 neither wait nor report.
+    /// not.
     ///
     /// - Returns: The result without that report.
     @discardableResult func confirm(_ method: HTTPRequest.Method, _ target: String, _ body: JSONObject? = nil)

@@ -41,6 +41,7 @@ extension Remote {
     )
         async throws(CommandFailure) -> ClientResponse
     {
+        try await requireSupportedMember(for: unauthorized, timeout: timeout)
         let request: ClientRequest = try await authorized(unauthorized)
         let loop: EventLoop = try Self.makeLoop()
         defer { loop.shutdown() }

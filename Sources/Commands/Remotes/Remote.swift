@@ -59,7 +59,6 @@ package struct Remote: Sendable {
     /// - Parameter keep: converts each item when its page arrives.
     func list<Row>(_ target: String, id: String, keeping keep: (JSON) throws(CommandFailure) -> Row) async throws(CommandFailure) -> [Row] {
         var all: [Row] = []
-        var firstID: JSON?
         let firstQuery = "\(target.contains("?") ? "&" : "?")limit=\(Self.pageLimit)"
         var query = firstQuery
         var beginningsLeft = Self.beginningsMax
@@ -74,8 +73,6 @@ package struct Remote: Sendable {
                 (all, query) = ([], firstQuery)
                 continue
             }
-            // Before 0.3.0, members ignored the cursor of the certificate list and sent the whole list again.
-            if all.isEmpty { firstID = page.first?[id] } else if page.first?[id] == firstID { return try page.map(keep) }
             all += try page.map(keep)
             guard page.count == Self.pageLimit, let last = page.last?[id]?.stringValue else { return all }
             query = "\(firstQuery)&after=\(PercentEncoding.encode(last))"
@@ -118,8 +115,7 @@ package struct Remote: Sendable {
         _ method: HTTPRequest.Method, _ target: String, body: JSONObject?, timeout: Duration = Self.timeout
     ) async throws(CommandFailure) -> JSON {
         var fields = HTTPFields()
-        // `APIKeyImportEndpoint` recognizes the versions before 0.7.0 by their value, which is "credence".
-        fields[.userAgent] = "credence-cli"
+        fields[.userAgent] = "credence"
         var content = ClientRequest.Body.none
         if let body {
             fields[.contentType] = "application/json"
@@ -189,9 +185,7 @@ package struct Remote: Sendable {
     }
 
     static func code(of response: ClientResponse) -> ErrorCode? {
-        if let code = HTTPField.Name(ErrorCode.headerName).flatMap({ response.fields[$0] }) { return ErrorCode(rawValue: code) }
-        let message = (try? JSON(trusting: response.body))?["error"]?.stringValue ?? ""
-        return OlderMemberText.errorCode(of: message, challenge: response.fields[.wwwAuthenticate] ?? "")
+        response.header(ErrorCode.headerName).map(ErrorCode.init(rawValue:))
     }
 
     /// What the reason alone does not tell: who the member took the caller for.

@@ -65,13 +65,7 @@ struct RenewalSchedule {
         throw CommandFailure(status: failure.status, message: "\(failure.message); also, \(slowClock(at: now))")
     }
 
-    private mutating func handleErrorResponse(_ response: ClientResponse, at now: Int64) throws(CommandFailure) {
-        // Members before 0.4.0 cannot report a schedule. They reject a renewal that comes too early.
-        if response.status == .notFound || response.status == .methodNotAllowed {
-            // A clock that is earlier than the start of the certificate is wrong, so the member must decide.
-            isDue = isDue || now < certificate.notBeforeAt
-            return
-        }
+    private func handleErrorResponse(_ response: ClientResponse, at now: Int64) throws(CommandFailure) {
         // `metadata` throws the member's own explanation.
         if response.status == .misdirectedRequest { _ = try remote.metadata(of: response) }
         if !isDue {

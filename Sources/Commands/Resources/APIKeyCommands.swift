@@ -86,7 +86,6 @@ extension TokenCommand {
             guard !body.object.isEmpty else { throw .usage("nothing to change; see `credence token edit --help`") }
             body.reason = reason
             let remote: Remote = try connection.remote()
-            try await remote.requireVersion(minor: endOverlap ? 6 : 5, alternative: "upgrade this one")
             let result: Body<EditedAPIKeyFields> = try await remote.patch(TokenCommand.target(id, remote), body.object)
                 .decoded(as: EditedAPIKeyFields.self)
             if let text: String = connection.format.text(of: result.json) { Terminal.out(text) }

@@ -7,11 +7,7 @@ import JOSE
 struct AccessCommand: Noun {
     static let configuration = CommandConfiguration(
         commandName: "access", abstract: "List the administrators, or all credentials of one person or service.",
-        subcommands: [List.self, Revoke.self])
-
-    fileprivate static var holderHelp: ArgumentHelp {
-        "A token subject, the name or fingerprint of a certificate, or the name or id of an OAuth client."
-    }
+        subcommands: [List.self])
 }
 
 extension AccessCommand {
@@ -26,17 +22,17 @@ extension AccessCommand {
                 Example:
                   credence access list customer/42
                 """)
-        @Argument(help: AccessCommand.holderHelp, completion: Completion.names("certificates")) var holder: String?
+        @Argument(
+            help: "A token subject, the name or fingerprint of a certificate, or the name or id of an OAuth client.",
+            completion: Completion.names("certificates"))
+        var holder: String?
         @Option(help: "Omit what the owner issued before this time: a timestamp, a date, or a duration such as 2d.")
         var since: String?
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
             let access: Body<OwnerAccessFields> = try await read()
-            connection.format.show(
-                access.items,
-                columns: Access.columns(in: connection.format)
-                    + (connection.format == .csv ? Access.earlierColumns : []))
+            connection.format.show(access.items, columns: Access.columns(in: connection.format))
             if access.count > access.items.count {
                 Terminal.error("showing \(access.items.count) of \(access.count) credentials, working ones first")
             }
@@ -55,48 +51,7 @@ extension AccessCommand {
                 return try await Access.of(holder, since: start, connection.remote())
             }
             guard since == nil else { throw .usage("--since requires an owner") }
-            let remote: Remote = try connection.remote()
-            try await remote.requireVersion(minor: 7, alternative: "name an owner")
-            return try await remote.get("/1.0/access?administrators=true", as: OwnerAccessFields.self)
-        }
-    }
-
-    struct Revoke: Verb {
-        static let configuration = CommandConfiguration(
-            abstract: "Revoke an owner's certificates, OAuth clients and tokens.",
-            shouldDisplay: false)
-        @Argument(help: AccessCommand.holderHelp, completion: Completion.names("certificates")) var holder: String
-        @Flag(help: "Also revoke everything that the owner issued, at any depth, including unnamed tokens.")
-        var withDescendants = false
-        @Option(
-            help:
-                "With --with-descendants, keep what the owner issued before this time: a timestamp, a date, or a duration such as 2d."
-        )
-        var since: String?
-        @OptionGroup var confirmation: ConfirmationOptions
-        @OptionGroup var options: RevocationOptions
-
-        func perform() async throws(CommandFailure) {
-            try options.checkWait()
-            guard since == nil || withDescendants else { throw .usage("--since requires --with-descendants") }
-            var body = Body<AccessRevocationRequestFields> {
-                $0.of = holder
-                $0.withDescendants = withDescendants
-            }
-            body.since = try await Moment.since(since, at: options.connection)
-            let removal = AccessRemoval(options: options, confirmation: confirmation)
-            try await removal.requireSupport()
-            let answer = try await removal.revoke(body)
-            options.show(answer.json, effect: answer.effect)
-            try options.checkEffect(answer.effect)
-            try await removal.checkEncoding(of: holder)
-            // A warning or a remaining credential is the last thing that the operator reads.
-            guard removal.showWhatRemains(after: answer, of: holder) else { return }
-            Terminal.error(
-                withDescendants
-                    ? "the credentials of \(Table.printable(holder)) and their descendants are revoked; review their other changes with `credence audit list`"
-                    : "the credentials of \(Table.printable(holder)) are revoked; unnamed tokens that they issued to others stay valid, unless you pass --with-descendants"
-            )
+            return try await connection.remote().get("/1.0/access?administrators=true", as: OwnerAccessFields.self)
         }
     }
 }
@@ -123,11 +78,6 @@ enum Access {
             as: OwnerAccessFields.self)
     }
 
-    /// Additional CSV columns, under the names that scripts for version 0.2.0 read.
-    static var earlierColumns: [Table.Column<Item>] {
-        [.init("WHAT", \.kind), .init("FOR", \.subject), .init("UNTIL", \.expiresAt)]
-    }
-
     static func columns(in format: OutputFormat) -> [Table.Column<Item>] {
         [
             .init("KIND", \.kind), .init("NAME", \.name),
@@ -138,13 +88,5 @@ enum Access {
             .maker { ($0.createdByName, $0.createdBy) }.optional(),
             .init("EXPIRES", \.expiresAt).shortened(to: .date).optional(priority: 2), .lastUse().optional(priority: 1),
         ]
-    }
-}
-
-extension Body<AccessItemFields> {
-    /// For example: `token "deploy" of ci`.
-    var text: String {
-        let owner: String = self.subject.map { " of \(Table.printable($0))" } ?? ""
-        return "\(self.kind.replacing("_", with: " ")) \"\(Table.printable(self.name))\"\(owner)"
     }
 }

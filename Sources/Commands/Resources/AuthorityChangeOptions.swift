@@ -6,16 +6,9 @@ import JOSE
 struct AuthorityChangeOptions: ParsableArguments {
     @Flag(help: "Show whom the change would affect, and change nothing.") var dryRun: Bool = false
 
-    /// Members from this feature level on either support `dry_run` or reject it. Older ones would make the change.
-    private static let dryRunLevelMin: Int64 = 6
-
     /// Adds the query parameter for a dry run, or for waiting until every member enforces the change.
-    func target(_ path: String, waits: Bool = true, at remote: Remote) async throws(CommandFailure) -> String {
+    func target(_ path: String, waits: Bool = true) -> String {
         guard dryRun else { return waits ? Remote.waitingEverywhere(path) : path }
-        let level: Int64 = try await remote.get("/1.0/cluster/status", as: ClusterStatusFields.self).featureLevel
-        guard level >= Self.dryRunLevelMin else {
-            throw .refused("--dry-run needs members of version 0.7.0 or later, so nothing was sent")
-        }
         return path + (path.contains("?") ? "&" : "?") + "dry_run=true"
     }
 

@@ -50,11 +50,7 @@ extension AuthorityCommand {
             if exists { return }
 
             let isSingle: Bool = chain.count == 1 && crl.isEmpty
-            if !isSingle {
-                try await remote.requireVersion(
-                    minor: 8, alternative: "add one CA at a time, with --crl-url instead of --crl")
-            }
-            let target: String = try await change.target("/1.0/authorities", waits: !isSingle, at: remote)
+            let target: String = change.target("/1.0/authorities", waits: !isSingle)
             let result: JSON = change.report(try await remote.postLong(target, body.object))
 
             let summary = AuthoritySummary(certificates: certificates.certificates, isDryRun: change.dryRun)

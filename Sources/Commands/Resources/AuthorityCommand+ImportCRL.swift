@@ -45,7 +45,6 @@ extension AuthorityCommand {
             let remote: Remote = try connection.remote()
             switch try await firstOperand(at: remote) {
             case .authority(let path):
-                if restored { try await remote.requireVersion(minor: 8, alternative: "raise the CRL number at the CA") }
                 connection.format.show(try await send(bytes, to: path, at: remote))
             case .lists(let first):
                 let second: String = try RevocationListArgument.pem(in: bytes, from: files[0])
@@ -73,7 +72,6 @@ extension AuthorityCommand {
 
         private func importAll(_ bytes: [UInt8]) async throws(CommandFailure) {
             let remote: Remote = try connection.remote()
-            try await remote.requireVersion(minor: 8, alternative: "pass the name of the CA before the file")
             let result: Body<ImportedCRLsFields> = try await send(bytes, to: "/1.0/crls", at: remote).decoded(
                 as: ImportedCRLsFields.self)
             connection.format.show(
@@ -87,7 +85,7 @@ extension AuthorityCommand {
         private func send(_ bytes: [UInt8], to path: String, at remote: Remote) async throws(CommandFailure) -> JSON {
             var query: String = moved ? "?moved=true" : ""
             if restored { query = "?restored=true" }
-            let target: String = try await change.target(path + query, at: remote)
+            let target: String = change.target(path + query)
             return change.report(try await remote.put(target, bytes, contentType: "application/pkix-crl"))
         }
     }

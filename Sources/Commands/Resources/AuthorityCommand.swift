@@ -73,7 +73,7 @@ extension AuthorityCommand {
             let remote = try connection.remote()
             let target = try await AuthorityArgument.target(fingerprint, remote)
             if conditions.projects != nil { conditions.warnIfUnrestricted(isRestricted: try await remote.get(target, as: AuthorityFields.self).restricted) }
-            change.report(try await remote.call(.patch, try await change.target(target, at: remote), body: body.object, timeout: Remote.uploadTimeout))
+            change.report(try await remote.call(.patch, change.target(target), body: body.object, timeout: Remote.uploadTimeout))
         }
     }
 
@@ -116,7 +116,7 @@ extension AuthorityCommand {
         func perform() async throws(CommandFailure) {
             let remote = try connection.remote()
             let target = try await AuthorityArgument.target(fingerprint, remote) + (force ? "?force=true" : "")
-            change.report(try await remote.delete(try await change.target(target, at: remote)))
+            change.report(try await remote.delete(change.target(target)))
         }
     }
 
@@ -130,7 +130,7 @@ extension AuthorityCommand {
 
         func perform() async throws(CommandFailure) {
             let remote = try connection.remote()
-            let target = try await change.target(try await AuthorityArgument.listTarget(fingerprint, remote) + "/fetch", at: remote)
+            let target = change.target(try await AuthorityArgument.listTarget(fingerprint, remote) + "/fetch")
             connection.format.show(change.report(try await remote.postLong(target)))
         }
     }

@@ -72,7 +72,7 @@ struct ClientTokenFormatOptions: ParsableArguments {
     var tokenType: String?
 
     /// Has only the options that were passed.
-    func body(for connection: ConnectionOptions) async throws(CommandFailure) -> Body<ClientTokenFormatFields> {
+    func body() throws(CommandFailure) -> Body<ClientTokenFormatFields> {
         var body = Body<ClientTokenFormatFields>()
         if let claims {
             guard let object = try? JSON(parsing: claims).objectValue else {
@@ -84,9 +84,6 @@ struct ClientTokenFormatOptions: ParsableArguments {
             let type = ClientTokenType.allCases.first { $0.rawValue.lowercased() == tokenType.lowercased() }
             guard let type else { throw .usage("--token-type must be at+jwt or JWT") }
             body.tokenType = type.rawValue
-        }
-        if !body.object.isEmpty {
-            try await connection.remote().requireVersion(minor: 6, alternative: "omit --claims and --token-type")
         }
         return body
     }
@@ -124,7 +121,7 @@ extension ClientCommand {
                 try await ExistingResources(remote: connection.remote()).client(named: name)
             }
             if exists { return }
-            let format: Body<ClientTokenFormatFields> = try await tokenFormat.body(for: connection)
+            let format: Body<ClientTokenFormatFields> = try tokenFormat.body()
             let body = Body<NewOAuthClientFields> {
                 $0.name = name
                 $0.scopes = ClientCommand.names(scopes)
@@ -189,7 +186,7 @@ extension ClientCommand {
             var body = Body<OAuthClientChangeFields>()
             body.name = name
             body.limits = limits.body
-            body.format = try await tokenFormat.body(for: connection)
+            body.format = try tokenFormat.body()
             if !scopes.isEmpty { body.scopes = ClientCommand.names(scopes) }
             guard !body.object.isEmpty else {
                 throw .usage(

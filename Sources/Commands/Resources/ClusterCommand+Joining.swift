@@ -65,9 +65,6 @@ extension ClusterCommand {
         }
 
         /// Creates the join token, which the API represents as an operation.
-        ///
-        /// An older member ignores fields that it does not know, and its token would give a verifier all keys. A token
-        /// that differs from the request is therefore deleted again.
         private func operation(_ remote: Remote) async throws(CommandFailure) -> Body<OperationFields> {
             let body = Body<JoinTokenRequestFields> {
                 $0.serverName = name
@@ -75,18 +72,7 @@ extension ClusterCommand {
                 $0.replicas = replicas
                 $0.ephemeral = ephemeral ? true : nil
             }
-            let operation = try await remote.post("/1.0/cluster/members", body.object).decoded(as: OperationFields.self)
-            let metadata = operation.metadata
-            let hasRequestedKind = metadata.verifier == body.verifier && metadata.ephemeral == body.ephemeral
-            // The member chooses a default limit for ephemeral verifiers, so that count may differ from the request.
-            let hasRequestedCount = ephemeral || metadata.replicas == replicas
-            guard hasRequestedKind, hasRequestedCount else {
-                _ = try? await remote.delete("/1.0/operations/\(PercentEncoding.encode(operation.id))")
-                throw .refused(
-                    "this member's version does not support \(ephemeral ? "--ephemeral" : "--verifier or --replicas"); upgrade all members first"
-                )
-            }
-            return operation
+            return try await remote.post("/1.0/cluster/members", body.object).decoded(as: OperationFields.self)
         }
 
         /// A member can join even if the server certificate does not cover its address. Clients that verify the host name

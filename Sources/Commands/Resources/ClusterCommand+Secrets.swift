@@ -157,17 +157,4 @@ extension ClusterCommand {
             )
         }
     }
-
-    /// The previous name of `rotate-encryption-key`.
-    struct RotateDataKey: Verb {
-        static let configuration = CommandConfiguration(
-            abstract: "Alias for `cluster rotate-encryption-key`.", shouldDisplay: false)
-        @OptionGroup var connection: ConnectionOptions
-
-        func perform() async throws(CommandFailure) {
-            var command = RotateEncryptionKey()
-            command.connection = connection
-            try await command.perform()
-        }
-    }
 }

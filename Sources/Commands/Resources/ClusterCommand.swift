@@ -18,7 +18,7 @@ struct ClusterCommand: Noun {
             CommandGroup(name: "Maintain", subcommands: [Role.self, Rename.self, Address.self, Transfer.self, SetTime.self]),
             CommandGroup(
                 name: "Certificates and secrets",
-                subcommands: [Certificate.self, UpdateCertificate.self, RotateAuthority.self, RotateEncryptionKey.self, RotateDataKey.self, RotateSecretsCommand.self]),
+                subcommands: [Certificate.self, UpdateCertificate.self, RotateAuthority.self, RotateEncryptionKey.self, RotateSecretsCommand.self]),
         ])
 }
 
@@ -199,7 +199,7 @@ extension ClusterCommand {
             guard let member = before.first(where: { $0.name == name }) else {
                 return try await removePreviousVerifier(remote)
             }
-            if member.role != "verifier", let warning = try await auditWarning(remote) {
+            if member.role != "verifier", let warning = try await remote.get(ClusterCommand.path(name), as: MemberFields.self).removalWarning {
                 Terminal.error("WARNING: \(Table.printable(warning))")
             }
             if !yes { try await remote.ask("Remove \(name) from the cluster? Its data directory cannot be used afterwards.") }
@@ -224,14 +224,6 @@ extension ClusterCommand {
                 throw .notFound("Cluster member not found; see `credence cluster list`")
             }
             Terminal.error("removed \(name). It was a verifier from before a restore or a recovery, and cannot join again automatically")
-        }
-
-        private func auditWarning(_ remote: Remote) async throws(CommandFailure) -> String? {
-            guard let version = try await remote.olderVersion(than: 6) else {
-                return try await remote.get(ClusterCommand.path(name), as: MemberFields.self).removalWarning
-            }
-            return "Version \(version) cannot check whether \(name) has the last copy of audit log entries. "
-                + "Run `credence audit export FILE --from-directory DATA_DIRECTORY` there before you delete its data."
         }
     }
 

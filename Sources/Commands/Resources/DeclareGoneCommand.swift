@@ -33,7 +33,6 @@ struct DeclareGoneCommand: Verb {
         let hasNames = !names.isEmpty
         guard all != hasNames else { throw .usage("pass either the names of previous members or --all") }
         let remote: Remote = try connection.remote()
-        try await remote.requireVersion(minor: 5, alternative: "skip this step")
         let request = Body<PreviousMembersRequestFields> {
             $0.names = all ? nil : names
             $0.discardRevocations = discardRevocations

@@ -66,8 +66,7 @@ extension RevokeCommand {
             let progress = Progress("revoking", of: ids.count)
             var done = 0
             var effect: Body<RevocationEffectFields>?
-            // Nil once a response does not say how many of its IDs belong to stored tokens.
-            var stored: Int? = 0
+            var stored: Int = 0
             while done < ids.count {
                 let batch = Self.batch(ids[done...])
                 var body = Body<RevocationRequestFields> { $0.tokenIDs = batch }
@@ -90,11 +89,7 @@ extension RevokeCommand {
                     )
                 }
                 try RevocationCheck.require(response, count: batch.count)
-                if let sum = stored, let count = response.stored {
-                    stored = sum + Int(count)
-                } else {
-                    stored = nil
-                }
+                stored += Int(response.stored ?? 0)
                 effect = response.effect
                 done += batch.count
                 progress.show(done)

@@ -32,14 +32,8 @@ struct RoleCommand: Noun {
     )
         async throws(CommandFailure)
     {
-        let preview: Body<RolePreviewFields>
-        do throws(CommandFailure) {
-            preview = try await connection.remote().post(target(name) + "/preview", request.object).decoded(
-                as: RolePreviewFields.self)
-        } catch {
-            guard error.code == .unknownRoute else { throw error }
-            throw .refused("--dry-run requires a member that runs 0.4.0 or later; nothing was changed")
-        }
+        let preview: Body<RolePreviewFields> = try await connection.remote()
+            .post(target(name) + "/preview", request.object).decoded(as: RolePreviewFields.self)
         for warning in preview.warnings { Terminal.error("WARNING: \(Table.printable(warning))") }
         if let text: String = connection.format.text(of: preview.json) { return Terminal.out(text) }
         if let text: String = effectText(preview.effect, isDryRun: true) { Terminal.error(text) }
@@ -107,12 +101,7 @@ extension RoleCommand {
                 try await remote.list(RoleCommand.path, by: \RoleFields.name).first { $0.name == name }?.json
             }
             if exists { return }
-            do throws(CommandFailure) {
-                try RoleCommand.report(await remote.post(RoleCommand.path, body.object), connection.format)
-            } catch {
-                guard error.code == .unknownRoute else { throw error }
-                throw .refused("this member does not support roles; upgrade every member to version 0.3.0 or later")
-            }
+            try RoleCommand.report(await remote.post(RoleCommand.path, body.object), connection.format)
         }
     }
 

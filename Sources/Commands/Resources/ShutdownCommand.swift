@@ -21,7 +21,6 @@ struct ShutdownCommand: Verb {
                 "this connection has several addresses; select the member to stop with --address, or with a remote for its address alone"
             )
         }
-        try await remote.requireVersion(minor: 6, alternative: "stop the process with SIGTERM")
         let name: String = try await remote.server().environment?.serverName ?? remote.name
         // The member offers shutdown through its Filecoin-compatible JSON-RPC API.
         _ = try await remote.rpc("Filecoin.Shutdown", [])

@@ -54,7 +54,6 @@ struct SubjectCommand: Noun {
 
         func send(_ verb: String) async throws(CommandFailure) {
             let remote: Remote = try connection.remote()
-            try await remote.requireVersion(minor: 5, alternative: "upgrade this one")
             let body = Body<SuspensionRequestFields> {
                 $0.subject = subject
                 $0.reason = reason
@@ -72,7 +71,6 @@ struct SubjectCommand: Noun {
             let name: String = Table.printable(result.subject)
             guard result.suspended else { return "\(name) is not suspended on any member." }
             let text: String = "\(name) is suspended on every member."
-            // A member before 0.6.0 does not report what still works.
             guard result.remainder.stillWorksCount != 0 else { return text }
             return text + " That covers its tokens and API keys, but no client or certificate."
         }

@@ -24,8 +24,8 @@ struct TokenBinding: Equatable {
             audiences = []
             warning =
                 "WARNING: the token is valid in every cluster that trusts this certificate, because the remote does not "
-                + "know its cluster's issuer URL. Pass that URL as --audience. To learn it from a member that runs "
-                + "0.8.0 or later, run `credence whoami --remote \(ShellWord.quoted(remote.name))`."
+                + "know its cluster's issuer URL. Pass that URL as --audience. To learn it from a member, "
+                + "run `credence whoami --remote \(ShellWord.quoted(remote.name))`."
             return
         }
         audiences = [issuer]

@@ -10,7 +10,9 @@ struct TokenCommand: Noun {
     static let configuration = CommandConfiguration(
         commandName: "token", abstract: "Create, verify and list tokens and API keys.",
         discussion: "To revoke one, run `credence revoke` with the token, or with its name or ID.",
-        subcommands: [Create.self, TokenSignCommand.self, Verify.self, Explain.self, List.self, Show.self, Revoke.self, Edit.self, Rotate.self, APIKeyImportCommand.self, APIKeyExportCommand.self, TokenRenewCommand.self])
+        subcommands: [Create.self, TokenSignCommand.self, Verify.self, Explain.self, List.self, Show.self, Edit.self, Rotate.self, APIKeyImportCommand.self, APIKeyExportCommand.self, TokenRenewCommand.self])
+
+    static let verifyPath: String = "/1.0/tokens/verify"
 
     private static var projectHelp: ArgumentHelp { "Project that the token must have, unless it comes from an unrestricted certificate." }
 
@@ -63,8 +65,6 @@ extension TokenCommand {
                 return try await ExistingResources(remote: remote).token(named: name, subject: subject)
             }
             if exists { return }
-            if apiKey { try await remote.requireVersion(minor: 4, alternative: "create a JWT") }
-            if expiresAt != nil { try await remote.requireVersion(minor: 6, alternative: "use --expires-in") }
             let token = try await remote.post("/1.0/tokens", body.object).decoded(as: IssuedTokenFields.self)
             token.rotation.effect.warnUnlessEverywhere("new key")
             let granted = body.scopes
@@ -131,7 +131,7 @@ extension TokenCommand {
             if !scope.isEmpty { body.scope = scope.joined(separator: " ") }
             body.audience = audience
             body.project = try TokenCommand.single(project)
-            let verdict = try await connection.remote().post("/1.0/tokens/verify", body.object).decoded(as: TokenVerificationFields.self)
+            let verdict = try await connection.remote().post(TokenCommand.verifyPath, body.object).decoded(as: TokenVerificationFields.self)
             connection.format.show(verdict.json)
             try Verdict.requireDecided(verdict.reason)
             if !verdict.valid {
@@ -166,7 +166,7 @@ extension TokenCommand {
             body.project = try TokenCommand.single(project)
             let remote: Remote = try connection.remote()
             var request = Body<TokenExplanationRequestFields> { $0.check = body }
-            if !PastedToken.isWhole(in: body.token), try await remote.olderVersion(than: 5) == nil { request.acceptID = true }
+            if !PastedToken.isWhole(in: body.token) { request.acceptID = true }
             let explanation = try await remote.post("/1.0/tokens/explain", request.object).decoded(as: ExplanationFields.self)
             ExplanationText.show(explanation, connection.format)
             try Verdict.requireDecided(explanation.reason)
@@ -214,16 +214,6 @@ extension TokenCommand {
 
         func perform() async throws(CommandFailure) {
             connection.format.show(try await StoredTokenArgument.require(id, connection.remote()).json)
-        }
-    }
-
-    struct Revoke: Verb {
-        static let configuration = CommandConfiguration(
-            abstract: "Revoke a token.", shouldDisplay: false)
-        @OptionGroup var revocation: TokenRevocation
-
-        func perform() async throws(CommandFailure) {
-            try await revocation.perform()
         }
     }
 }

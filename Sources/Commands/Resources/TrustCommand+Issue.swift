@@ -22,7 +22,6 @@ extension TrustCommand {
         @Option(help: "Common name of the certificate, also used as the name of its trust store entry.") var name:
             String
         @Option(help: "File with a PKCS #10 certificate signing request.", completion: .file()) var csr: String?
-        @Option(help: .hidden) var days: String?
         @Option(
             name: [.long, .customLong("ttl")],
             help: "Lifetime of the certificate, in seconds or with a unit (12h, 7d), at least 30s. Default: 90d.")
@@ -86,16 +85,8 @@ extension TrustCommand {
                 $0.name = name
                 $0.request.certificateRequest = request
             }
-            guard days == nil || expiresIn == nil else { throw .usage("pass only one of --days and --expires-in") }
             if let expiresIn { body.expiresIn = try Lifetime.seconds(expiresIn, option: "--expires-in") }
             if renewable { body.renewable = true }
-            if let days {
-                if let number = Int64(days) {
-                    body.days = number
-                } else {
-                    body.days = try Lifetime.days(days, option: "--days")
-                }
-            }
             body.description = description
             body.restricted = conditions.restrictionOfNewItem
             body.projects = conditions.projectNames

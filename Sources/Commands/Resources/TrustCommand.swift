@@ -207,12 +207,6 @@ extension TrustCommand {
                     isRestricted: try await remote.get(target, as: CertificateFields.self).restricted)
             }
             try await remote.confirm(.patch, target, body.object)
-            // Members before 0.3.0 ignore the field.
-            if renewable == true, certificate == nil,
-                try await remote.get(target, as: CertificateFields.self).renewable == nil
-            {
-                throw .refused("this member is too old to make a certificate renewable; upgrade the cluster")
-            }
             let previous = String(target.split(separator: "/").last ?? "")
             let current: String = TrustCommand.fingerprint(ofPEM: body.entry.certificate) ?? previous
             await TrustCommand.confirm("Changed the certificate", fingerprint: current, remote)

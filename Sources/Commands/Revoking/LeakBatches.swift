@@ -22,14 +22,9 @@ struct LeakBatches {
             request.secrets = batch
             return request
         }
-        let isOldMember: Bool = try await remote.olderVersion(than: 6) != nil
-        var warnings: [String] = Self.warnings(about: leak, isOldMember: isOldMember)
+        var warnings: [String] = Self.warnings(about: leak)
         guard all.count > 1 else { return RevocationInput.Requests(all: all, warnings: warnings) }
 
-        // An older member does not tell a role about a batch that has only secrets outside the role's limits.
-        if isOldMember, try await !remote.isAdministrator(planning: all[0]) {
-            try await remote.requireVersion(minor: 6, alternative: "ask an administrator")
-        }
         var matching: [Request] = []
         for request in all {
             if let plan: Body<RevokeResultFields> = try await remote.emptyPlan(of: request) {
@@ -60,17 +55,13 @@ struct LeakBatches {
         return batches + [Array(candidates[start...])]
     }
 
-    private static func warnings(about leak: LeakedText, isOldMember: Bool) -> [String] {
+    private static func warnings(about leak: LeakedText) -> [String] {
         var warnings: [String] = []
         if !leak.isComplete {
             warnings.append("Parts of the input have too many nested encodings, and could not be searched.")
         }
         if leak.hasUnreadableKey {
             warnings.append("A private key in the input could not be read. Revoke its certificate by name or by file.")
-        }
-        if isOldMember, leak.publicKeys.count > leak.certificates.count {
-            warnings.append(
-                "This member cannot find the certificate of a private key. Revoke that certificate by name or by file.")
         }
         return warnings
     }

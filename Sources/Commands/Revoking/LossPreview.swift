@@ -15,12 +15,10 @@ struct ConfirmationOptions: ParsableArguments {
 package struct LossPreview {
     /// On a terminal, ending more API keys than this needs confirmation.
     static let unconfirmedKeysMax: Int64 = 3
-    /// For a member that is too old or too busy to count. It must not prevent an urgent revocation.
+    /// For a member that is too busy to count. It must not prevent an urgent revocation.
     static var unknown: LossPreview { LossPreview(nil) }
 
     private var loss: Body<CredentialLossFields>?
-    /// True if the command may end fewer credentials than were counted.
-    private var isUpperBound: Bool = false
 
     package init(_ loss: Body<CredentialLossFields>?) { self.loss = loss }
 
@@ -42,7 +40,7 @@ package struct LossPreview {
             return loss.permanentPart == nil ? nil : permanence
         }
         let counts: String = PlanText.counts(keys: loss.apiKeys, tokens: loss.tokens, certificates: loss.certificates)
-        var text = "With this change, \(isUpperBound ? "up to " : "")\(counts) stop working. "
+        var text = "With this change, \(counts) stop working. "
         if let blocked: Int64 = loss.blocked {
             text += "That includes \(blocked) already disabled, suspended or expired. "
         }
@@ -80,13 +78,6 @@ package struct LossPreview {
         request.before = before
         request.keepAPIKeys = keepsAPIKeys
         return await rehearsed(request, at: remote)
-    }
-
-    /// For the older commands, each of which revokes at most what this plan does.
-    static func atMost(_ request: Body<RevokeRequestFields>, at remote: Remote) async -> LossPreview {
-        var preview = LossPreview((try? await remote.plan(request))?.ends)
-        preview.isUpperBound = true
-        return preview
     }
 
     private static func rehearsed(_ request: Body<RehearsalRequestFields>, at remote: Remote) async -> LossPreview {

@@ -17,12 +17,8 @@ enum PlanText {
     }
 
     /// What to print after a revocation: which part of it is permanent, and how to undo the rest.
-    ///
-    /// - Parameter loss: Nil if the member runs a version before 0.6.0.
     static func reversal(of loss: Body<CredentialLossFields>?, undo: UndoCommands, withDescendants: Bool) -> [String] {
-        var permanence: String? = LossPreview(loss).permanence
-        if loss == nil, withDescendants { permanence = "The revocation of the descendants CANNOT be undone." }
-        return [permanence].compactMap(\.self) + undo.lines(withDescendants: withDescendants)
+        [LossPreview(loss).permanence].compactMap(\.self) + undo.lines(withDescendants: withDescendants)
     }
 
     /// The credentials that an undo brings back, and that can issue others.

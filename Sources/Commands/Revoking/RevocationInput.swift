@@ -44,14 +44,13 @@ struct RevocationInput {
                 "this is both a certificate file and a name in the cluster, so nothing was revoked; for the file, run `credence revoke - < FILE`"
             )
         }
-        let isOldMember = try await remote.olderVersion(than: 5) != nil
-        if !isOldMember, try await hasSecrets(file: argument) {
+        if try await hasSecrets(file: argument) {
             throw .refused(
                 "this file has secrets besides a certificate, so nothing was revoked. " + advice(forFile: argument))
         }
         var request = with(text: pem)
-        // The fingerprint is sent instead of the PEM if the member is older than 0.5.0, or if the PEM is too long.
-        if isOldMember || pem.utf8.count > JWSCompact.bytesMax { request.text = try FileArgument.fingerprint(argument) }
+        // The fingerprint is sent instead of the PEM if the PEM is too long.
+        if pem.utf8.count > JWSCompact.bytesMax { request.text = try FileArgument.fingerprint(argument) }
         request.kind = "certificate"
         // `unseen` lets the member accept a certificate that it does not store, such as one from a trusted CA.
         request.unseen = true
@@ -120,13 +119,6 @@ struct RevocationInput {
         let isOneValue = candidates == [text] || (mayBeName && candidates.isEmpty)
         if isOneValue { return asText }
 
-        // A member before 0.5.0 takes only one text per request.
-        let lookup = SeparateSecretLookup(remote: remote, base: base)
-        if try await remote.olderVersion(than: 5) != nil, let secrets = try await lookup.find(candidates, in: text) {
-            if secrets.count == 1 { return Requests(all: [with(text: secrets[0])]) }
-            if secrets.isEmpty, mayBeName { return asText }
-        }
-        try await remote.requireVersion(minor: 5, alternative: "pass one secret at a time, without other text")
         var requests: Requests = try await LeakBatches(remote: remote, base: base).requests(for: leak)
         // If none of the candidates is a secret, the whole text is tried as a name.
         if mayBeName, try await remote.emptyPlan(of: requests.all[0]) != nil { return asText }

@@ -45,6 +45,9 @@ struct RevokeCredentialCommand: Verb {
     @OptionGroup var confirmation: ConfirmationOptions
     @OptionGroup var connection: ConnectionOptions
 
+    /// Enough requests for as many certificates and clients as a cluster can store.
+    private static let requestsMax: Int = 256
+
     private typealias Request = Body<RevokeRequestFields>
     private typealias Plan = Body<RevokeResultFields>
 
@@ -53,9 +56,11 @@ struct RevokeCredentialCommand: Verb {
         guard wait == nil || wait == "everywhere" else {
             throw .usage("this command always waits for every member; omit --wait")
         }
+        // Bytes that are not valid UTF-8 arrive as U+FFFD. Only a stored credential shows that this was intended.
+        guard !unseen || !text.unicodeScalars.contains("\u{FFFD}") else {
+            throw .refused("the name is not valid UTF-8, so nothing was revoked; set the terminal or script to UTF-8")
+        }
         let remote: Remote = try connection.remote()
-        try await remote.requireVersion(
-            minor: 4, alternative: "use `credence access revoke` or `credence token revoke`")
         var request = Request {
             $0.withDescendants = withDescendants
             $0.unseen = unseen
@@ -141,9 +146,7 @@ struct RevokeCredentialCommand: Verb {
             return false
         }
         let preview = LossPreview(plan.ends)
-        // A member before 0.6.0 counts only the entries of the plan.
-        let isSmall: Bool = (plan.stopsCount ?? 0) <= LossPreview.unconfirmedKeysMax
-        guard preview.needsConfirmation, !isSmall else { return false }
+        guard preview.needsConfirmation else { return false }
         showStops(of: plan)
         try await preview.confirm(yes: false, at: remote)
         return true
@@ -160,7 +163,7 @@ struct RevokeCredentialCommand: Verb {
         var descendantUndoIDs: [String]? = first.descendantUndoIDs
         for match in first.matches {
             let next = Self.narrowed(request, to: match)
-            for _ in 0..<AccessRemoval.requestsMax {
+            for _ in 0..<Self.requestsMax {
                 last = try await remote.revoke(next)
                 undoIDs += last.undoIDs ?? []
                 descendantUndoIDs = descendantUndoIDs.joining(last.descendantUndoIDs)
@@ -192,7 +195,7 @@ struct RevokeCredentialCommand: Verb {
     private func conclude(_ result: Plan) throws(CommandFailure) {
         var conclusion: String?
         defer { finish(result, conclusion) }
-        let undo = UndoCommands(ids: result.undoIDs ?? [], descendantIDs: result.descendantUndoIDs)
+        let undo = UndoCommands(ids: result.undoIDs ?? [], descendantIDs: result.descendantUndoIDs ?? [])
         let reversal: [String] = PlanText.reversal(of: result.ends, undo: undo, withDescendants: withDescendants)
         for line in reversal where connection.format == .table { Terminal.error(line) }
         guard result.outcome == .revoked else {

@@ -24,7 +24,6 @@ struct RotateSecretsCommand: Verb {
 
     func perform() async throws(CommandFailure) {
         let remote: Remote = try connection.remote()
-        try await remote.requireVersion(minor: 4, alternative: "upgrade this one")
         // Without --since, the period starts at Unix time 0, so everything is listed for review.
         let start: Int64 = try await Moment.since(since, at: connection) ?? 0
         if !dryRun, !yes, Terminal.isInteractive {

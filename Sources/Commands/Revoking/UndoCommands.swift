@@ -6,17 +6,12 @@ struct UndoCommands {
     private static let commandsMax: Int = 5
 
     let ids: [String]
-    /// The IDs that bring back only descendants. Nil if the member runs a version before 0.7.0.
-    var descendantIDs: [String]?
+    /// The IDs that bring back only descendants.
+    var descendantIDs: [String] = []
 
     /// One line for each separate choice. It is empty if nothing can be undone.
     func lines(withDescendants: Bool) -> [String] {
         guard withDescendants else { return Self.line("To undo this as an administrator", ids) }
-        guard let descendantIDs else {
-            return ids.reversed().flatMap {
-                Self.line("To undo one part as an administrator, after checking it in `credence revoke list`", [$0])
-            }
-        }
         let ownIDs: [String] = ids.filter { !descendantIDs.contains($0) }
         return Self.line("To bring back the descendants, as an administrator", descendantIDs)
             + Self.line("To bring back the owner's own credentials, INCLUDING ANY THAT LEAKED", ownIDs)

@@ -4,7 +4,6 @@ import { post } from './api.js';
 import { openDialog, presentResult } from './dialog.js';
 import { reasonField } from './fields.js';
 import { optional, seconds } from './input.js';
-import { serialMatches } from './older-members.js';
 import { extractPem, hasPrivateKey } from './pem.js';
 import { entryList, lossText, permanence, remainder } from './plan.js';
 import { propagation } from './propagation.js';
@@ -87,7 +86,7 @@ function certificateIn(text) {
   }
 }
 
-const serialsIn = found => found.serial_matches ?? serialMatches(found.message);
+const serialsIn = found => found.serial_matches ?? [];
 
 /** What a text that matches nothing could still revoke, each with its plan. */
 async function otherReadings(body, unmatched) {

@@ -11,24 +11,21 @@ import { badge, none, notice, timestamp, wrapAtSpaces } from './widgets.js';
 /** @type {Record<string, 'ok' | 'bad' | 'neutral'>} */
 const tones = { active: 'ok', blocked: 'bad', revoked: 'bad', expired: 'neutral' };
 
-/** @param {{ status?: string, problems?: Problem[] }} item Members before 0.7.0 report no status. */
+/** @param {{ status: string, problems?: Problem[] }} item */
 export function statusBadge({ status, problems = [] }) {
-  if (!status) {
-    return none('Unknown');
-  }
   if (status === 'active' && problems.some(problem => ['expiring', 'dependent_clients'].includes(problem.kind))) {
     return badge('warn', 'Expiring');
   }
   return badge(tones[status] ?? 'neutral', capitalize(status));
 }
 
-/** @param {{ crl_status?: string, problems?: Problem[] }} authority */
+/** @param {{ crl_status: string, problems?: Problem[] }} authority */
 export function crlBadge({ crl_status: status, problems = [] }) {
   if (problems.some(problem => problem.kind === 'crl_of_other_key')) {
     return badge('warn', 'None for this key');
   }
-  if (!status || status === 'none') {
-    return none(status ? 'None' : 'Unknown');
+  if (status === 'none') {
+    return none('None');
   }
   if (status === 'delta_missing') {
     return badge('warn', 'Delta missing');

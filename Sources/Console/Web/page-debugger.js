@@ -11,7 +11,6 @@ import { h, icon } from './dom.js';
 import { labelWithFilePicker } from './file-picker.js';
 import { optional } from './input.js';
 import { isStale, isUnreachable, unreachableText } from './member-text.js';
-import { completeStep } from './older-members.js';
 import { extractPem, isPemOrDer, withoutPrivateKeys } from './pem.js';
 import { may } from './permissions.js';
 import { describeReason } from './reasons.js';
@@ -148,7 +147,7 @@ async function report(token, { scope, audience, project }) {
 }
 
 async function findRevocation(failure) {
-  const id = failure && completeStep(failure).revocation_id;
+  const id = failure?.revocation_id;
   const revocation = id && await get(path`/revocations/${id}`).catch(() => null);
   return revocation?.kind ? revocation : null;
 }

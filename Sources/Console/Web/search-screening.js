@@ -2,7 +2,6 @@
 // Until then, the text is sent only in the body of a request.
 
 import { post } from './api.js';
-import { completeStep } from './older-members.js';
 import { hasPrivateKey } from './pem.js';
 import { may } from './permissions.js';
 import { canOpen } from './routes.js';
@@ -44,7 +43,7 @@ async function findKey(text) {
 /** The stored API key that has this secret, or had it before a rotation. */
 async function keyWithSecret(token) {
   const steps = await explain({ token });
-  const key = steps.map(completeStep).find(step => step.token_id);
+  const key = steps.find(step => step.token_id);
   if (!key) return null;
   return {
     tokenId: key.token_id,

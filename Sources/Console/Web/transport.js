@@ -1,6 +1,5 @@
 // Sends HTTP requests to the member that served the page, and tracks what its responses say about its health.
 
-import { errorCode } from './older-members.js';
 import { hasPrivateKey } from './pem.js';
 import { now, setClock } from './text.js';
 
@@ -92,7 +91,7 @@ function networkError(error, path, signal) {
 
 function responseError({ status, headers }, data) {
   const challenge = headers.get('WWW-Authenticate') ?? '';
-  const code = headers.get('Credence-Error') ?? errorCode(data.error, challenge);
+  const code = headers.get('Credence-Error') ?? undefined;
   const message = code === 'unknown_route'
     ? `Not found. The item may have been removed, or ${member.name} may run an older version than this page.`
     : data.error || `The request failed with HTTP status ${status}.`;

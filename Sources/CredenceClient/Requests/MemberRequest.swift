@@ -73,7 +73,6 @@ extension HTTPField.Name {
     static let credenceMinIndex = Self("Credence-Min-Index")!
     static let credenceTimeout = Self("Credence-Timeout")!
     static let credenceReason = Self("Credence-Reason")!
-    static let credenceAge = Self("Credence-Age")!
     static let credenceValidFor = Self("Credence-Valid-For")!
     static let credenceStale = Self("Credence-Stale")!
 }

@@ -17,7 +17,7 @@ extension CredenceClient {
         public let expiresAt: Date?
         /// After a rotation, the earlier secrets that are still valid.
         public var previousSecrets: [PreviousSecret] = []
-        /// After a rotation, false if a member may still accept a secret that has ended. Members before 0.5.0 do not report it.
+        /// After a rotation, false if a member may still accept a secret that has ended.
         public var isEffectiveEverywhere: Bool?
 
         /// The key itself. The cluster cannot return it again.
@@ -68,7 +68,7 @@ extension CredenceClient {
         }
     }
 
-    /// Creates an API key. Verify, list and revoke it like any stored token. The members must run 0.4.0 or later.
+    /// Creates an API key. Verify, list and revoke it like any stored token.
     ///
     /// If the response is lost, the retry fails with ``CredenceError/Code/conflict``, because the cluster cannot
     /// return the same key twice. Find its ID with ``storedTokens(unusedSince:)``, and rotate it.

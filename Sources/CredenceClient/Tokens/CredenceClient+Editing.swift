@@ -9,8 +9,6 @@ import HTTPTypes
 extension CredenceClient {
     /// Changes an API key without changing its secret. A nil argument keeps the current value.
     ///
-    /// The members must run 0.5.0 or later.
-    ///
     /// - Parameters:
     ///   - id: The key's ID.
     ///   - name: The new name.

@@ -48,8 +48,7 @@ extension CredenceClient {
         /// True if the token is rejected for a reason that can pass, such as a suspended subject or a narrowed role.
         /// ``blockedBy`` gives the reason.
         public var isSuspended: Bool = false
-        /// The reason, such as `role_changed`, if the token is rejected now but can work again. Members before 0.6.0 give
-        /// none.
+        /// The reason, such as `role_changed`, if the token is rejected now but can work again.
         public var blockedBy: String?
         /// The role through which the token was issued, as long as that role exists.
         public let role: String?
@@ -130,9 +129,7 @@ extension CredenceClient {
         PagedList(
             api: api, path: "/1.0/tokens", query: [Usage.filter(unusedSince)], cursor: { $0.id },
             read: { response in
-                let page: [StoredToken] = try response.metadata([StoredTokenBody].self).map(\.token)
-                try Usage.checkFilter(unusedSince, appliedTo: page.map(\.usage))
-                return page
+                try response.metadata([StoredTokenBody].self).map(\.token)
             })
     }
 }

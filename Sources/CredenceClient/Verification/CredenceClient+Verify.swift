@@ -23,7 +23,7 @@ extension CredenceClient {
 
     /// The same as ``verify(_:audience:scopes:claims:)``, but the token must also be able to use a project.
     ///
-    /// It must have that project, or come from an unrestricted certificate. A member before 0.7.0 cannot decide.
+    /// It must have that project, or come from an unrestricted certificate.
     public func verify(
         _ token: String, audience: String?, project: String, scopes: [String] = [], claims: [String] = []
     ) async throws -> Verification {

@@ -38,7 +38,6 @@ struct Decision: Sendable {
             self.init(
                 .rejected(Rejection(reason ?? .insufficientScope, status: .forbidden, requiredScopes: query.scopes)))
         default:
-            // A member from before 0.3.0 responds with 400, because it does not know the claims parameter.
             throw MemberResponse.Unusable(description: response.message)
         }
     }
@@ -52,17 +51,9 @@ struct Decision: Sendable {
         return caller.isFromStaleMember ? Self.boundMax : nil
     }
 
-    /// How long the client may rely on an acceptance. It is zero if the headers are missing or malformed. A member of
-    /// 0.3.0 reports only the age of its state. Its bound is unknown, so the smallest one is assumed.
+    /// How long the client may rely on an acceptance. It is zero if the headers are missing or malformed.
     static func validity(in fields: HTTPFields) -> Duration {
-        if let statedText: String = fields[.credenceValidFor] {
-            guard let stated: Duration = milliseconds(statedText) else { return .zero }
-            return min(stated, boundMax)
-        }
-        guard let ageText: String = fields[.credenceAge], let age: Duration = milliseconds(ageText) else {
-            return .zero
-        }
-        return max(boundMin - age, .zero)
+        min(fields[.credenceValidFor].flatMap(milliseconds) ?? .zero, boundMax)
     }
 
     private static func milliseconds(_ text: String) -> Duration? {

@@ -9,7 +9,6 @@ import TrustStore
 /// a hash that it already has. The entries are never applied, and only one page is in transit, so Raft does not wait for the copy.
 /// A verifier announces nothing, and copies only its `VerifierAuditRange`.
 struct AuditBackfill {
-    static let featureLevel: Int64 = 6
     /// The number of pages that a member reads for its peers at one time.
     static let readersMax: Int = 2
     static let responseTimeout: Duration = .seconds(10)
@@ -170,11 +169,9 @@ struct AuditBackfill {
         context.diskPace == .normal && context.storageTrouble == nil
     }
 
-    /// The reachable voters and replicas that understand `AuditMessage`, sorted by ID.
+    /// The reachable voters and replicas, sorted by ID.
     private static func participants(_ reports: ReportTable, _ context: MemberContext) -> [MemberID] {
         // A replica reaches only the voters, so its work does not grow with the cluster.
-        reports.reachableMembers(context).filter { member in
-            !context.isVerifier(member) && reports.supports(featureLevel: featureLevel, member, now: context.now)
-        }
+        reports.reachableMembers(context).filter { !context.isVerifier($0) }
     }
 }

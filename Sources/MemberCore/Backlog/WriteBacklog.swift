@@ -53,7 +53,7 @@ struct WriteBacklog {
 
     /// Returns the last operation that may now be reported to Raft as complete, if there is a new one.
     mutating func takeReportable(_ context: MemberContext) -> UInt64? {
-        guard !awaited.isEmpty, context.state.supports(.verifierBacklogs) else { return nil }
+        guard !awaited.isEmpty else { return nil }
         var last: UInt64?
         while let write = awaited.first, !write.installsSnapshot, hasRoom(for: write) {
             entryCount += write.entryCount

@@ -54,9 +54,8 @@ struct Timekeeper {
             clock.heard(
                 wall: report.wallClockMilliseconds, time: report.clusterTimeMilliseconds, from: peer, at: received.at)
         }
-        // Only the cluster's time in a report distinguishes a slow clock from a delayed report. If the peer's version
-        // supports that field, a later report will contain it.
-        if report.clusterTimeMilliseconds != nil || !PeerReport.canTellTime(to: report.version) {
+        // Only the cluster's time in a report distinguishes a slow clock from a delayed report.
+        if report.clusterTimeMilliseconds != nil {
             warn(ofError: error(in: received), of: peer, context, &effects)
         }
     }

@@ -8,18 +8,8 @@ import TrustStore
 /// reordered frames, so the route does not affect safety. Unlike a transfer of leadership, a detour needs no disk and
 /// affects no other member. Only the leader chooses a route. A member responds on the route that the leader last used.
 struct Detours {
-    private struct Route: Equatable {
-        let voter: MemberID
-        let format: DetouredFrame.Format
-    }
-
-    static let featureLevel: Int64 = 5
-
-    /// The route to each peer without a direct link.
-    private var routes: [MemberID: Route] = [:]
-
-    /// The peers to which a detour carries all frames, each with the voter in between.
-    var completeRoutes: [MemberID: MemberID] { routes.filter { $0.value.format == .anyFrame }.mapValues(\.voter) }
+    /// The voter in between, for each peer without a direct link.
+    private(set) var routes: [MemberID: MemberID] = [:]
 
     // MARK: - Sending
 
@@ -39,9 +29,8 @@ struct Detours {
     }
 
     private func detour(_ frame: PeerFrame, from author: MemberID, to peer: MemberID) -> Effect? {
-        guard let route: Route = routes[peer] else { return nil }
-        let detoured = DetouredFrame(frame: frame, author: author, recipient: peer, format: route.format)
-        return detoured.wrapped.map { .send($0, to: route.voter) }
+        guard let voter: MemberID = routes[peer] else { return nil }
+        return DetouredFrame(frame: frame, author: author, recipient: peer).wrapped.map { .send($0, to: voter) }
     }
 
     /// These frames are also sent on the direct link, because they show when it works again.
@@ -57,17 +46,15 @@ struct Detours {
     /// Chooses the leader's routes, and returns the peers whose route has changed. Any other member keeps only its route
     /// to the leader.
     mutating func update(_ reports: ReportTable, _ context: MemberContext, _ effects: inout Effects) -> [MemberID] {
-        guard context.raft.isLeader, context.state.featureLevel >= Self.featureLevel else {
+        guard context.raft.isLeader else {
             routes = routes.filter { $0.key == context.raft.leader }
             return []
         }
-        let format: DetouredFrame.Format = context.state.supports(.routedFrames) ? .anyFrame : .raftOnly
         let voters: [MemberID] = context.otherVoters.filter { Self.isLinked($0, reports, context) }
-        let previous: [MemberID: Route] = exchange(&routes, with: [:])
+        let previous: [MemberID: MemberID] = exchange(&routes, with: [:])
         for peer in context.state.members.keys where peer != context.id && !Self.isLinked(peer, reports, context) {
             // The route is the first voter that has recently received a report from the peer.
-            let voter: MemberID? = voters.first { reports.connectivity(of: $0)?.hears.contains(peer) == true }
-            routes[peer] = voter.map { Route(voter: $0, format: format) }
+            routes[peer] = voters.first { reports.connectivity(of: $0)?.hears.contains(peer) == true }
         }
         let changed: [MemberID] = Set(previous.keys).union(routes.keys).filter { previous[$0] != routes[$0] }.sorted()
         for peer in changed {
@@ -75,7 +62,7 @@ struct Detours {
                 "changed the route to a member",
                 [
                     "member": context.name(of: peer),
-                    "through": routes[peer].map { context.name(of: $0.voter) } ?? "none",
+                    "through": routes[peer].map(context.name(of:)) ?? "none",
                 ])
         }
         return changed
@@ -112,9 +99,7 @@ struct Detours {
             return false
         }
         guard Self.maySpeakForOthers(peer, context), Self.isPeer(detoured.author, context) else { return false }
-        if !context.raft.isLeader, !context.isVerifier(detoured.author) {
-            routes[detoured.author] = Route(voter: peer, format: detoured.format)
-        }
+        if !context.raft.isLeader, !context.isVerifier(detoured.author) { routes[detoured.author] = peer }
         return true
     }
 

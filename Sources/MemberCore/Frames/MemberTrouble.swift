@@ -1,5 +1,3 @@
-import TrustStore
-
 /// A condition of a member that is online, which the other members cannot observe themselves.
 package enum MemberTrouble: UInt8, CaseIterable, Sendable {
     /// It cannot write its log, usually because its disk is full.
@@ -15,12 +13,6 @@ package enum MemberTrouble: UInt8, CaseIterable, Sendable {
     /// A write has been pending for so long that the member helps to commit nothing (`DiskPace.stalled`).
     case stalledDisk = 6
 
-    /// Members of a lower feature level reject a report with this field.
-    static let featureLevel: UInt32 = 4
-    private static let slowDiskLevel: Int64 = 5
-    /// The cluster's feature level from which `stopping` is reported.
-    static let stoppingLevel: Int64 = 6
-
     /// Whether the member still counts toward a quorum.
     var supportsQuorum: Bool { self == .outOfService || self == .slowDisk }
 
@@ -30,13 +22,13 @@ package enum MemberTrouble: UInt8, CaseIterable, Sendable {
             self = .storage
         } else if isRecovering {
             self = .recovering
-        } else if context.stopAnnouncements > 0, context.state.featureLevel >= Self.stoppingLevel {
+        } else if context.stopAnnouncements > 0 {
             self = .stopping
-        } else if context.diskPace == .stalled, context.state.supports(.stalledDiskReports) {
+        } else if context.diskPace == .stalled {
             self = .stalledDisk
         } else if context.lifecycle.isQuarantined {
             self = .outOfService
-        } else if context.diskPace != .normal, context.state.featureLevel >= Self.slowDiskLevel {
+        } else if context.diskPace != .normal {
             self = .slowDisk
         } else {
             return nil

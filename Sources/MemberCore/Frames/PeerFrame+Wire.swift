@@ -25,7 +25,7 @@ extension PeerFrame {
         static let reportWanted: UInt8 = 22
         static let relayWanted: UInt8 = 23
         static let use: UInt8 = 24
-        static let detoured: UInt8 = 25
+        // 25 is retired.
         static let audit: UInt8 = 26
         static let staleMembers: UInt8 = 27
         static let routed: UInt8 = 28
@@ -100,9 +100,6 @@ extension PeerFrame {
         case .relayWanted(let index):
             bytes.append(Kind.relayWanted)
             bytes.appendInteger(index.rawValue)
-        case .detoured(let message):
-            bytes.append(Kind.detoured)
-            message.encode(into: &bytes)
         case .audit(let message):
             bytes.append(Kind.audit)
             message.encode(into: &bytes)
@@ -143,7 +140,6 @@ extension PeerFrame {
         case Kind.reportWanted: frame = reader.index().map(PeerFrame.reportWanted)
         case Kind.relayWanted: frame = reader.index().map(PeerFrame.relayWanted)
         case Kind.use: frame = UseMessage(from: &reader).map(PeerFrame.use)
-        case Kind.detoured: frame = (try? Message(decoding: Array(reader.takeRest()))).map(PeerFrame.detoured)
         case Kind.audit: frame = AuditMessage(from: &reader).map(PeerFrame.audit)
         case Kind.staleMembers: frame = StaleMembers(from: &reader).map(PeerFrame.staleMembers)
         case Kind.routed: frame = Self.routedFrame(from: &reader)

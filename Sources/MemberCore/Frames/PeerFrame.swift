@@ -18,7 +18,7 @@ package enum PeerFrame: Equatable, Sendable {
     case transfer(to: MemberID?)
     /// The reader must leave the log, for this reason: what it would say cannot be relied on.
     case fenced(String)
-    /// Where the sender was told that it is reached. This and what follows is said only where both sides speak (`PeerProtocol`).
+    /// Where the sender was told that it is reached.
     case reached(at: [String])
     /// The sender finds no leader, and wants to know who the members are.
     case rosterAsked
@@ -31,24 +31,11 @@ package enum PeerFrame: Equatable, Sendable {
     case reportWanted(LogIndex)
     /// A replica waits until all have applied this entry, and wants the relayed reports then.
     case relayWanted(LogIndex)
-    /// Sent only at feature level 3.
     case use(UseMessage)
-    /// A Raft message on its way to or from a voter that passes it on (`Detours`). Sent only at feature level 5.
-    case detoured(Message)
-    /// Sent only to members that report feature level 6.
     case audit(AuditMessage)
-    /// Sent only to members that report feature level 6.
     case staleMembers(StaleMembers)
-    /// Any frame that `mayDetour`, on its way to or from a voter that passes it on. Sent only at feature level 6.
+    /// Any frame that `mayDetour`, on its way to or from a voter that passes it on.
     indirect case routed(PeerFrame, from: MemberID, to: MemberID)
-
-    /// What closes the connection of a member that does not know it.
-    package var needsBothWays: Bool {
-        switch self {
-        case .reached, .rosterAsked, .roster, .connectivity, .relayAsked, .relayed, .reportWanted, .relayWanted, .use, .detoured, .audit, .staleMembers, .routed: true
-        case .hello, .raft, .proposal, .proposalRejected, .status, .goodbye, .transfer, .fenced: false
-        }
-    }
 }
 
 /// Why a member that was offered a proposal did not put it into the log.
@@ -58,11 +45,8 @@ package enum ProposalObstacle: UInt8, Equatable, Sendable {
     case tooLarge = 3
     /// The bytes do not decode here: another version's command.
     case notUnderstood = 4
-    /// A majority of the members cannot write what was proposed before. Said to those that know it only.
+    /// A majority of the members cannot write what was proposed before.
     case notWritten = 5
-
-    /// Binaries of this feature level know all of them.
-    static let completeSince: UInt32 = 2
 }
 
 package struct PeerHello: Equatable, Sendable {
@@ -100,13 +84,10 @@ package struct PeerReport: Equatable, Sendable {
     package let lineageCounter: UInt64
     /// What the sender is at `appliedIndex`; nil while it is out of service.
     package let digest: AppliedDigest?
-    /// The cluster's time as the sender carries it; nil when it does not know it, or tells somebody who would not understand.
+    /// The cluster's time as the sender carries it; nil when it does not know it.
     package var clusterTimeMilliseconds: Int64?
-    /// Nil if the sender has none, or if the recipient would not understand it.
+    /// Nil if the sender has none.
     package var trouble: MemberTrouble?
-
-    /// Members of 0.1.0 refuse a report that has more at its end than they know.
-    package static func canTellTime(to version: String) -> Bool { version != "0.1.0" }
 
     package init(
         appliedIndex: LogIndex, commitIndex: LogIndex, term: Term, isLeader: Bool, ageMilliseconds: UInt64?,

@@ -1,11 +1,7 @@
 /// The protocol between members, negotiated by ALPN on the shared port.
-package enum PeerProtocol: String, CaseIterable, Sendable {
-    /// Both sides send frames, regardless of which one dialed.
-    case bothWays = "credence-peer/4"
-    /// Only the dialing side sends frames. The other side may only send a close reason. Older members support only this
-    /// protocol.
-    case oneWay = "credence-peer/3"
+package enum PeerProtocol {
+    package static let name: String = "credence-peer/4"
 
-    /// The preferred one first.
-    package static let names = allCases.map(\.rawValue)
+    /// A member of 0.1.0 offers only the second name. It is accepted so that `FeatureFloor` can tell it to upgrade.
+    package static let acceptedNames: [String] = [name, "credence-peer/3"]
 }

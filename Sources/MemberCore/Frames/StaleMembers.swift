@@ -3,9 +3,6 @@ package import Raft
 /// A leader's statement that some members are stale, and can become fresh only by applying the entries through
 /// `commitIndex` (docs/consensus.md §5). It stays true, so it may arrive late or from a leader that was deposed.
 package struct StaleMembers: Equatable, Sendable {
-    /// Only members that report this level know the frame.
-    static let featureLevel: Int64 = 6
-
     package let commitIndex: LogIndex
     /// The staleness bound that the leader assumed. The statement also holds for every shorter bound.
     package let boundMilliseconds: Int64

@@ -19,7 +19,7 @@ enum VerifierFrame: Equatable {
     /// - Parameter term: The recipient's term. A message with a later term would depose a leader.
     init(_ frame: PeerFrame, term: Term) {
         switch frame {
-        case .raft(let message), .detoured(let message):
+        case .raft(let message):
             let isHarmless = message.term <= term && Self.isFollowerMessage(message.body)
             self = isHarmless ? .heard : .ignored
         // The recipient at the end of the detour decides again.

@@ -36,9 +36,7 @@ extension Leadership {
                 "stopping \(name) would leave no quorum, because \(context.names(of: available)) do not all reach each other; "
                 + "run `credence doctor` and repair their links first, or stop the process with SIGTERM"
         }
-        guard context.state.featureLevel < MemberTrouble.stoppingLevel else { return nil }
-        return "until every member is upgraded, \(name) cannot tell whether another voter is stopping too; "
-            + "stop the process with SIGTERM"
+        return nil
     }
 
     /// An election needs a voter with direct links to a majority. A link counts unless a member reports that it is broken.

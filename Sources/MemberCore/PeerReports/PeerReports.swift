@@ -30,16 +30,6 @@ struct PeerReports {
 
     // MARK: - Sending
 
-    /// Sends this member's report. The cluster's time is removed for peers that may not be able to parse it.
-    func send(_ report: PeerReport, to peers: [MemberID], _ effects: inout Effects) {
-        for peer in peers {
-            var report = report
-            let canParseTime = table.direct[peer].map { PeerReport.canTellTime(to: $0.report.version) } ?? false
-            if !canParseTime { report.clusterTimeMilliseconds = nil }
-            effects.send(.status(report), to: peer)
-        }
-    }
-
     /// Sends this member's connectivity if that is due, and returns the peers that are due for a report.
     mutating func takeDuePeers(_ context: MemberContext, _ effects: inout Effects) -> [MemberID] {
         if schedule.isConnectivityDue(now: context.now) {
@@ -119,7 +109,7 @@ struct PeerReports {
         guard needsReports, relayRequests.admits(context.now) else { return expired }
         var candidates = context.otherVoters.shuffled(using: &random)
         if let leader = context.raft.leader { candidates.insert(leader, at: 0) }
-        guard let voter = candidates.first(where: { context.canSend(.relayAsked, to: $0) }) else {
+        guard let voter = candidates.first(where: { context.canSend(to: $0) }) else {
             return expired + endRelayWaits()
         }
         effects.send(.relayAsked, to: voter)

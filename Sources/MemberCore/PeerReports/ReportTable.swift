@@ -120,25 +120,12 @@ struct ReportTable {
     }
 
     /// Returns the direct reports in the form in which they are relayed to a replica.
-    ///
-    /// - Parameter withTrouble: False for a replica that cannot parse `PeerReport.trouble`.
-    func reportsToRelay(now: MonotonicInstant, withTrouble: Bool = false) -> [RelayedReport] {
+    func reportsToRelay(now: MonotonicInstant) -> [RelayedReport] {
         direct.sorted { $0.key < $1.key }.map { member, received in
-            var report: PeerReport = received.report
-            if !withTrouble { report.trouble = nil }
-            return RelayedReport(
-                member: member, age: now - received.at, report: report, connectivity: directConnectivity[member])
+            RelayedReport(
+                member: member, age: now - received.at, report: received.report,
+                connectivity: directConnectivity[member])
         }
-    }
-
-    /// Returns true if the peer has recently reported at least this level. An older report may be from before a rollback.
-    func supports(featureLevel: Int64, _ peer: MemberID, now: MonotonicInstant) -> Bool {
-        isReachable(peer, now: now) && (direct[peer]?.report.featureLevel ?? 0) >= featureLevel
-    }
-
-    /// Returns true if the peer can parse `PeerReport.trouble`.
-    func understandsTrouble(_ peer: MemberID, now: MonotonicInstant) -> Bool {
-        supports(featureLevel: Int64(MemberTrouble.featureLevel), peer, now: now)
     }
 
     /// Returns the applied index of each replica that currently accepts tokens, in no particular order.
@@ -160,7 +147,7 @@ struct ReportTable {
 
     /// Returns the error for a change that needs a higher feature level than the cluster has, and otherwise nil.
     func featureLevelError(for change: any Change, _ context: MemberContext) -> ProposeError? {
-        guard !change.isKnown(at: context.state.featureLevel) else { return nil }
+        guard !change.isKnown(at: context.servedFeatureLevel) else { return nil }
         let needed = change.featureLevel
         let behind = context.state.members.values.filter { featureLevel(of: $0.id, context) < needed }
         if behind.isEmpty { return .featureLevel(needed: needed, behind: ["the cluster is about to raise its level"]) }

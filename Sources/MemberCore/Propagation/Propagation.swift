@@ -191,14 +191,13 @@ struct Propagation {
         // Another voter may know more about a removal, for example because this member joined after it.
         let removed = removals.thatMayAcceptTokens(context.state, now: context.now)
         if removed.contains(where: { !$0.refusesWhenStale }) {
-            for voter in context.otherVoters where context.canSend(.relayAsked, to: voter) {
+            for voter in context.otherVoters where context.canSend(to: voter) {
                 effects.send(.relayAsked, to: voter)
             }
         }
-        for peer in context.connectedPeers where context.canSend(.reportWanted(index), to: peer) {
+        for peer in context.connectedPeers where context.canSend(to: peer) {
             let appliedByPeer = reports.direct[peer]?.report.appliedIndex ?? .zero
-            // A leader of version 0.2.0 may hold the entry back from other members until it receives this frame.
-            guard appliedByPeer < index || peer == context.raft.leader else { continue }
+            guard appliedByPeer < index else { continue }
             effects.send(.reportWanted(index), to: peer)
             // The connection to a member that was switched off can stay open, and no response will arrive.
             if reports.isReachable(peer, now: context.now) { request.sent(to: peer) }
@@ -254,7 +253,7 @@ struct Propagation {
         guard !peers.isEmpty, context.raft.isLeader else { return }
         let removed: [MemberID] = removals.thatMayAcceptTokens(context.state, now: context.now).compactMap(\.id)
         guard let stale: StaleMembers = proof.ownStatement(context, removed: removed) else { return }
-        for peer in peers where reports.supports(featureLevel: StaleMembers.featureLevel, peer, now: context.now) {
+        for peer in peers where reports.isReachable(peer, now: context.now) {
             effects.send(.staleMembers(stale), to: peer)
         }
     }
@@ -296,7 +295,7 @@ struct Propagation {
 
     /// Returns what this member must still know about the removed members after a restart.
     func removalsToSave(_ context: MemberContext) -> [RemovalNote] {
-        context.state.featureLevel >= RemovalNote.featureLevel ? removals.notes(now: context.now) : []
+        removals.notes(now: context.now)
     }
 
     /// Forgets all other peers.

@@ -33,7 +33,7 @@ struct RelayedProgress {
                 && !reports.isReachable(member, now: context.now)
         }
         guard needsRelay, requests.admits(context.now) else { return }
-        for voter in context.otherVoters where context.canSend(.relayAsked, to: voter) {
+        for voter in context.otherVoters where context.canSend(to: voter) {
             effects.send(.relayAsked, to: voter)
         }
     }

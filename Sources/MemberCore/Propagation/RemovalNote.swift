@@ -3,8 +3,6 @@ import Raft
 
 /// What one member knows about a removed member beyond the replicated state. It is stored in `lineage.json`.
 package struct RemovalNote: Equatable, Sendable {
-    /// Earlier versions cannot read a file with notes, and a member can be downgraded until the cluster has this level.
-    static let featureLevel: Int64 = 4
     package static let countMax: Int = 256
 
     let member: MemberID

@@ -135,13 +135,14 @@ struct Proposals {
         context.raft.leader.map { PendingProposal.Leadership(leader: $0, term: context.raft.term) }
     }
 
-    /// Hands a pending change to the leader. It does nothing while there is no leader or no connection to it.
+    /// Hands a pending change to the leader. It does nothing without a connection to one, or below the floor.
     private mutating func offer(_ id: RequestID, _ ledger: Ledger, _ context: MemberContext, _ effects: inout Effects) {
+        guard !ledger.state.isBelowFloor else { return }
         guard let leadership = Self.leadership(context), let encoded = pending[id]?.encoded else { return }
         if leadership.leader == context.id {
             pending[id]?.offered(to: leadership, now: context.now)
             accept(encoded.proposal, from: .here, ledger, context, &effects)
-        } else if context.canSend(.proposal(encoded.bytes), to: leadership.leader) {
+        } else if context.canSend(to: leadership.leader) {
             pending[id]?.offered(to: leadership, now: context.now)
             effects.append(.forward(id, encoded.bytes, to: leadership.leader))
         }
@@ -176,7 +177,8 @@ struct Proposals {
         guard !inFlight.underWay.contains(id), ledger.state.answer(to: id, kind: proposal.kind) == nil else { return }
         // The sender may have applied a feature level that this leader has not applied yet.
         guard proposal.change.isKnown(at: ledger.state.featureLevel) else {
-            return reject(id, origin, .notUnderstood, context, &effects)
+            // The sender repeats its offer after `notLeader`, and the floor is reached within moments.
+            return reject(id, origin, ledger.state.isBelowFloor ? .notLeader : .notUnderstood, context, &effects)
         }
         guard let command = stamp(proposal, ledger, context) else {
             return reject(id, origin, .notLeader, context, &effects)
@@ -215,23 +217,16 @@ struct Proposals {
     }
 
     /// Handles Raft's decision about one proposal.
-    mutating func received(
-        _ result: ProposalResult, _ reports: ReportTable, _ context: MemberContext, _ effects: inout Effects
-    ) {
+    mutating func received(_ result: ProposalResult, _ context: MemberContext, _ effects: inout Effects) {
         guard let offer = inFlight.take(result.id), case .rejected(let rejection) = result.outcome else { return }
         inFlight.ended(offer.requestID)
-        var obstacle: ProposalObstacle =
+        let obstacle: ProposalObstacle =
             switch rejection {
             case .busy: .busy
             case .tooLarge: .tooLarge
             case .majorityCannotWrite: .notWritten
             default: .notLeader
             }
-        if obstacle == .notWritten, case .member(let member) = offer.origin {
-            // An older member does not know this obstacle.
-            let featureLevel = reports.direct[member]?.report.featureLevel ?? 0
-            if featureLevel < ProposalObstacle.completeSince { obstacle = .busy }
-        }
         reject(offer.requestID, offer.origin, obstacle, context, &effects)
     }
 

@@ -172,8 +172,13 @@ struct Reads {
         settleConfirmedReads(context, &effects)
     }
 
+    /// Whether the state was up to date, although that could not make the member fresh.
+    func hasUnusedConfirmation(_ context: MemberContext) -> Bool { tracker.hasProof(applied: context.appliedIndex) }
+
     /// Confirms freshness and ends barriers for the ReadIndex responses whose index this member has applied.
     private mutating func settleConfirmedReads(_ context: MemberContext, _ effects: inout Effects) {
+        // Verdicts assume the rules of the floor. The responses stay valid, and count once the state has reached it.
+        guard !context.state.isBelowFloor else { return }
         let applied = context.appliedIndex
         // The proof is the time at which the newest such freshness request was sent.
         if let proof = tracker.takeProof(applied: applied), !context.lifecycle.isQuarantined {

@@ -57,7 +57,7 @@ extension MemberCore {
             return effects.answer(request.call, result)
         }
         // The error for a missing feature level names the members that are behind, so a replica needs their reports.
-        let lacksFeatureLevel = !request.proposal.change.isKnown(at: context.state.featureLevel)
+        let lacksFeatureLevel = !request.proposal.change.isKnown(at: context.servedFeatureLevel)
         if lacksFeatureLevel, reports.waitForRelay(request.call, context) {
             proposals.park(request)
             requestRelay()

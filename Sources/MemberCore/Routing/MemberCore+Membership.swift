@@ -28,6 +28,7 @@ extension MemberCore {
         reports.retain(peers.allowed)
         propagation.retain(peers.allowed, context)
         backfill.retain(peers.allowed)
+        floor.retain(peers.allowed)
         timekeeper.retain(peers.allowed)
         effects.append(.setPeers(peers))
     }

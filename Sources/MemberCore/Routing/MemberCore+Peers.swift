@@ -17,12 +17,12 @@ extension MemberCore {
     package func isVerifier(_ member: MemberID) -> Bool { context.isVerifier(member) }
 
     /// Returns the frames that this member sends first on a connection.
-    package func greeting(for peer: MemberID, speaking peerProtocol: PeerProtocol) -> [PeerFrame] {
+    package func greeting(for peer: MemberID) -> [PeerFrame] {
         let hello = PeerHello(
             clusterID: context.setup.clusterID, member: context.id,
             featureLevel: UInt32(clamping: context.announcedFeatureLevel), lineage: integrity.ownLineage,
             known: integrity.knownLineage(of: peer))
-        guard peerProtocol == .bothWays, !context.setup.isVerifier else { return [.hello(hello)] }
+        guard !context.setup.isVerifier else { return [.hello(hello)] }
         return [.hello(hello), .reached(at: context.setup.own.addresses)]
     }
 
@@ -32,6 +32,7 @@ extension MemberCore {
         -> PeerObjection?
     {
         context.clocks = clocks
+        if let objection = floor.objection(to: hello, context, &effects) { return objection }
         switch integrity.check(hello, fromVerifier: isVerifier, context, &effects) {
         case .accepted: break
         case .rejected(let objection): return objection
@@ -62,7 +63,7 @@ extension MemberCore {
         if asVerifier, !context.isVerifier(peer) { return }
         switch frame {
         case .status(let report): received(report, onLinkFrom: peer)
-        case .raft: if detours.receivedDirectly(from: peer, context) { context.routes = detours.completeRoutes }
+        case .raft: if detours.receivedDirectly(from: peer, context) { context.routes = detours.routes }
         default: break
         }
         if asVerifier { received(frame, fromVerifier: peer) } else { received(frame, from: peer) }
@@ -71,7 +72,7 @@ extension MemberCore {
     /// The frame is handled as if its author had sent it directly, so a verifier gains nothing by a detour.
     private func received(_ detoured: DetouredFrame, through peer: MemberID) {
         guard detours.received(detoured, from: peer, context, &effects) else { return }
-        if !context.raft.isLeader { context.routes = detours.completeRoutes }
+        if !context.raft.isLeader { context.routes = detours.routes }
         if context.isVerifier(detoured.author) {
             received(detoured.frame, fromVerifier: detoured.author)
         } else {
@@ -93,7 +94,8 @@ extension MemberCore {
         switch frame {
         case .raft(let message) where message.from == peer && message.to == context.id:
             step(.received(message))
-        case .detoured, .routed: if let detoured = frame.unwrapped { received(detoured, through: peer) }
+        case .routed(let inner, let author, let recipient):
+            received(DetouredFrame(frame: inner, author: author, recipient: recipient), through: peer)
         case .raft:
             effects.logWarning(
                 "a member sent a message that names a different sender", ["member": context.name(of: peer)])

@@ -63,7 +63,7 @@ extension MemberCore {
     /// The first entry that no voter is known to have committed. Nil if a new entry is not needed or not possible.
     package var indexToTestBeforeStopping: LogIndex? {
         let takesChanges: Bool = context.lifecycle.callError == nil && context.storageTrouble == nil
-        guard context.isVoter(context.id), takesChanges, context.state.supports(.requestNotes) else { return nil }
+        guard context.isVoter(context.id), takesChanges else { return nil }
         let reported: [LogIndex] = context.otherVoters.compactMap { reports.table.latest(of: $0)?.report.commitIndex }
         return max(context.raft.commitIndex, reported.max() ?? .zero).next
     }

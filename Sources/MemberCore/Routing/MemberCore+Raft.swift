@@ -14,7 +14,7 @@ extension MemberCore {
         propagation.noteLeadership(context)
         needsFlush = true
         for operation in output.storage {
-            effects.append(.persist(operation, featureLevel: context.state.featureLevel))
+            effects.append(.persist(operation))
             backlog.add(operation, context)
         }
         for load in output.loads { effects.append(.load(load)) }
@@ -23,7 +23,7 @@ extension MemberCore {
         sendReport(to: reports.takePeers(toAccompany: output.messages, context))
         committed += output.committed
         for event in output.events { received(event) }
-        for result in output.proposals { proposals.received(result, reports.table, context, &effects) }
+        for result in output.proposals { proposals.received(result, context, &effects) }
         for result in output.transfers { leadership.received(result, context, &effects) }
         for read in output.reads { reads.confirmed(read, context, &effects) }
         for id in output.failedReads { reads.failed(id) }

@@ -14,8 +14,7 @@ extension MemberCore {
 
     func received(_ report: PeerReport, from peer: MemberID) {
         let received = ReceivedReport(report: report, at: context.now, wallClock: context.clocks.wallMilliseconds)
-        // The first report reveals the peer's version. The peer may be waiting for the cluster's time, which this
-        // member can send only now.
+        // The peer may be waiting for the cluster's time.
         let wasUnreachable = reports.received(received, from: peer)
         if wasUnreachable { sendReport(to: [peer]) }
         timekeeper.received(received, from: peer, context, &effects)
@@ -44,11 +43,8 @@ extension MemberCore {
     }
 
     func relayReports(to replica: MemberID) {
-        // A member's trouble is a condition that its peers cannot observe, such as a full disk. Older members reject a
-        // report that contains it.
-        let withTrouble: Bool = reports.table.understandsTrouble(replica, now: context.now)
         let all =
-            reports.table.reportsToRelay(now: context.now, withTrouble: withTrouble)
+            reports.table.reportsToRelay(now: context.now)
             + propagation.reportsOfRemovedMembers(now: context.now)
         // A voter's periodic connectivity goes only to the other voters.
         effects.send(.connectivity(reports.ownConnectivity(context)), to: replica)
@@ -63,16 +59,11 @@ extension MemberCore {
         // A replica gets the statement with the relayed reports, which it requests while a caller waits.
         propagation.sendStaleMembers(to: peers.filter { !context.isReplica($0) }, reports.table, context, &effects)
         var report = ownReport()
-        guard let trouble = MemberTrouble(context, isRecovering: raft.isRecovering) else {
-            return reports.send(report, to: peers, &effects)
-        }
-        for peer in peers {
-            report.trouble = reports.table.understandsTrouble(peer, now: context.now) ? trouble : nil
-            reports.send(report, to: [peer], &effects)
-        }
+        report.trouble = MemberTrouble(context, isRecovering: raft.isRecovering)
+        for peer in peers { effects.send(.status(report), to: peer) }
     }
 
-    /// Returns this member's report without its trouble, which not every peer can parse.
+    /// Returns this member's report without its trouble.
     private func ownReport() -> PeerReport {
         PeerReport(
             appliedIndex: context.appliedIndex, commitIndex: context.raft.commitIndex, term: context.raft.term,

@@ -24,9 +24,13 @@ extension MemberCore {
         retry()
         sendDueReports()
         requestRelay()
-        performDuties()
-        reportUses()
-        announceAddresses()
+        if context.state.isBelowFloor {
+            raiseToFloor()
+        } else {
+            performDuties()
+            reportUses()
+            announceAddresses()
+        }
         let isFresh = reads.freshness(context).isFresh
         if discovery.search(isFresh: isFresh, reports.table, context, &effects) { peersChanged() }
         if isFresh, backfillSteps.admits(context.now) { backfill.tick(reports.table, context, &effects) }
@@ -52,7 +56,7 @@ extension MemberCore {
             reads.freshness(context), isTimeKnown: timekeeper.clock.isKnown, reports.table, context, &effects)
         effects.append(.checkConnections(lastReports: reports.table.linkedAt))
         let reroutedPeers = detours.update(reports.table, context, &effects)
-        context.routes = detours.completeRoutes
+        context.routes = detours.routes
         for peer in reroutedPeers { step(.connected(peer)) }
     }
 
@@ -64,7 +68,7 @@ extension MemberCore {
             effects.logWarning("the disk has stalled, so this member cannot take new changes")
         }
         context.diskPace = pace
-        if context.raft.isLeader, context.state.supports(.diskProbes) { step(.probeDisk) }
+        if context.raft.isLeader { step(.probeDisk) }
     }
 
     private func expireCalls() {
@@ -95,9 +99,17 @@ extension MemberCore {
         effects.append(.performDuties(inputs))
     }
 
-    /// A member that no peer can reach may not know the leader. It then sends its proposal to every connected peer.
+    private func raiseToFloor() {
+        let isCurrent: Bool = reads.hasUnusedConfirmation(context)
+        if let raise = floor.takeRaise(isCurrent: isCurrent, reports.table, context) { offerUnawaited(raise.encode()) }
+    }
+
     private func announceAddresses() {
-        guard let encoded = discovery.takeAnnouncement(context, &effects) else { return }
+        if let encoded = discovery.takeAnnouncement(context, &effects) { offerUnawaited(encoded) }
+    }
+
+    /// A member that no peer can reach may not know the leader. It then sends its proposal to every connected peer.
+    private func offerUnawaited(_ encoded: [UInt8]) {
         guard context.raft.leader != context.id else {
             return proposals.accept(encoded, from: .configuration, ledger, context, &effects)
         }

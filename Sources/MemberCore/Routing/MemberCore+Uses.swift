@@ -26,7 +26,7 @@ extension MemberCore {
         guard useSteps.admits(context.now), let time: Int64 = clusterSeconds else { return }
         for output in uses.step(leader: leaderForUses, in: context.state, now: context.now, time: time) {
             switch output {
-            case .send(let message, let peer): if understandsUses(peer) { effects.send(.use(message), to: peer) }
+            case .send(let message, let peer): effects.send(.use(message), to: peer)
             case .propose(let note):
                 proposeAsLeader(note, RequestID(high: useRequestIDs.next(), low: useRequestIDs.next()))
             }
@@ -41,16 +41,7 @@ extension MemberCore {
 
     /// The leader, or nil if there is none or this member cannot send uses to it.
     private var leaderForUses: MemberID? {
-        guard let leader = context.raft.leader, leader == context.id || understandsUses(leader) else { return nil }
+        guard let leader = context.raft.leader, leader == context.id || context.canSend(to: leader) else { return nil }
         return leader
-    }
-
-    /// An older member closes the connection when it receives an unknown frame. The cluster's feature level is not proof
-    /// enough, because an operator can start an older binary by mistake.
-    private func understandsUses(_ peer: MemberID) -> Bool {
-        guard context.peerProtocol(to: peer) == .bothWays, let received = reports.table.direct[peer] else {
-            return false
-        }
-        return Int64(received.report.featureLevel) >= Feature.useTracking.level
     }
 }

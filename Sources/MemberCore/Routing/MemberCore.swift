@@ -25,6 +25,7 @@ package final class MemberCore {
     var monitor = StatusMonitor()
     var uses: UseReporting
     var backfill: AuditBackfill = AuditBackfill()
+    var floor: FeatureFloor = FeatureFloor()
 
     var effects = Effects()
     /// The entries that Raft has committed and that are not applied yet.
@@ -99,7 +100,8 @@ package final class MemberCore {
         case .importPartCommitted(let index): proposals.importPartCommitted(at: index)
         case .stopping(let isAnnounced): context.stopAnnouncements += isAnnounced ? 1 : -1
         case .credentialsUsed(let used): uses.add(used)
-        case .connectionChanged(let peer, let peerProtocol): context.connections[peer] = peerProtocol
+        case .connectionChanged(let peer, isOpen: true): context.connections.insert(peer)
+        case .connectionChanged(let peer, isOpen: false): context.connections.remove(peer)
         case .peerGreeted(let peer): greeted(peer)
         case .received(let frame, let peer, let asVerifier): received(frame, onLinkFrom: peer, asVerifier: asVerifier)
         case .fenced(let reason, let byVerifier): if !byVerifier { fence(reason) }

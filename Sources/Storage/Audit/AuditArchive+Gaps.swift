@@ -83,7 +83,7 @@ extension AuditArchive {
         guard let last = records.last?.entry.index else { return }
         var outcomes: [LogIndex: [UInt8]] = [:]
         for record in records { outcomes[record.entry.index] = record.outcome?.encodedJSON.encoded() }
-        try AuditRows.insert(db, records, outcomes: outcomes, packsUseReports: packsUseReports)
+        try AuditRows.insert(db, records, outcomes: outcomes)
 
         // The run of stored entries now starts at `base`, unless it has reached the previous run.
         let baseIndex: SQLValue = .counter(base.position.index.rawValue)

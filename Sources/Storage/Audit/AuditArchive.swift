@@ -24,8 +24,6 @@ package final class AuditArchive {
     package private(set) var archivedThrough = LogIndex.zero
     /// The newest entry that this run has deleted or declined because of the retention.
     package internal(set) var expiredThrough: LogIndex = .zero
-    /// Whether new rows may have the form of `PackedUseReport`.
-    package var packsUseReports: Bool = false
 
     package init(path: String, identity: StoreIdentity) {
         self.path = path
@@ -109,7 +107,7 @@ package final class AuditArchive {
     ) throws(StorageError) {
         guard let first = records.first, let last = records.last else { return }
         let answers = try outcomes(first.entry.index...last.entry.index)
-        try write { try AuditRows.insert($0, records, outcomes: answers, packsUseReports: packsUseReports) }
+        try write { try AuditRows.insert($0, records, outcomes: answers) }
         tail = LogTail(position: last.entry.position, chain: last.chain)
         archivedThrough = last.entry.index
     }

@@ -47,13 +47,13 @@ enum AuditRows {
     }
 
     /// - Parameter outcomes: in JSON; those of the records are not looked at.
-    static func insert(_ db: Database, _ records: [AuditRecord], outcomes: [LogIndex: [UInt8]], packsUseReports: Bool) throws {
+    static func insert(_ db: Database, _ records: [AuditRecord], outcomes: [LogIndex: [UInt8]]) throws {
         let statement = try db.repeated(insertion)
         for record in records {
             let outcome = outcomes[record.entry.index]
             let own: [SQLValue] = [outcome.map(SQLValue.text) ?? .null, .blob(checksum(outcome: outcome, chain: record.chain))]
             var values: [SQLValue] = LogSchema.values(record.entry, chain: record.chain) + own
-            if packsUseReports { try UsedIDTable.pack(&values, of: record.entry, in: db) }
+            try UsedIDTable.pack(&values, of: record.entry, in: db)
             try statement.execute(values)
         }
     }

@@ -10,8 +10,6 @@ import Raft
 ///
 /// The file is preallocated, and writing restarts at its beginning after each mark.
 final class LogJournal {
-    /// Below this level, a member may be downgraded to a version that would miss entries that are only in the journal.
-    static let featureLevel: Int64 = 2
     static let fileBytes = 1 << 20
     static let blockBytes = 4_096
     /// A larger batch uses the log and the mark instead. The journal would write it two more times and soon fill up.

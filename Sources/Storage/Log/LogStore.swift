@@ -22,8 +22,6 @@ package final class LogStore {
     package private(set) var isRecovering: Bool
     /// What opening found damaged, and what was done about it; for the operator.
     package private(set) var damage: String?
-    /// The cluster's, as far as this member has applied.
-    package var featureLevel: Int64 = 1
     private var bytesSinceCheckpoint = 0
     private var sizeMarks: LogSizeMarks
     /// Operations up to this one are in the log, and their caller does not know: journal or mark, which come after them, found no
@@ -317,7 +315,7 @@ package final class LogStore {
     /// Nil unless they only append, and the journal may stand for the mark.
     private func entriesForJournal(_ operations: [StorageOperation]) -> [Entry]? {
         let onlyAppend = operations.allSatisfy { $0.hardState == nil && $0.truncateFrom == nil && $0.base == nil && $0.install == nil }
-        guard onlyAppend, !isRecovering, featureLevel >= LogJournal.featureLevel else { return nil }
+        guard onlyAppend, !isRecovering else { return nil }
         return operations.flatMap(\.entries)
     }
 

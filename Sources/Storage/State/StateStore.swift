@@ -85,9 +85,6 @@ package final class StateStore {
         return try file.read { try Self.load($0, file: path) }
     }
 
-    /// Whether the stored state has reached the level of this feature. False if the file cannot be read.
-    package func supports(_ feature: Feature) -> Bool { ((try? file.read(Self.featureLevel)) ?? 0) >= feature.level }
-
     private static func featureLevel(_ db: Database) throws -> Int64? {
         guard try db.tableExists(StateCollection.meta.rawValue) else { return nil }
         return try db.firstRow("SELECT json_extract(value, '$.feature_level') FROM \(StateCollection.meta.rawValue)")?.integer(0)

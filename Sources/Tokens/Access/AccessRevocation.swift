@@ -35,7 +35,7 @@ package struct AccessRevocation: Sendable {
     /// The caller's roles, or nil for an administrator.
     let roles: [RoleRecord]?
     private let reason: String?
-    private let groupID: String?
+    private let groupID: String
     /// What the first round ends permanently, in words.
     private var permanentLoss: String?
     private var isFirstRound = true
@@ -44,11 +44,10 @@ package struct AccessRevocation: Sendable {
 
     /// - Parameters:
     ///   - since: descendants that the holder issued before this second stay valid.
-    ///   - groupID: a random ID for the changes. Without it, the revocation of descendants is permanent. Pass it only
-    ///     if the cluster supports `Feature.reversibleRevocations`.
+    ///   - groupID: a random ID for the changes. A plan that only reports what still works needs none.
     package init(
         of holder: Match, extent: Extent, since: Int64 = 0, reason: String? = nil, roles: [RoleRecord]? = nil,
-        groupID: String? = nil
+        groupID: String = "plan"
     ) {
         self.groupID = groupID
         self.roles = roles
@@ -87,8 +86,6 @@ package struct AccessRevocation: Sendable {
         return actions
     }
 
-    var canUndoDescendants: Bool { groupID != nil }
-
     /// The changes of the current round.
     func actions(for graph: AccessGraph, in view: TokenView) -> [Action] {
         let included: [AccessItem] = graph.items.filter {
@@ -97,7 +94,7 @@ package struct AccessRevocation: Sendable {
         let remaining: [AccessItem] = included.filter { !$0.standing.hasEnded }
         guard isFirstRound || !remaining.isEmpty else { return [] }
 
-        let revokesByTrace = extent != .own && view.state.supports(.issuanceTraces)
+        let revokesByTrace = extent != .own
         let traceActions: [Action] = revokesByTrace ? revocations(ofDescendantsIn: graph) : []
         let untraced: [AccessItem] = included.filter { couldBeRevived($0, graph: graph, in: view.state) }
         let laterActions: [Action] = actionsAfterTraces(for: remaining + untraced) { token in
@@ -109,7 +106,7 @@ package struct AccessRevocation: Sendable {
         if isFirstRound, extent != .descendants { actions += revocations(ofHolderIn: graph, view) }
         let firstTracePosition: Int = actions.count
         actions += traceActions
-        if isFirstRound, canUndoDescendants, !traceActions.isEmpty { actions[firstTracePosition].undoing = .byOwnID }
+        if isFirstRound, !traceActions.isEmpty { actions[firstTracePosition].undoing = .byOwnID }
         if !laterActions.isEmpty {
             actions += laterActions
             // The credentials in `laterActions` could issue others until they were revoked.
@@ -120,7 +117,7 @@ package struct AccessRevocation: Sendable {
 
     /// Whether a descendant is revoked already, but would work after an undo because its trace does not name the holder.
     private func couldBeRevived(_ item: AccessItem, graph: AccessGraph, in state: TrustState) -> Bool {
-        guard isFirstRound, canUndoDescendants, item.isMade, item.standing == .revoked else { return false }
+        guard isFirstRound, item.isMade, item.standing == .revoked else { return false }
         guard !graph.covers(item.trace) else { return false }
         if item.kind == .certificate { return true }
         return item.kind == .token && !item.isDeleted && !state.revokedTokens.contains(item.id)
@@ -142,11 +139,11 @@ package struct AccessRevocation: Sendable {
         return actions
     }
 
-    private var holderGroup: RevocationGroup? { groupID.map { RevocationGroup(id: $0, permanentLoss: permanentLoss) } }
+    private var holderGroup: RevocationGroup { RevocationGroup(id: groupID, permanentLoss: permanentLoss) }
 
     /// Descendants have their own group, so that undoing the holder's revocation does not bring them back.
-    private var descendantsGroup: RevocationGroup? {
-        groupID.map { RevocationGroup(id: $0 + "-descendants", permanentLoss: permanentLoss) }
+    private var descendantsGroup: RevocationGroup {
+        RevocationGroup(id: groupID + "-descendants", permanentLoss: permanentLoss)
     }
 
     /// Revokes the holder itself. That also reaches the holder's tokens that are not stored.
@@ -158,9 +155,6 @@ package struct AccessRevocation: Sendable {
         case .issuer:
             targets = [.issuer(holder.id, before: nil)]
         case .key:
-            if view.state.importedKeys[holder.id] != nil, !view.state.supports(.trustChangeRecords) {
-                return [Action(change: RemoveImportedKey(id: holder.id))]
-            }
             targets = [.key(kid: holder.id)]
         case .token:
             var change = RevokeToken(tokenID: holder.id, expiresAt: holder.token?.expiresAt, reason: reason)
@@ -189,8 +183,7 @@ package struct AccessRevocation: Sendable {
             all.filter { graph.spellings.contains($0.name) } + all.filter { !graph.spellings.contains($0.name) }
         return Self.parts(of: sources, max: RevokeDescendants.sourcesMax).map { part in
             Action(
-                change: RevokeDescendants(part, reason: reason, group: descendantsGroup),
-                undoing: canUndoDescendants ? .withEarlierAction : .impossible)
+                change: RevokeDescendants(part, reason: reason, group: descendantsGroup), undoing: .withEarlierAction)
         }
     }
 
@@ -203,11 +196,11 @@ package struct AccessRevocation: Sendable {
 
     private func revocation(ofCertificate item: AccessItem) -> Action {
         var change = Revoke(.certificate(fingerprint: item.id), reason: reason)
-        if item.isMade, let descendantsGroup {
+        if item.isMade {
             change.group = descendantsGroup.part
             return Action(change: change, items: [item], undoing: .withEarlierAction)
         }
-        change.group = groupID.map { RevocationGroup(id: $0) }
+        change.group = RevocationGroup(id: groupID)
         return Action(change: change, items: [item], undoing: .byOwnID)
     }
 

@@ -47,11 +47,7 @@ extension TokenView {
             trace = completed(client.trace, createdBy: client.createdBy, at: client.createdAt)
             names = client.previousNames + [client.name]
         }
-        if state.supports(.trustChangeRecords), let firstName = names.first,
-            Principal.isTracedByName(firstName, trace: trace)
-        {
-            ids = []
-        }
+        if let firstName = names.first, Principal.isTracedByName(firstName, trace: trace) { ids = [] }
         for name in ids + names { trace.add(step(of: name, at: now)) }
         return trace
     }

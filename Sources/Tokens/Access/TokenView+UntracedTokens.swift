@@ -3,10 +3,8 @@ internal import TrustStore
 
 extension TokenView {
     /// The last second in which a token without a trace can have been issued. Nil if no such token can still be valid.
-    /// It is `Int64.max` while the cluster is below the feature level of traces.
     package func untracedTokensIssuedUntil(at now: Int64) -> Int64? {
         guard let until = state.untracedUntil else { return nil }
-        guard until != .max else { return until }
 
         // The value -1 is earlier than any time, and stands for no revocation of all tokens.
         let allRevokedUntil: Int64 = state.broadRevocations[RevocationTarget.nameOfEverything]?.target.before ?? -1

@@ -13,12 +13,9 @@ extension TokenView {
         return (fingerprint, limit)
     }
 
-    /// The limit of a certificate that the token exceeds, or nil if it exceeds none. Older members do not check this,
-    /// so the check begins only once all members are upgraded.
+    /// The limit of a certificate that the token exceeds, or nil if it exceeds none.
     func exceededLimit(of token: VerifiedToken) -> AudienceLimit? {
-        guard let (fingerprint, limit) = limitingCertificate(of: token),
-            state.supports(.clientAudiences)
-        else { return nil }
+        guard let (fingerprint, limit) = limitingCertificate(of: token) else { return nil }
         let audiences: [String] = limit.isOfRole ? token.audiences ?? [] : token.audiences(obtainedBy: fingerprint)
         guard limit.allows(audiences, in: self) else { return limit }
         // A token that the certificate signed is valid only as long as the certificate, which has the same limit.

@@ -52,7 +52,7 @@ extension TokenView {
         let isConstrained: Bool = chains.allSatisfy {
             $0.certificates.dropLast().contains(where: \.hasPolicyConstraints)
         }
-        guard isConstrained, state.supports(.standardChains) else { return nil }
+        guard isConstrained else { return nil }
         return AuthorityLimit(
             detail: "its chain has policy constraints, so clients that violate them are rejected",
             advice: "Check a client with `credence trust explain FILE`.")

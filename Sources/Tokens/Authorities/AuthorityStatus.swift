@@ -44,11 +44,7 @@ package struct AuthorityStatus: Sendable {
     /// Whether a valid client without a trust store entry is accepted.
     package var acceptsClients: Bool { obstacle == nil }
 
-    /// - Parameter localFailures: This member's failed fetches by fingerprint. They count while none can be replicated.
-    package init(
-        of record: AuthorityRecord, in view: TokenView, at now: Int64,
-        localFailures: [String: RevocationListFetchFailure] = [:]
-    ) {
+    package init(of record: AuthorityRecord, in view: TokenView, at now: Int64) {
         let certificate: Certificate? = view.keys.authorities.certificate(record.fingerprint)
         self.record = record
         issuer = certificate?.issuerIdentity ?? ""
@@ -66,11 +62,7 @@ package struct AuthorityStatus: Sendable {
 
         list = view.currentList(ofIssuer: issuer)
         source = ([record] + view.authorities(ofIssuer: issuer)).first { $0.listURL != nil }
-        if view.state.supports(.revocationListFetchFailures) {
-            fetchFailure = source?.fetchFailure
-        } else {
-            fetchFailure = source.flatMap { localFailures[$0.fingerprint] }
-        }
+        fetchFailure = source?.fetchFailure
         if let list {
             listState = now < list.contents.nextUpdateAt ? .current : .overdue
         } else {

@@ -121,10 +121,6 @@ package struct AuthorityWords {
             guard link.isSubordinate else {
                 return "Get a new certificate, unless the CA has only put this one on hold."
             }
-            if let listed: String = fingerprint(of: link), hasUnusedAlternative(listed) {
-                return "Once every member runs version 0.7.0, that CA's other certificate admits its clients. "
-                    + "If its key is compromised, run `credence revoke \(listed.prefix(12))` now."
-            }
             return
                 "Add a new certificate for that CA with \(commandToAdd(like: fingerprint(of: link))), or revoke and remove the CA."
         case .listMissing(let issuer) where view.authorities(ofIssuer: issuer).isEmpty:
@@ -142,9 +138,6 @@ package struct AuthorityWords {
             return "Import a complete CRL." + adviceToAccept(clientsOf: issuer)
         case .notValid(let fingerprint):
             return "Add its renewed certificate with \(commandToAdd(like: fingerprint)), or remove the CA."
-        case .flawed where !view.state.supports(.standardChains):
-            return
-                "Upgrade every member to version 0.7.0, which accepts more CAs, or reissue the CA certificate according to RFC 5280."
         case .flawed:
             return "Reissue the CA certificate according to RFC 5280, and add it with \(commandToAdd(like: authority))."
         }
@@ -199,15 +192,6 @@ package struct AuthorityWords {
     private func fingerprint(of link: AuthoritySet.Link) -> String? {
         let set: AuthoritySet = view.keys.authorities
         return view.state.authorities.keys.filter { set.certificate($0).flatMap(set.link(above:)) == link }.min()
-    }
-
-    /// Whether the CA has another certificate that no CRL lists, and that does not count yet.
-    private func hasUnusedAlternative(_ fingerprint: String) -> Bool {
-        guard !view.state.supports(.alternativeChains) else { return false }
-        let set: AuthoritySet = view.keys.authorities
-        return set.siblings(of: fingerprint).compactMap(set.certificate).contains { sibling in
-            sibling.isUsable(at: now) && set.link(above: sibling).map(view.isListed) != true
-        }
     }
 
     private func hasUniqueName(_ record: AuthorityRecord) -> Bool {

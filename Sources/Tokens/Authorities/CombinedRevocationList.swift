@@ -3,7 +3,6 @@ internal import TrustStore
 
 /// Why a delta CRL cannot be applied.
 package enum DeltaRefusal: Error, Equatable, Sendable, CustomStringConvertible {
-    case needsUpgrade
     case needsBase(number: String)
     case otherScope
     /// The CA has published a newer CRL or delta CRL.
@@ -13,7 +12,6 @@ package enum DeltaRefusal: Error, Equatable, Sendable, CustomStringConvertible {
 
     package var description: String {
         switch self {
-        case .needsUpgrade: "delta CRLs are enforced only after every member has been upgraded to version 0.7.0"
         case .needsBase(let number):
             "the delta CRL needs the CA's complete CRL with number \(number) (hexadecimal) or later"
         case .otherScope: "the delta CRL has a different issuing distribution point than the complete CRL"
@@ -35,8 +33,8 @@ struct CombinedRevocationList: Sendable {
     private let base: Base
     private var newDelta: (added: [PackedSerials], removed: [PackedSerials])?
 
-    init(_ complete: RevocationList, in state: TrustState) {
-        contents = complete.contents(in: state)
+    init(_ complete: RevocationList) {
+        contents = complete.contents
         base = .file(complete.serials.packed)
     }
 

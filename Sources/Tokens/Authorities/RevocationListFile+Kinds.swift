@@ -2,17 +2,14 @@ package import Crypto
 internal import HashTreeCollections
 internal import TrustStore
 
-/// A file may have CRLs that the cluster cannot enforce together, or not yet.
+/// A file may have CRLs that the cluster cannot enforce together.
 extension RevocationListFile {
     /// The CRLs from which an import chooses. A CRL for CA certificates wins only on request, or if the CA has that kind.
     ///
     /// - Parameter authority: The fingerprint of any certificate of the CA.
     package func usableLists(for authority: String, in view: TokenView) -> RevocationListFile {
-        let supported: RevocationListFile = keeping { $0.novelty(in: view.state) == nil }
-        // The import then says why.
-        if supported.all.isEmpty { return self }
         let isInUse: Bool = view.currentList(ofAuthority: authority)?.contents.isForAuthoritiesOnly == true
-        return supported.ofOneKind(preferringAuthorities: prefersAuthorities || isInUse)
+        return ofOneKind(preferringAuthorities: prefersAuthorities || isInUse)
     }
 
     /// Whether a CRL of this file revokes a certificate that no CRL of `kept` does.
@@ -37,8 +34,7 @@ extension RevocationListFile {
 extension TokenView {
     /// Whether the trusted CAs below this one need a CRL from it, which it lacks.
     package func awaitsListForAuthorities(_ fingerprint: String) -> Bool {
-        guard state.supports(.authorityRevocationLists), let issuer: String = keys.authorities.identity(of: fingerprint)
-        else { return false }
+        guard let issuer: String = keys.authorities.identity(of: fingerprint) else { return false }
         if keys.authorities.subordinates(ofIssuer: issuer).isEmpty { return false }
         guard let active: RevocationListRecord = currentList(ofIssuer: issuer) else { return true }
         return active.contents.isForUsersOnly && authorities(ofIssuer: issuer).contains { $0.overdue == .refuse }
@@ -68,12 +64,5 @@ extension RevocationList {
     /// An overdue CRL is still the last word on its certificates, unless a later CRL covers them.
     fileprivate func isObsolete(beside others: [RevocationListContents], at now: Int64) -> Bool {
         nextUpdateAt <= now && others.contains { $0.covers(contents) && $0.thisUpdateAt >= thisUpdateAt }
-    }
-
-    /// Why the cluster cannot store this CRL at its feature level.
-    func novelty(in state: TrustState) -> RevocationListImport.Novelty? {
-        if isForAuthoritiesOnly, !state.supports(.authorityRevocationLists) { return .authoritiesOnly }
-        let hasLongSerials: Bool = serials.hasLongSerials || removedSerials.hasLongSerials
-        return hasLongSerials && !state.supports(.longSerials) ? .longSerials : nil
     }
 }

@@ -7,7 +7,6 @@ extension RevocationListImport.Omission: CustomStringConvertible {
             "a CA cannot have a CRL for CA certificates beside another one, so some revocations are not enforced"
         case .neededForAuthorities:
             "it is the CRL for CA certificates, which the CAs below this one need; to use it instead, add moved=true (credence authority import-crl --moved)"
-        case .unsupported(let novelty): RevocationListImport.Refusal.unsupportedByOlderMembers(novelty).description
         }
     }
 }
@@ -19,7 +18,7 @@ extension RevocationListImport.Refusal: CustomStringConvertible {
         case .severalPartitions:
             "the file has several partitions of the CA's CRL, which are not supported; configure the CA to publish one complete CRL"
         case .otherPartition(let scope, let lostCount):
-            Self.loss(of: lostCount, outside: scope)
+            "this CRL covers only \(scope), and would undo \(AuthorityWords.count(lostCount, "revocation")) of the current CRL. "
                 + "Partitioned CRLs are not supported, so configure the CA to publish one complete CRL. "
                 + "If the CA has only moved its CRL, import the file once with moved=true (credence authority import-crl --moved). "
                 + "You can then set its new URL"
@@ -35,15 +34,6 @@ extension RevocationListImport.Refusal: CustomStringConvertible {
             "the CRL covers only CA certificates, so clients without a CRL of their own issuer would be rejected. "
                 + "To use it anyway, import the file once with moved=true (credence authority import-crl --moved)"
         case .tooManyEntries: "together with its delta CRL, it has more than \(StateLimits.revokedSerialsMax) entries"
-        case .unsupportedByOlderMembers(let novelty):
-            "\(novelty.rawValue) is accepted only after every member has been upgraded to version 0.8.0"
-        case .needsUpgrade(let scope, let lostCount):
-            Self.loss(of: lostCount, outside: scope)
-                + "Use a complete CRL, or upgrade every member to version 0.7.0, which keeps those revocations"
         }
-    }
-
-    private static func loss(of count: Int, outside scope: String) -> String {
-        "this CRL covers only \(scope), and would undo \(AuthorityWords.count(count, "revocation")) of the current CRL. "
     }
 }

@@ -11,8 +11,6 @@ package struct RevocationListImport: Sendable {
         case delta(DeltaRefusal)
         /// The import would drop revocations that the new CRL does not cover.
         case otherPartition(scope: String, lostCount: Int)
-        /// The same, but the import succeeds once the cluster can retain the current CRL.
-        case needsUpgrade(scope: String, lostCount: Int)
         case severalPartitions
         /// Either this CRL or the active one covers only CA certificates.
         case otherKind(isForAuthorities: Bool)
@@ -22,14 +20,6 @@ package struct RevocationListImport: Sendable {
         /// The CA's first CRL covers only CA certificates, and would stop clients.
         case firstListStopsClients
         case tooManyEntries
-        case unsupportedByOlderMembers(Novelty)
-    }
-
-    /// What members before 0.8.0 do not support.
-    package enum Novelty: String, Sendable {
-        case authoritiesOnly = "a CRL that covers only CA certificates"
-        case longSerials = "a CRL with a serial number of more than 20 octets"
-        case restore = "the CRL of a restored CA"
     }
 
     /// Why a CRL of the file is left out, although its CA signed it.
@@ -38,7 +28,6 @@ package struct RevocationListImport: Sendable {
         case otherKind
         /// The file's CRL for CA certificates is left out, although the CAs below this one need it.
         case neededForAuthorities
-        case unsupported(Novelty)
     }
 
     package enum Source: Sendable {
@@ -78,16 +67,7 @@ package struct RevocationListImport: Sendable {
     {
         let issuer: String = view.keys.authorities.identity(of: authority) ?? ""
         let file: RevocationListFile = wholeFile.usableLists(for: authority, in: view)
-        let novelty: Novelty? = wholeFile.all.compactMap { $0.novelty(in: view.state) }.first
-        if let novelty, file.all.contains(where: { $0.novelty(in: view.state) != nil }) {
-            throw .unsupportedByOlderMembers(novelty)
-        }
-        if source == .restoredAuthority, !view.state.supports(.restoredAuthorities) {
-            throw .unsupportedByOlderMembers(.restore)
-        }
-        if let novelty {
-            omission = .unsupported(novelty)
-        } else if wholeFile.hasRevocations(missingFrom: file, at: now) {
+        if wholeFile.hasRevocations(missingFrom: file, at: now) {
             omission = .otherKind
         } else if file.all.count < wholeFile.all.count, file.all.allSatisfy(\.isForUsersOnly),
             view.awaitsListForAuthorities(authority)
@@ -96,7 +76,7 @@ package struct RevocationListImport: Sendable {
         }
         let complete: RevocationList? = file.completeList(for: authority, in: view, at: now)
         let bases: [CombinedRevocationList] = Self.bases(for: complete, of: issuer, in: view)
-        let results = file.deltas.map { Self.apply($0, to: bases, in: view.state) }
+        let results = file.deltas.map { Self.apply($0, to: bases) }
         if case .failure(let refusal)? = results.first { deltaRefusal = refusal }
         let withDelta: CombinedRevocationList? = results.compactMap { try? $0.get() }.first
         let withoutDelta: CombinedRevocationList? = file.completeLists.isEmpty ? nil : bases.last
@@ -106,11 +86,11 @@ package struct RevocationListImport: Sendable {
 
         holder = authority
         contents = combined.contents
-        if view.state.supports(.sharedRevocationLists) { chooseHolder(among: issuer, in: view) }
+        chooseHolder(among: issuer, in: view)
         active = view.state.revocationList(ofAuthority: holder)
         contents.followsRestore = source == .restoredAuthority
         try checkSuccession(from: source, of: issuer, in: view)
-        if let complete { try checkPartitions(of: file, beside: complete, in: view.state, at: now) }
+        if let complete { try checkPartitions(of: file, beside: complete, at: now) }
         let admitsIntermediates: Bool = view.authorities(ofIssuer: issuer).contains { $0.overdue == .warn }
         let needsBothKinds: Bool =
             contents.isForAuthoritiesOnly || admitsIntermediates
@@ -183,7 +163,7 @@ package struct RevocationListImport: Sendable {
     /// A file with several partitions can only refresh the one in use. Refusing that would delay its revocations, and then
     /// lock its clients out.
     private mutating func checkPartitions(
-        of file: RevocationListFile, beside complete: RevocationList, in state: TrustState, at now: Int64
+        of file: RevocationListFile, beside complete: RevocationList, at now: Int64
     ) throws(Refusal) {
         let hasOtherPartition: Bool = file.hasPartition(beside: complete, at: now)
         let isInUse: Bool = active?.contents.hasScope(of: contents) ?? false
@@ -191,7 +171,7 @@ package struct RevocationListImport: Sendable {
         omitsPartition =
             hasOtherPartition || file.hasRevocations(omittedBy: complete, at: now)
             || file.hasDeltas(omittedBy: complete, at: now)
-        contents.omitsPartition = omitsPartition && state.supports(.partialRevocationLists)
+        contents.omitsPartition = omitsPartition
     }
 
     /// A complete CRL shares its time and number with the delta CRL of the same publication, and replaces it.
@@ -220,14 +200,13 @@ package struct RevocationListImport: Sendable {
         }
         let stored: [CombinedRevocationList] = records.map { CombinedRevocationList($0, in: view.state) }
         guard let complete else { return stored }
-        let new = CombinedRevocationList(complete, in: view.state)
+        let new = CombinedRevocationList(complete)
         return [new] + stored.compactMap { $0.rebased(on: new.contents) }
     }
 
-    private static func apply(_ delta: RevocationList, to bases: [CombinedRevocationList], in state: TrustState)
+    private static func apply(_ delta: RevocationList, to bases: [CombinedRevocationList])
         -> Result<CombinedRevocationList, DeltaRefusal>
     {
-        guard state.supports(.deltaRevocationLists) else { return .failure(.needsUpgrade) }
         var applied: [CombinedRevocationList] = []
         var refusal: DeltaRefusal = .needsBase(number: delta.baseNumber ?? "")
         for base in bases {
@@ -269,7 +248,6 @@ package struct RevocationListImport: Sendable {
         guard isDeclaredSuccessor || !contents.isPartition(beside: active.contents) else {
             throw .otherPartition(scope: scope, lostCount: lostCount)
         }
-        guard state.supports(.partialRevocationLists) else { throw .needsUpgrade(scope: scope, lostCount: lostCount) }
         return true
     }
 }

@@ -14,17 +14,15 @@ final class AuthorityChain: Sendable {
     /// The path of any valid client of the issuing CA.
     let path: VouchedPath
     private let anchors: TrustAnchors
-    private let rules: ChainRules
     private let knownFlaws = Mutex<[String]?>(nil)
 
     init?(_ certificates: [Certificate], in set: AuthoritySet) {
         guard let top = certificates.last, let path = VouchedPath(leaf: nil, issuers: certificates, in: set),
-            let anchors = try? TrustAnchors(anchors: [top], helpers: certificates.dropLast(), rules: set.rules)
+            let anchors = try? TrustAnchors(anchors: [top], helpers: certificates.dropLast())
         else { return nil }
         self.certificates = certificates
         self.path = path
         self.anchors = anchors
-        rules = set.rules
     }
 
     /// Omits the chains whose certificates are never valid at the same time.
@@ -77,7 +75,7 @@ final class AuthorityChain: Sendable {
 
     private func findFlaws() -> [String] {
         let time: Int64 = path.validity.lowerBound
-        var flaws: [String] = certificates.compactMap { try? $0.flawAsAuthority(under: rules, at: time) }
+        var flaws: [String] = certificates.compactMap { try? $0.flawAsAuthority(at: time) }
         if !allowsIntermediates(count: 0) { flaws.append("path length constraint exceeded") }
         do throws(PathError) {
             _ = try anchors.path(fromAuthority: certificates[0], at: time)

@@ -18,21 +18,17 @@ package struct AuthorityRemoval: Sendable {
     package var revokedName: String?
     /// Another certificate of the same CA, which takes over the CRL and its URL.
     package var heir: String?
-    /// True if the heir lacks the CRL, and the cluster's feature level is too low to move it.
-    package var losesList: Bool = false
-    /// Gives the heir the CRL URL, if the cluster's feature level is too low for the removal to do that.
-    package var urlTransfer: ChangeAuthority?
     /// Why the CA's clients are rejected, if the heir would accept them after the removal. Nil if the removal is the last
     /// step of a renewal.
     package var liftedRejection: String?
-    /// The CA's name and key. Nil below `Feature.sharedRevocationLists`.
+    /// The CA's name and key. Nil if this member cannot read the certificate.
     var identity: String?
     var hasUncheckedNamesake: Bool = false
 
     /// All steps of a renewal that revokes the old certificate take place within this time.
     static let renewalSecondsMax: Int64 = 3_600
 
-    /// The commands that remove the CA, after any `urlTransfer`. Certificates in `revokedEntries` are revoked first, so that they stay revoked.
+    /// The commands that remove the CA. Certificates in `revokedEntries` are revoked first, so that they stay revoked.
     package func commands(removing authority: AuthorityRecord) -> [any Change] {
         let reason = "listed in the CRL of CA \(authority.fingerprint.prefix(12))"
         let revocations: [any Change] = revokedEntries.map { Revoke(.certificate(fingerprint: $0), reason: reason) }
@@ -41,11 +37,9 @@ package struct AuthorityRemoval: Sendable {
 
     fileprivate func change(removing fingerprint: String) -> RemoveAuthority {
         var change = RemoveAuthority(fingerprint: fingerprint, name: revokedName)
-        if let identity {
-            change.identity = identity
-            change.heir = heir
-            change.hasUncheckedNamesake = hasUncheckedNamesake
-        }
+        change.identity = identity
+        change.heir = heir
+        change.hasUncheckedNamesake = hasUncheckedNamesake
         return change
     }
 }
@@ -59,19 +53,11 @@ extension TokenView {
         let chain = authorities.certificates(from: fingerprint)
         guard let removed = chain.first else { return removal }
         removal.heir = authorities.siblings(of: fingerprint).first
-        if state.supports(.sharedRevocationLists) {
-            removal.identity = removed.issuerIdentity
-        } else if let heir: String = removal.heir {
-            removal.losesList = !siblingsHaveList(of: fingerprint)
-            removal.urlTransfer = urlTransfer(from: fingerprint, to: heir)
-        }
-        if state.supports(.renewalEvidence) {
-            let namesakes: [String] = authorities.namesakes(ofIssuer: removed.issuerIdentity)
-            removal.hasUncheckedNamesake = namesakes.contains { currentList(ofAuthority: $0) == nil }
-        }
+        removal.identity = removed.issuerIdentity
+        let namesakes: [String] = authorities.namesakes(ofIssuer: removed.issuerIdentity)
+        removal.hasUncheckedNamesake = namesakes.contains { currentList(ofAuthority: $0) == nil }
         if revocation(ofCertificate: fingerprint) != nil {
-            // Members at feature level 1 cannot store a revoked CA name.
-            removal.revokedName = state.supports(.removalRestrictions) ? removed.issuerName : nil
+            removal.revokedName = removed.issuerName
         } else {
             let endsList: Bool = removal.heir == nil && state.revocationList(ofAuthority: fingerprint) != nil
             removal.successors = authorities.successors(of: fingerprint, includingEqual: endsList)
@@ -96,7 +82,7 @@ extension TokenView {
         return removal
     }
 
-    /// Before version 0.7.0, a renewal added the new certificate, revoked the old one and removed it. Such a script does
+    /// A script may renew a CA by adding the new certificate, revoking the old one and removing it. It does
     /// not pause, because the clients are rejected between its last two steps. Any other revocation may mean that the key
     /// is compromised, also one that is followed by a new certificate for the same key.
     private func isRevokedForRenewal(_ old: Certificate, at now: Int64) -> Bool {
@@ -115,8 +101,7 @@ extension TokenView {
 
     /// The policy constraints of a trust anchor do not apply, so a CA loses even its own when it becomes one.
     private func isUnderPolicyConstraints(_ fingerprint: String) -> Bool {
-        guard state.supports(.standardChains) else { return false }
-        return keys.authorities.certificates(from: fingerprint).contains {
+        keys.authorities.certificates(from: fingerprint).contains {
             $0.hasPolicyConstraints && !keys.authorities.anchorFingerprints.contains($0.fingerprint)
         }
     }
@@ -138,24 +123,6 @@ extension TokenView {
             obstacle(forClientsOf: issuer, at: now) == overdue
         else { return nil }
         return after.obstacle(forClientsOf: issuer, at: now) == nil ? overdue : nil
-    }
-
-    /// Whether the CA's other certificates have a CRL that is as recent as this one's.
-    private func siblingsHaveList(of fingerprint: String) -> Bool {
-        guard let list: RevocationListRecord = state.revocationList(ofAuthority: fingerprint) else { return true }
-        let siblings: [String] = keys.authorities.siblings(of: fingerprint)
-        return siblings.compactMap(state.revocationList(ofAuthority:)).contains {
-            $0.contents.supersedes(list.contents)
-        }
-    }
-
-    /// Nil if this certificate has no CRL URL, or if another certificate of the CA has one.
-    private func urlTransfer(from fingerprint: String, to heir: String) -> ChangeAuthority? {
-        guard let record: AuthorityRecord = state.authorities[fingerprint], let url: String = record.listURL,
-            keys.authorities.siblings(of: fingerprint).allSatisfy({ state.authorities[$0]?.listURL == nil })
-        else { return nil }
-        let refreshSeconds: Int64? = state.authorities[heir]?.listRefreshSeconds ?? record.listRefreshSeconds
-        return ChangeAuthority(fingerprint: heir, listURL: url, listRefreshSeconds: refreshSeconds)
     }
 
     /// Whether the CAs below this one are restricted or rejected because of it.

@@ -82,7 +82,6 @@ package final class AuthoritySet: Sendable {
     /// By fingerprint.
     private let authorities: [String: Authority]
     private let anchors: TrustAnchors?
-    let rules: ChainRules
     /// The fingerprints of the certificates at which a path ends.
     let anchorFingerprints: Set<String>
     /// Whether any CA has `AuthorityRecord.requiresList`.
@@ -99,7 +98,6 @@ package final class AuthoritySet: Sendable {
     /// A record whose bytes are not the certificate they are stored as vouches for nobody.
     package init(of state: TrustState) {
         let records = Array(state.authorities.values)
-        rules = Self.rules(of: state)
         let certificates = records.compactMap { record in
             (try? Certificate(der: record.certificate)).flatMap { $0.fingerprint == record.fingerprint ? $0 : nil }
         }.sorted { $0.fingerprint < $1.fingerprint }
@@ -126,13 +124,8 @@ package final class AuthoritySet: Sendable {
         hasNamesakes = Set(authorities.values.map(\.name)).count < authorities.count
         let latestFirst: [Certificate] = certificates.sorted { $0.notAfterAt > $1.notAfterAt }
         fingerprintsByIdentity = Dictionary(grouping: latestFirst, by: \.issuerIdentity).mapValues { $0.map(\.fingerprint) }
-        anchors = tops.isEmpty ? nil : try? TrustAnchors(anchors: tops, helpers: others, rules: rules)
+        anchors = tops.isEmpty ? nil : try? TrustAnchors(anchors: tops, helpers: others)
     }
-
-    private static func rules(of state: TrustState) -> ChainRules { state.supports(.standardChains) ? .standard : .strict }
-
-    /// False if a new feature level has changed how chains are verified. The set must then be created again.
-    package func hasRules(of state: TrustState) -> Bool { rules == Self.rules(of: state) }
 
     /// The fingerprints of those from which no way up ends: cross-certified ones, none of which was issued by itself or by a stranger.
     private static func ringed(_ authorities: [String: Authority]) -> Set<String> {

@@ -38,8 +38,7 @@ package struct ClientAssertion: Sendable {
         guard opened.validity.contains(clock) else { throw .certificateExpired }
         let issuedAt = claims.issuedAt ?? claims.notBeforeAt
         guard !TokenRules.isEarly(claims.notBeforeAt, at: clock, in: view), !TokenRules.isEarly(issuedAt, at: clock, in: view) else { throw .notYetValid }
-        // Members of the first version go by the end alone, so until they are gone it is what a used assertion is remembered for.
-        let expiresAt = view.state.featureLevel >= 2 ? issuedAt.map { min(end, $0 + usableSecondsMax) } ?? end : end
+        let expiresAt = issuedAt.map { min(end, $0 + usableSecondsMax) } ?? end
         guard !TokenRules.isExpired(expiresAt, at: clock) else { throw .expired }
         // Without a time of issue it may have lain about for as long as it likes.
         guard expiresAt - clock <= usableSecondsMax + view.state.settings.nbfLeewaySeconds else { throw .notYetValid }

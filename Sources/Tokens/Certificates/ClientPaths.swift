@@ -35,11 +35,10 @@ final class ClientPaths: Sendable {
         return knownAlternatives.withLock { $0?.allSatisfy(isUsable) ?? true }
     }
 
-    /// The path that decides about the client. Throws if none counts at the cluster's feature level.
+    /// The path that decides about the client. Throws if there is none.
     func best(in view: TokenView, at now: Int64) throws(RejectionReason) -> Outcome {
         let chosen: Result<Outcome, RejectionReason> = first.map { ($0, view.obstacle(on: $0, at: now)) }
         if case .success((let path, nil)) = chosen { return (path, nil) }
-        guard view.state.supports(.alternativeChains) else { return try chosen.get() }
 
         var outcomes: [Outcome] = [try? chosen.get()].compactMap(\.self)
         outcomes += alternatives(at: now).map { ($0, view.obstacle(on: $0, at: now)) }

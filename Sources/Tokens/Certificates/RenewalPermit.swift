@@ -27,9 +27,8 @@ package struct RenewalPermit: Sendable {
     private let presented: Certificate
     /// The lifetime of the next certificate in seconds. It is zero if the entry can no longer be renewed.
     private let lifetime: Int64
-    /// The serial number of the next certificate, which identifies its entry. Nil while the cluster has members that do
-    /// not support such numbers. The serial number is then random.
-    private let serial: RenewalSerial?
+    /// The serial number of the next certificate, which identifies its entry.
+    private let serial: RenewalSerial
 
     private static let commonNameBytesMax: Int = 64
 
@@ -39,7 +38,7 @@ package struct RenewalPermit: Sendable {
         let state: TrustState = view.state
         guard let record = Self.entry(of: presented, in: state) else { throw .unknown }
         guard !view.isRevoked(record, at: now) else { throw .revoked }
-        let cause: Cause = try Self.cause(ofRenewing: presented, of: record, in: state)
+        let cause: Cause = Self.cause(ofRenewing: presented, of: record, in: state)
         let terms: RenewalTerms = Self.terms(forRenewing: presented, cause: cause, isForced: isForced, in: state)
 
         var earliestAt: Int64?
@@ -64,14 +63,9 @@ package struct RenewalPermit: Sendable {
 
     private static func cause(
         ofRenewing presented: Certificate, of record: TrustedCertificateRecord, in state: TrustState
-    ) throws(CertificateRenewalRules.Obstacle) -> Cause {
+    ) -> Cause {
         if record.history?.previousFingerprint == presented.fingerprint { return .superseded }
-        let isCurrentCertificate = record.fingerprint == presented.fingerprint
-        guard state.supports(.renewalTerms) else {
-            guard isCurrentCertificate else { throw .unknown }
-            return .age
-        }
-        guard isCurrentCertificate else { return .restore }
+        guard record.fingerprint == presented.fingerprint else { return .restore }
         return isIssued(presented, by: state.cluster?.caCertificate) ? .age : .newAuthority
     }
 
@@ -80,7 +74,7 @@ package struct RenewalPermit: Sendable {
     {
         var terms = RenewalTerms()
         terms.isForced = isForced
-        guard cause != .superseded, state.supports(.renewalTerms) else { return terms }
+        guard cause != .superseded else { return terms }
         if cause == .newAuthority { terms.isForNewAuthority = true }
         if cause == .restore || state.issuedCertificates[presented.fingerprint] == nil {
             terms.unrecorded = UnrecordedCertificate(
@@ -108,7 +102,7 @@ package struct RenewalPermit: Sendable {
         let previousName: String = presented.subjectCommonName ?? ""
         let template = CertificateTemplate(
             commonName: fits ? record.name : previousName,
-            serial: serial?.octets(random: Array(random.prefix(RenewalSerial.randomByteCount))) ?? random,
+            serial: serial.octets(random: Array(random.prefix(RenewalSerial.randomByteCount))),
             notBeforeAt: now - CertificateRenewalRules.backdatedSeconds(lifetime: lifetime),
             notAfterAt: min(now + lifetime, authority.notAfterAt), usages: [.clientAuth])
         return Self.canonical(

@@ -111,9 +111,7 @@ extension ExplainerWalk {
         } else if view.issuerKeyCandidates(of: record, for: jws.header).count > 1 {
             fail(
                 .key, reason, "the header does not identify one key, and the issuer \(record.name) has several possible keys",
-                hint: IssuerFeatures.areEnabled(in: view.state)
-                    ? "only the first \(StateLimits.issuerKeyCandidatesMax) are tried; remove old keys, or give each key a kid that its tokens use"
-                    : "several keys are tried only at feature level \(Feature.issuerExtensions.level); upgrade all members")
+                hint: "only the first \(StateLimits.issuerKeyCandidatesMax) are tried; remove old keys, or give each key a kid that its tokens use")
         } else if keyID == nil {
             fail(.key, reason, "the token has no kid, and the issuer \(record.name) has no key for \(algorithm.rawValue)")
         } else {

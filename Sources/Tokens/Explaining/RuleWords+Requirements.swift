@@ -105,7 +105,7 @@ extension RuleWords {
         let more = claims.count > shown.count ? " and \(claims.count - shown.count) more" : ""
         let problem: String = rules.isEmpty ? "no rules" : "no matching rule"
         let hint: String
-        if let outdated = rules.first(where: { $0.asNew(in: view.state).matches(token.claims) }) {
+        if let outdated = rules.first(where: { $0.asNew.matches(token.claims) }) {
             hint =
                 "the rule \(outdated.name) is from an earlier version, and would match if you removed it and added it again"
         } else {

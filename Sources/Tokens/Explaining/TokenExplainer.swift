@@ -128,11 +128,11 @@ struct ExplainerWalk {
 
 extension ExplainerWalk {
     private mutating func checkSize() -> Bool {
-        guard token.count <= view.tokenBytesMax else {
-            fail(.size, .malformed, "\(token.count) bytes, more than the limit of \(view.tokenBytesMax)")
+        guard token.count <= JWSCompact.bytesMax else {
+            fail(.size, .malformed, "\(token.count) bytes, more than the limit of \(JWSCompact.bytesMax)")
             return false
         }
-        pass(.size, "\(token.count) bytes (limit: \(view.tokenBytesMax))")
+        pass(.size, "\(token.count) bytes (limit: \(JWSCompact.bytesMax))")
         return true
     }
 

@@ -36,8 +36,6 @@ package struct TokenDraft: Sendable {
     package let certificateFingerprint: String?
     let audiences: [String]
     package let trace: IssuanceTrace
-    /// Whether every member can store the audiences in the token's record.
-    let storesAudiences: Bool
     /// For `RecordToken.originClaims`.
     let hasOrigin: Bool
 
@@ -52,7 +50,7 @@ extension MintedToken: CustomStringConvertible, CustomReflectable {
 
 /// Makes tokens that every member of the cluster accepts at once, since each has the keys already.
 package enum TokenMinter {
-    /// Below `JWSCompact.bytesMax`, because earlier versions and many proxies reject longer tokens.
+    /// Below `JWSCompact.bytesMax`, because many proxies reject longer tokens.
     package static let tokenBytesMax = 8_192
 
     static let tokenIDByteCount = 16
@@ -122,8 +120,7 @@ package enum TokenMinter {
         return TokenDraft(
             claims: claims, type: request.type.rawValue, key: key, id: id, subject: request.subject,
             scopes: request.scopes, issuedAt: issuedAt, expiresAt: expiresAt, certificateFingerprint: thumbprint.map(Hex.encode),
-            audiences: audiences, trace: trace, storesAudiences: view.state.supports(.roles),
-            hasOrigin: request.client != nil && view.state.supports(.issuanceTraces))
+            audiences: audiences, trace: trace, hasOrigin: request.client != nil)
     }
 
     /// - Parameters:

@@ -22,17 +22,15 @@ extension TokenDraft {
             certificateFingerprint: certificateFingerprint)
         // A token that a client obtained stays dependent on that client, so its record keeps the claims that say so.
         if hasOrigin { record.originClaims = StoredTokenRules.originClaims(of: claims) }
-        // The audiences are stored once every member supports them, and always for a token that a role issued.
-        if storesAudiences || claims[TokenRoles.issuedClaim] != nil { record.audiences = audiences }
+        record.audiences = audiences
         return record
     }
 }
 
 extension MintedToken {
-    /// The record of a token in the format of Forest and Lotus. Nil unless it has the admin scope, and while the
-    /// cluster has members of version 0.1.0, which keep no record of such tokens.
-    package func nodeTokenRecord(in view: TokenView) -> RecordToken? {
-        guard view.state.supports(.nodeTokenRecords), scopes.contains(ScopeSet.administration) else { return nil }
+    /// The record of a token in the format of Forest and Lotus. Nil unless it has the admin scope.
+    package func nodeTokenRecord() -> RecordToken? {
+        guard scopes.contains(ScopeSet.administration) else { return nil }
         return RecordToken(
             id: id, name: MintRequest.administratorName, subject: subject, scopes: scopes, keyID: keyID,
             issuedAt: issuedAt, expiresAt: expiresAt)

@@ -36,7 +36,7 @@ struct Permanence {
     /// - Parameter kind: The kind of an entry that stands for credentials which are not stored.
     func applies(toClass kind: String) -> Bool {
         switch kind {
-        case "descendant_tokens": !revocation.canUndoDescendants
+        case "descendant_tokens": false
         case "subject_tokens": revocation.holder.kind == .client
         case "derived_tokens": revocation.holder.kind == .token || endedItems.contains { $0.kind == .oauthClient }
         case "certificate", AuthorityRevocation.clientsKind: false

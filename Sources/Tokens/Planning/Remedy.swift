@@ -8,7 +8,7 @@ package enum Remedy: Sendable, Equatable {
     /// Removes a member that has a copy of the cluster's secrets, and then replaces those secrets.
     case removeKeyHolder(String)
     /// Revokes all tokens that were issued up to a time. Nil means now.
-    case revokeEverything(before: Int64?)
+    case revokeEverything(before: Int64)
     /// Lists entries of the audit log. If `since` is zero, the list has no start time.
     case review(kind: String? = nil, since: Int64)
     case enable(key: String)
@@ -28,7 +28,7 @@ package enum Remedy: Sendable, Equatable {
         case .removeKeyHolder(let name):
             return "\(Remedy.remove(.member, name).command) && \(Remedy.rotateSecrets.command)"
         case .revokeEverything(let time):
-            return "credence revoke everything --before \(time.map(RFC3339.text) ?? "now")"
+            return "credence revoke everything --before \(RFC3339.text(time))"
         case .review(let kind, let since):
             var line = "credence audit list"
             if let kind { line += " --kind \(kind)" }

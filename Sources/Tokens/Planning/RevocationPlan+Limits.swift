@@ -51,7 +51,7 @@ extension RevocationPlan {
                 PlanEntry(
                     kind: "untraced_tokens",
                     summary: "Any unnamed tokens that the owner issued before all members ran version 0.3.0",
-                    remedy: .revokeEverything(before: until == .max ? nil : until)))
+                    remedy: .revokeEverything(before: until)))
         }
         return entries
     }

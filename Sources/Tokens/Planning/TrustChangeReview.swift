@@ -66,12 +66,11 @@ package struct TrustChangeReview {
     /// One entry if changes in the period under review may have no record. Otherwise, it is empty.
     var gap: [PlanEntry] {
         guard let until = view.state.trustChangesMissingUntil, until >= since else { return [] }
-        // The maximum means that the cluster does not record changes yet, because some members are too old.
-        let period: String = until == .max ? "before all members are upgraded" : "until \(RFC3339.text(until))"
         return [
             PlanEntry(
                 kind: "unrecorded",
-                summary: "Any changes to issuers, CAs, roles or keys \(period), which appear only in the audit log",
+                summary:
+                    "Any changes to issuers, CAs, roles or keys until \(RFC3339.text(until)), which appear only in the audit log",
                 remedy: .review(since: since))
         ]
     }

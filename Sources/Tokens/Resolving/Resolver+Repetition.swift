@@ -39,7 +39,7 @@ extension Resolver {
             case .certificate?: [.revokedCertificateName]
             default: []
             }
-        // This works below `Feature.revokedNames`, and even if the namesake was added later.
+        // This also works for a revocation from below feature level 8, and if the namesake was added later.
         if recordKinds.contains(.revokedOwnerName), hasDeletedCredential(ofOwner: name) { return true }
         return view.state.trustChanges.contains { recordKinds.contains($0.kind) && $0.name == name }
     }

@@ -41,7 +41,7 @@ package final class UseRecorder: Sendable {
         case .cluster, .imported:
             if let key: PresentedAPIKey = token.apiKey {
                 // `recordedDay` came from the key's record, so the state does not have this use yet.
-                let credential: UsedCredential = Self.credential(of: key, id: token.tokenID, in: view)
+                let credential: UsedCredential = Self.credential(of: key, id: token.tokenID)
                 notes.withLock { $0.used[credential] = today }
             } else if view.state.namedTokens.contains(token.tokenID) {
                 record(UsedCredential(.token, token.tokenID), in: view, on: today)
@@ -104,11 +104,9 @@ package final class UseRecorder: Sendable {
         }
     }
 
-    /// A previous secret has its own last use, if the cluster's feature level can store it.
-    private static func credential(of key: PresentedAPIKey, id: String, in view: TokenView) -> UsedCredential {
-        guard view.state.supports(.severalPreviousSecrets), let previous: APIKeyHash = key.previousSecret else {
-            return UsedCredential(.token, id)
-        }
+    /// A previous secret has its own last use.
+    private static func credential(of key: PresentedAPIKey, id: String) -> UsedCredential {
+        guard let previous: APIKeyHash = key.previousSecret else { return UsedCredential(.token, id) }
         return UsedCredential(apiKey: id, previousSecret: previous)
     }
 

@@ -8,7 +8,7 @@ extension TokenView {
     func revokedCertificate(on path: VouchedPath) -> String? {
         guard !state.broadRevocations.isEmpty else { return nil }
         var fingerprints: [String] = path.fingerprints
-        for link in path.links where link.onlyRevokes && state.supports(.sharedRevocationLists) {
+        for link in path.links where link.onlyRevokes {
             fingerprints += keys.authorities.fingerprints(ofIssuer: link.issuer)
         }
         return fingerprints.first { state.broadRevocations[RevocationTarget.name(ofCertificate: $0)] != nil }
@@ -55,17 +55,15 @@ extension TokenView {
     func usableChains(ofIssuer issuer: String, at now: Int64) -> [AuthorityChain] {
         let set: AuthoritySet = keys.authorities
         let chains: [AuthorityChain] = set.chains(ofIssuer: issuer)
-        let triesAll: Bool = state.supports(.alternativeChains)
-        if triesAll, !set.hasSiblings { return chains }
+        if !set.hasSiblings { return chains }
         let chosen: [Certificate] = firstChoice(ofIssuer: issuer, at: now)
-        let usable: [AuthorityChain] = triesAll ? chains : chains.filter { $0.certificates == chosen }
 
         // Unlike the search for alternatives, OpenSSL can pass through two certificates of one CA.
         let repeatsAuthority: Bool = Set(chosen.compactMap { set.identity(of: $0.fingerprint) }).count < chosen.count
         guard repeatsAuthority, let top: Certificate = chosen.last, set.anchorFingerprints.contains(top.fingerprint),
             let repeating = AuthorityChain(chosen, in: set)
-        else { return usable }
-        return usable + [repeating]
+        else { return chains }
+        return chains + [repeating]
     }
 
     /// The CA certificates that OpenSSL chooses for a client of this CA.

@@ -9,7 +9,7 @@ extension TokenView {
     func issuerKeyCandidates(of record: IssuerRecord, for header: JOSEHeader) -> [IssuerKey] {
         guard let algorithm = header.algorithm else { return [] }
         let found = record.keys(named: header.keyID, for: algorithm)
-        guard found.count > 1, IssuerFeatures.areEnabled(in: state) else { return found }
+        guard found.count > 1 else { return found }
         let identified = found.filter { Self.isIdentified($0, by: header) }
         return identified.isEmpty ? found : identified
     }
@@ -35,7 +35,6 @@ extension TokenView {
         }
         guard let set = keys.issuerKeys(of: record) else { throw .unknownKey }
         if found.count > 1 {
-            guard IssuerFeatures.areEnabled(in: state) else { throw .unknownKey }
             let candidates: [(IssuerKey, JWSVerificationKey)] = found.prefix(StateLimits.issuerKeyCandidatesMax)
                 .compactMap { candidate in
                     guard let key = set[candidate],
@@ -64,7 +63,6 @@ extension TokenView {
     func checkType(of jws: JWSCompact) throws(RejectionReason) {
         do { try TokenRules.checkType(jws.header) } catch {
             guard ["jose", "application/jose"].contains(jws.header.type?.lowercased()),
-                IssuerFeatures.areEnabled(in: state),
                 let algorithm = jws.header.algorithm, case .issuer? = try? AskedSigner(jws, algorithm, in: self)
             else { throw error }
         }

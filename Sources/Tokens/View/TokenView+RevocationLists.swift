@@ -63,7 +63,6 @@ extension TokenView {
     func isListed(_ link: AuthoritySet.Link) -> Bool { list(revoking: link) != nil }
 
     func list(revoking link: AuthoritySet.Link) -> RevocationListRecord? {
-        if link.onlyRevokes, !state.supports(.sharedRevocationLists) { return nil }
         let fingerprints: [String] = keys.authorities.fingerprints(ofIssuer: link.issuer)
         return state.revocationLists.values.first { list in
             guard list.isInForce, list.retainedFor == link.issuer || fingerprints.contains(list.authority) else { return false }
@@ -125,7 +124,6 @@ extension TokenView {
         guard let obstacle = listObstacle(on: keys.authorities.links(from: link), admittedBy: nil, at: now) else {
             return missingFirstList(forEntryWith: link, at: now)
         }
-        guard state.supports(.alternativeChains) else { return obstacle }
 
         // The obstacle may concern only one chain of the issuer. An expired or revoked chain cannot take its place.
         var results: [CertificateObstacle?] = []
@@ -138,7 +136,7 @@ extension TokenView {
 
     /// A link that only revokes needs no current CRL. It does need a first one, because nothing is known about it until then.
     private func missingFirstList(forEntryWith link: AuthoritySet.Link, at now: Int64) -> CertificateObstacle? {
-        guard link.onlyRevokes, state.supports(.requiredListsForAllEntries), activeLists(ofIssuer: link.issuer).isEmpty else { return nil }
+        guard link.onlyRevokes, activeLists(ofIssuer: link.issuer).isEmpty else { return nil }
         return listObstacle(on: [AuthoritySet.Link(unlistedBy: link.issuer)], admittedBy: nil, at: now)
     }
 }

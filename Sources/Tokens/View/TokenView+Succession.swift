@@ -5,12 +5,7 @@ package import TrustStore
 
 /// Builds the commands that remove or replace a trusted certificate. Two restrictions must outlive the entry: a trusted
 /// CA must not accept the old certificate, and the limits on renewal still apply.
-///
-/// Members at feature level 1 cannot store these restrictions. At that level, a certificate that a trusted CA could
-/// accept is revoked before its entry is removed.
 extension TokenView {
-    private var storesRestrictions: Bool { state.supports(.removalRestrictions) }
-
     /// The commands that remove an entry, in the order in which they must be applied.
     ///
     /// - Parameter version: The version that the entry must have, or nil to remove it unconditionally.
@@ -18,11 +13,10 @@ extension TokenView {
         let revokes: [any Change] = revocations(ofRenewing: record, expecting: version)
         // Without a trusted CA, nothing could accept the revoked certificates again.
         let areRevocationsEnough: Bool = !revokes.isEmpty && state.authorities.isEmpty
-        let needsRestriction: Bool = storesRestrictions && !areRevocationsEnough
         let removal = RemoveCertificate(
             fingerprint: record.fingerprint, expectedVersion: version,
-            until: needsRestriction ? admissibleUntil(record) : nil)
-        return precaution(for: record, expecting: version) + revokes + [removal]
+            until: areRevocationsEnough ? nil : admissibleUntil(record))
+        return revokes + [removal]
     }
 
     /// Removing a renewable entry revokes its certificates, which adds them to the cluster's CRL. The current
@@ -42,27 +36,9 @@ extension TokenView {
         -> ChangeCertificate.Replacement
     {
         var replacement = ChangeCertificate.Replacement(fingerprint: new.fingerprint, certificate: new.der)
-        guard storesRestrictions else { return replacement }
         replacement.formerUntil = admissibleUntil(record)
         replacement.allowance = isRenewal ? Self.allowance(renewing: record) : nil
         return replacement
-    }
-
-    /// The commands that must precede a replacement or removal.
-    ///
-    /// - Parameter version: The version that the entry must have. With an older version the change is rejected, so no
-    ///   commands are returned.
-    package func precaution(for record: TrustedCertificateRecord, expecting version: LogIndex?) -> [any Change] {
-        if let version, version < record.version { return [] }
-        guard !storesRestrictions, !state.authorities.isEmpty else { return [] }
-        let couldStillBeAccepted =
-            revocation(ofCertificate: record.fingerprint) == nil && admissibleUntil(record) != nil
-        guard couldStillBeAccepted else { return [] }
-        return [
-            Revoke(
-                .certificate(fingerprint: record.fingerprint),
-                reason: "removed from the trust store, but a trusted CA would still have accepted it")
-        ]
     }
 
     /// Whether the expiry of `new` allows an owner who is not an administrator to renew their certificate with it.

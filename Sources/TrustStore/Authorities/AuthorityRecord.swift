@@ -19,7 +19,7 @@ package struct AuthorityRecord: Sendable, Equatable {
     /// The index of the log entry that last stored the record.
     package var version = LogIndex.zero
     /// True if `overdue` also applies until the first CRL is stored. It is false for a CRL URL from before
-    /// `Feature.requiredRevocationLists`, so that an upgrade rejects no client.
+    /// `ReplayRule.requiredRevocationLists`, so that an upgrade rejects no client.
     package var requiresList: Bool = false
     /// Set while the last fetch from `listURL` has failed.
     package var fetchFailure: RevocationListFetchFailure?
@@ -65,13 +65,13 @@ extension AuthorityRecord: TableRow {
 extension Step {
     /// The value of `requiresList` for a CA whose CRL settings are chosen now.
     func requiresList(_ settings: NewAuthority) -> Bool {
-        settings.listURL != nil && state.supports(.requiredRevocationLists)
+        settings.listURL != nil && state.follows(.requiredRevocationLists)
     }
 
     /// A log entry that an earlier version rejected for its URL must be rejected again when it is replayed.
     func checkIsSupported(listURL: String?) throws(CommandRefusal) {
-        guard state.featureLevel < RevocationListURL.featureLevel(of: listURL) else { return }
-        if let flaw: String = listURL.flatMap(RevocationListURL.originalFlaw) { throw .invalid("crl_url", flaw) }
+        guard !state.follows(.secureRevocationListURLs), let listURL, RevocationListURL(listURL) != nil else { return }
+        if let flaw: String = RevocationListURL.originalFlaw(in: listURL) { throw .invalid("crl_url", flaw) }
     }
 
     /// Returns the trusted CA with this fingerprint, or rejects the command.

@@ -21,7 +21,7 @@ package struct BeginRevocationList: AppliedChange {
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("authority", &authority, .fingerprint, shown: true)
         visit("contents", &contents)
-        visit("staged_for", &stagedFor, .text, since: Feature.stagedRevocationLists.level)
+        visit("staged_for", &stagedFor, .text)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("authorities", authority) }

@@ -44,12 +44,11 @@ package struct ChangeAuthority: AppliedChange, ConditionalChange {
         visit("is_restricted", &isRestricted, shown: "restricted")
         visit("projects", &projects, .projects, shown: true)
         visit("crl_overdue", &overdue, shown: true)
-        visit("crl_url", &listURL, .listURLOrNone, shown: true, since: RevocationListURL.featureLevel(of: listURL))
+        visit("crl_url", &listURL, .listURLOrNone, shown: true)
         visit("crl_refresh_seconds", &listRefreshSeconds, .zeroOr(AuthorityRecord.listRefreshRange), shown: true)
-        visit("expected_version", &expectedVersion, since: Self.conditionLevel)
+        visit("expected_version", &expectedVersion)
         visit(
-            "crl_ca", &listServerAuthorities, .issuerAuthoritiesOrNone, max: StateLimits.issuerAuthoritiesMax,
-            since: Feature.secureRevocationListURLs.level)
+            "crl_ca", &listServerAuthorities, .issuerAuthoritiesOrNone, max: StateLimits.issuerAuthoritiesMax)
     }
 
     /// Whether the CA's clients may have lost access. Any change of the CRL's source or policy counts.

@@ -9,8 +9,8 @@ package enum ClusterListDelay: Sendable, Equatable {
     case behind
 
     package static let graceSeconds: Int64 = 10
-    /// An upper bound for the size of one entry, in the CRLs of the current and the previous CA together.
-    private static let entryBytesMax: Int = 100
+    /// What an operator should do about a CRL that is behind.
+    package static let advice: String = "Check the leader's log for the reason."
 
     /// The leader publishes the oldest revocations first, so it is enough to check the newest one of a period.
     package init(in state: TrustState, at now: Int64) {
@@ -36,25 +36,8 @@ package enum ClusterListDelay: Sendable, Equatable {
     /// The warning for a caller that revokes or removes a certificate of the cluster CA. Nil if the CRL will list it
     /// within seconds.
     package static func warning(in state: TrustState, at now: Int64) -> String? {
-        let isFull = isListFull(in: state)
-        guard isFull || ClusterListDelay(in: state, at: now) == .behind else { return nil }
-        return
-            "The cluster's CRL is \(isFull ? "full" : "behind"), so other software may still accept this certificate. "
-            + advice(in: state)
-    }
-
-    /// What an operator should do about a CRL that is full or behind.
-    package static func advice(in state: TrustState) -> String {
-        guard state.supports(.clusterListRevisions) else { return "Upgrade every member to version 0.6.0 or later." }
-        return "Check the leader's log for the reason."
-    }
-
-    /// Whether one more entry may not fit. Below the feature level of `ReviseClusterList`, the whole CRL must fit in
-    /// one log entry.
-    private static func isListFull(in state: TrustState) -> Bool {
-        guard !state.supports(.clusterListRevisions) else { return false }
-        let byteCount = state.clusterList?.byteCount ?? 0
-        return byteCount + entryBytesMax > StateLimits.clusterListBytesMax
+        guard ClusterListDelay(in: state, at: now) == .behind else { return nil }
+        return "The cluster's CRL is behind, so other software may still accept this certificate. " + advice
     }
 }
 
@@ -72,8 +55,6 @@ extension TrustState {
     fileprivate func listsNewestRevocation(through time: Int64) -> Bool {
         guard !issuedCertificates.isEmpty else { return true }
         for revocation in certificateRevocations(through: time) {
-            // A leader of an earlier version skips removals, so they say nothing about other revocations.
-            if case .formerCertificate = revocation.target, !supports(.clusterListRevisions) { continue }
             switch listing(of: revocation) {
             case .listed: return true
             case .missing: return false

@@ -59,7 +59,7 @@ package struct ClusterListRecord: AppliedChange {
         visit("count", &count, shown: true)
         visit("der", &der, max: StateLimits.clusterListBytesMax)
         visit("former_der", &formerDER, max: StateLimits.clusterListBytesMax)
-        visit("layout", &layout, since: Feature.clusterListRevisions.level)
+        visit("layout", &layout)
     }
 
     func checkWhole() throws(CommandRefusal) {

@@ -29,12 +29,11 @@ package struct CommitRevocationList: AppliedChange {
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("id", &id, .key, shown: "list")
         visit(
-            "superseded", &superseded, absent: [], max: Self.supersededMax, since: Feature.sharedRevocationLists.level)
-        visit("retained_for", &retainedFor, .text, since: Feature.partialRevocationLists.level)
-        let level: Int64 = Feature.revocationListAmendments.level
-        visit("base", &base, .key, since: level)
-        visit("toggled", &toggled, absent: [], max: RevokedSerialsRecord.lengthMax, since: level)
-        visit("authority", &authority, shown: true, since: Feature.certificateLabels.level)
+            "superseded", &superseded, absent: [], max: Self.supersededMax)
+        visit("retained_for", &retainedFor, .text)
+        visit("base", &base, .key)
+        visit("toggled", &toggled, absent: [], max: RevokedSerialsRecord.lengthMax)
+        visit("authority", &authority, shown: true)
     }
 
     func checkWhole() throws(CommandRefusal) {
@@ -42,7 +41,7 @@ package struct CommitRevocationList: AppliedChange {
     }
 
     mutating func nameSubject(in state: TrustState) {
-        if state.supports(.certificateLabels) { authority = state.revocationLists[id]?.authority }
+        authority = state.revocationLists[id]?.authority
     }
 
     func summarize(to writer: inout RecordWriter) {
@@ -95,7 +94,7 @@ package struct CommitRevocationList: AppliedChange {
     }
 
     private func narrowingTime(of list: RevocationListRecord, in state: TrustState, at now: Int64) -> Int64? {
-        guard state.supports(.partialRevocationLists), let active = state.revocationList(ofAuthority: list.authority)
+        guard state.follows(.partialRevocationLists), let active = state.revocationList(ofAuthority: list.authority)
         else { return nil }
         guard list.contents.covers(active.contents) else { return now }
         return list.contents.hasScope(of: active.contents) ? active.narrowedAt : nil

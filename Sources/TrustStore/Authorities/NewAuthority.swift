@@ -54,11 +54,10 @@ package struct NewAuthority: AppliedChange {
         visit("name", &name, .text, shown: true)
         visit("summary", &summary, .remark)
         visit("crl_overdue", &overdue, shown: true)
-        visit("crl_url", &listURL, .listURL, shown: true, since: RevocationListURL.featureLevel(of: listURL))
+        visit("crl_url", &listURL, .listURL, shown: true)
         visit("crl_refresh_seconds", &listRefreshSeconds, .range(AuthorityRecord.listRefreshRange), shown: true)
         visit(
-            "crl_ca", &listServerAuthorities, .issuerAuthorities, max: StateLimits.issuerAuthoritiesMax,
-            since: Feature.secureRevocationListURLs.level)
+            "crl_ca", &listServerAuthorities, .issuerAuthorities, max: StateLimits.issuerAuthoritiesMax)
     }
 
     func summarize(to writer: inout RecordWriter) {

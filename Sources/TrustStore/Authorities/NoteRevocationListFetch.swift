@@ -26,7 +26,7 @@ package struct RevocationListFetchFailure: Sendable, Equatable, Record {
 /// Records that fetching a CA's CRL has begun to fail, fails for another reason, or works again.
 package struct NoteRevocationListFetch: AppliedChange {
     static let kind: ChangeKind = ChangeKind(
-        "note_revocation_list_fetch", event: "crl-fetched", since: Feature.revocationListFetchFailures.level)
+        "note_revocation_list_fetch", event: "crl-fetched")
     var facts: ChangeFacts { .neutral }
 
     /// A Unicode scalar has at most four bytes.

@@ -30,16 +30,16 @@ package struct RemoveAuthority: AppliedChange, ConditionalChange {
 
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("fingerprint", &fingerprint, .fingerprint, shown: true)
-        visit("name", &name, .key, since: 2)
-        visit("expected_version", &expectedVersion, since: Self.conditionLevel)
-        visit("identity", &identity, .text, since: Feature.sharedRevocationLists.level)
-        visit("heir", &heir, .fingerprint, since: Feature.sharedRevocationLists.level)
-        visit("unchecked_namesake", &hasUncheckedNamesake, absent: false, since: Feature.renewalEvidence.level)
-        visit("display_name", &displayName, shown: "name", since: Feature.certificateLabels.level)
+        visit("name", &name, .key)
+        visit("expected_version", &expectedVersion)
+        visit("identity", &identity, .text)
+        visit("heir", &heir, .fingerprint)
+        visit("unchecked_namesake", &hasUncheckedNamesake, absent: false)
+        visit("display_name", &displayName, shown: "name")
     }
 
     mutating func nameSubject(in state: TrustState) {
-        if state.supports(.certificateLabels) { displayName = state.authorities[fingerprint]?.name }
+        displayName = state.authorities[fingerprint]?.name
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("authorities", fingerprint) }

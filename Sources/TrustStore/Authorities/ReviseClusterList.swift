@@ -2,7 +2,7 @@
 /// signature.
 package struct ReviseClusterList: AppliedChange {
     static let kind: ChangeKind = ChangeKind(
-        "revise_cluster_list", event: "crl-published", since: Feature.clusterListRevisions.level)
+        "revise_cluster_list", event: "crl-published")
     var facts: ChangeFacts { .neutral }
 
     /// The most entries that one revision adds or removes. They fit in a log entry together with two signatures.

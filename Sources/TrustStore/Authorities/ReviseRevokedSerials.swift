@@ -4,7 +4,7 @@ import HashTreeCollections
 ///
 /// Only the changes are in the log. The active CRL stays as it is until `CommitRevocationList` replaces it.
 struct ReviseRevokedSerials: AppliedChange {
-    static let kind: ChangeKind = ChangeKind("revise_revoked_serials", event: "crl-revised", since: 6)
+    static let kind: ChangeKind = ChangeKind("revise_revoked_serials", event: "crl-revised")
     var facts: ChangeFacts { .neutral }
 
     /// Bounds the time for which one log entry occupies a member. It is about 4 MiB of the longest serial numbers.

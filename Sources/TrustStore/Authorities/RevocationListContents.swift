@@ -46,21 +46,20 @@ package struct RevocationListContents: Sendable, Equatable, Record {
         self.points = points
     }
 
-    /// Members below feature level 2 support only CRLs that cover all certificates of their issuer.
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("number", &number, shown: true)
         visit("this_update_at", &thisUpdateAt, .time)
         visit("next_update_at", &nextUpdateAt, .time)
         visit("hash", &hash, .hash)
         visit("count", &count, .range(0...Int64(StateLimits.revokedSerialsMax)), shown: true)
-        visit("users_only", &isForUsersOnly, absent: false, since: 2)
-        visit("points", &points, absent: [], since: 2)
-        visit("delta_points", &deltaPoints, since: Feature.deltaRevocationLists.level)
-        visit("delta", &delta, since: Feature.deltaRevocationLists.level)
-        visit("omits_partition", &omitsPartition, absent: false, since: Feature.partialRevocationLists.level)
-        visit("authorities_only", &isForAuthoritiesOnly, absent: false, since: Feature.authorityRevocationLists.level)
-        visit("names_issuer_serial", &namesIssuerSerial, absent: false, since: Feature.renewalEvidence.level)
-        visit("follows_restore", &followsRestore, absent: false, since: Feature.restoredAuthorities.level)
+        visit("users_only", &isForUsersOnly, absent: false)
+        visit("points", &points, absent: [])
+        visit("delta_points", &deltaPoints)
+        visit("delta", &delta)
+        visit("omits_partition", &omitsPartition, absent: false)
+        visit("authorities_only", &isForAuthoritiesOnly, absent: false)
+        visit("names_issuer_serial", &namesIssuerSerial, absent: false)
+        visit("follows_restore", &followsRestore, absent: false)
     }
 
     func checkWhole() throws(CommandRefusal) {

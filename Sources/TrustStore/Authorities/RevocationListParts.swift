@@ -23,13 +23,11 @@ package enum RevocationListParts {
     {
         var commit = CommitRevocationList(id: id, superseded: superseded)
         commit.retainedFor = issuer
-        guard state.featureLevel >= ReviseRevokedSerials.kind.featureLevel,
-            let authority: String = state.revocationLists[id]?.authority,
+        guard let authority: String = state.revocationLists[id]?.authority,
             let active: RevocationListRecord = state.revocationList(ofAuthority: authority)
         else { return (whole(groups, asList: id), commit) }
         let stored: RevokedSerials = state.serials(of: active)
-        let mayAmend: Bool = issuer == nil && state.supports(.revocationListAmendments)
-        guard mayAmend, let toggled = amendments(from: stored, to: groups) else {
+        guard issuer == nil, let toggled = amendments(from: stored, to: groups) else {
             return (rewrite(stored, to: groups, asList: id, base: active.id), commit)
         }
         commit.base = active.id

@@ -32,15 +32,9 @@ package struct RevocationListURL: Sendable, Hashable {
         return originalFlaw(in: scheme + encodingSpaces(String(text.dropFirst(prefix.count))))
     }
 
-    /// The feature level from which members accept this text, or reject it in the same way.
-    static func featureLevel(of text: String?) -> Int64 {
-        guard let text, originalFlaw(in: text) != nil, flaw(in: text) == nil else { return TrustState.firstFeatureLevel }
-        return Feature.secureRevocationListURLs.level
-    }
-
     private static func encodingSpaces(_ text: String) -> String { text.replacing(" ", with: "%20") }
 
-    /// The rules before `Feature.secureRevocationListURLs`. Refusals are replicated, so these texts cannot change.
+    /// The rules before `ReplayRule.secureRevocationListURLs`. Refusals are replicated, so these texts cannot change.
     static func originalFlaw(in text: String) -> String? {
         guard text.utf8.count <= bytesMax else { return "must be at most \(bytesMax) bytes long" }
         guard !text.lowercased().hasPrefix("https://") else {

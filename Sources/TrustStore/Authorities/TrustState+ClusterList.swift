@@ -11,7 +11,7 @@ extension TrustState {
 
     /// The limit for `ClusterListRecord.usedBytes`.
     var clusterListBytesMax: Int {
-        supports(.clusterListRevisions)
+        follows(.clusterListRevisions)
             ? StateLimits.assembledClusterListBytesMax : StateLimits.clusterListBytesMax
     }
 }

@@ -37,8 +37,8 @@ package struct ChangeCertificate: AppliedChange {
         mutating func fields(_ visit: inout some FieldVisitor) {
             visit("fingerprint", &fingerprint, .fingerprint, shown: "replaced_by")
             visit("certificate", &certificate, .blob)
-            visit("former_until", &formerUntil, since: 2)
-            visit("allowance", &allowance, since: 2)
+            visit("former_until", &formerUntil)
+            visit("allowance", &allowance)
         }
     }
 
@@ -75,7 +75,7 @@ package struct ChangeCertificate: AppliedChange {
         visit("is_restricted", &isRestricted, shown: "restricted")
         visit("projects", &projects, .projects, shown: true)
         visit("replacement", &replacement)
-        visit("is_renewable", &isRenewable, shown: "renewable", since: 3)
+        visit("is_renewable", &isRenewable, shown: "renewable")
     }
 
     /// Whether the entry's owner has lost access or the right to renew.

@@ -27,8 +27,7 @@ package struct IssueCertificate: AppliedChange {
         visit("serial", &serial)
         visit("expires_at", &expiresAt, .time, shown: true)
         visit(
-            "renews_for_seconds", &renewsForSeconds, .range(CertificateRenewalRules.lifetimeSecondsRange), shown: true,
-            since: 3)
+            "renews_for_seconds", &renewsForSeconds, .range(CertificateRenewalRules.lifetimeSecondsRange), shown: true)
     }
 
     func checkWhole() throws(CommandRefusal) { try Check.serial(serial) }

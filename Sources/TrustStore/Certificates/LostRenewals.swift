@@ -93,9 +93,8 @@ extension TrustState {
         return lastKnown < serial.position
     }
 
-    /// The serial number of the entry's next certificate. Nil while older members could renew it without one.
-    package func nextSerial(of record: TrustedCertificateRecord) -> RenewalSerial? {
-        guard supports(.renewalTerms) else { return nil }
+    /// The serial number of the entry's next certificate.
+    package func nextSerial(of record: TrustedCertificateRecord) -> RenewalSerial {
         let count: Int64 = record.position.epoch == epoch ? record.position.count + 1 : 1
         return RenewalSerial(
             firstFingerprint: record.firstFingerprint, position: RenewalPosition(epoch: epoch, count: count))
@@ -105,7 +104,7 @@ extension TrustState {
 extension Step {
     /// Starts a new epoch. Call it when the cluster is rebuilt.
     mutating func recordRebuild() {
-        guard state.supports(.renewalTerms), var cluster = state.cluster else { return }
+        guard state.follows(.renewalTerms), var cluster = state.cluster else { return }
         cluster.rebuild = RebuildRecord(epoch: max(now, state.epoch + 1), authority: cluster.caCertificate)
         put(cluster)
     }

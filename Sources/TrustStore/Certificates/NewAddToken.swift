@@ -41,7 +41,7 @@ package struct NewAddToken: AppliedChange {
         visit("is_restricted", &isRestricted, shown: "restricted")
         visit("projects", &projects, .projects)
         visit("expires_at", &expiresAt, .time, shown: true)
-        visit("sealed_secret", &sealedSecret, .blob, since: 2)
+        visit("sealed_secret", &sealedSecret, .blob)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("certificates") }

@@ -1,6 +1,6 @@
 /// Records that a superseded certificate tried to renew with another key. Two parties may hold its private key.
 package struct NoteRenewalConflict: AppliedChange {
-    static let kind = ChangeKind("note_renewal_conflict", event: "certificate-renewal-conflict", since: 3)
+    static let kind = ChangeKind("note_renewal_conflict", event: "certificate-renewal-conflict")
     var facts: ChangeFacts { .removal }
 
     /// The superseded certificate.

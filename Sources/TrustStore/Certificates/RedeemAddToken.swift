@@ -27,7 +27,7 @@ package struct RedeemAddToken: AppliedChange {
         visit("secret_hash", &secretHash, .hash)
         visit("fingerprint", &fingerprint, .fingerprint, shown: true)
         visit("certificate", &certificate, .blob)
-        visit("expires_at", &expiresAt, .time, since: 3)
+        visit("expires_at", &expiresAt, .time)
     }
 
     func remnant(in state: TrustState) -> TrustChangeRecord? {
@@ -52,7 +52,7 @@ package struct RedeemAddToken: AppliedChange {
             isRestricted: token.isRestricted, projects: token.projects)
         // A token that was issued through a role adds only a certificate that the role still allows.
         try token.checkRole(adding: entry, expiresAt: expiresAt, in: step.state, at: step.now)
-        let inviter: String? = step.state.supports(.enrollmentAuthors) ? token.createdBy : nil
+        let inviter: String? = step.state.follows(.enrollmentAuthors) ? token.createdBy : nil
         let result = try entry.trust(
             in: &step, tokenHash: token.secretHash, invitedBy: inviter, trace: token.trace, roleID: token.roleID)
         step.remove(AddTokenRecord.self, token.id)

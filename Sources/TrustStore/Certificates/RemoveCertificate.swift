@@ -26,12 +26,12 @@ package struct RemoveCertificate: AppliedChange {
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("fingerprint", &fingerprint, .fingerprint, shown: true)
         visit("expected_version", &expectedVersion)
-        visit("until", &until, since: 2)
-        visit("display_name", &displayName, shown: "name", since: Feature.certificateLabels.level)
+        visit("until", &until)
+        visit("display_name", &displayName, shown: "name")
     }
 
     mutating func nameSubject(in state: TrustState) {
-        if state.supports(.certificateLabels) { displayName = state.certificates[fingerprint]?.name }
+        displayName = state.certificates[fingerprint]?.name
     }
 
     func remnant(in state: TrustState) -> TrustChangeRecord? { state.certificates[fingerprint]?.remnant }

@@ -2,7 +2,7 @@ import HashTreeCollections
 
 /// Replaces an entry's certificate with one that the proposer signed with the cluster CA. The entry keeps its trace.
 package struct RenewCertificate: AppliedChange {
-    static let kind = ChangeKind("renew_certificate", event: "certificate-renewed", since: 3)
+    static let kind = ChangeKind("renew_certificate", event: "certificate-renewed")
     var facts: ChangeFacts { ChangeFacts(access: terms.isForced ? .removed : .kept, trust: .certificate) }
 
     /// The certificate to replace. Of two concurrent renewals, the second no longer finds it.
@@ -31,10 +31,9 @@ package struct RenewCertificate: AppliedChange {
         visit("certificate", &certificate, .blob)
         visit("serial", &serial)
         visit("expires_at", &expiresAt, .time, shown: true)
-        let level: Int64 = Feature.renewalTerms.level
-        visit("is_forced", &terms.isForced, absent: false, since: level)
-        visit("is_for_new_authority", &terms.isForNewAuthority, absent: false, since: level)
-        visit("unrecorded", &terms.unrecorded, since: level)
+        visit("is_forced", &terms.isForced, absent: false)
+        visit("is_for_new_authority", &terms.isForNewAuthority, absent: false)
+        visit("unrecorded", &terms.unrecorded)
     }
 
     func summarize(to writer: inout RecordWriter) {
@@ -128,7 +127,7 @@ package struct RenewCertificate: AppliedChange {
             previousCertificate: lost?.certificate ?? old.certificate,
             previousTrustedUntil: min(overlapEndsAt, presented.expiresAt), conflictAt: old.history?.conflictAt,
             earlierPrefixes: old.history?.prefixesAfterRenewal(in: step.state) ?? [])
-        guard step.state.supports(.renewalTerms) else { return history }
+        guard step.state.follows(.renewalTerms) else { return history }
 
         history.position = RenewalSerial(serial)?.position ?? old.history?.position
         history.continuedFrom = old.lastPosition(before: step.state.epoch)

@@ -28,7 +28,7 @@ package struct RenewalHistory: Sendable, Equatable, Record {
 
     /// The value of `earlierPrefixes` after the next renewal.
     func prefixesAfterRenewal(in state: TrustState) -> [String] {
-        guard state.supports(.fingerprintPrefixes) else { return [] }
+        guard state.follows(.fingerprintPrefixes) else { return [] }
         let previousPrefix = String(previousFingerprint.prefix(Self.prefixDigitsCount))
         return (earlierPrefixes + [previousPrefix]).suffix(Self.prefixesMax)
     }

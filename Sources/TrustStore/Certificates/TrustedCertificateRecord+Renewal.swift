@@ -18,7 +18,7 @@ extension TrustedCertificateRecord {
         // A certificate that was already renewed can be trusted again, in an entry of its own. If that entry were
         // renewable, the later certificates would look like its own renewals that a restore lost, and could claim it.
         // Entries from below the feature level were accepted, and must replay with the same result.
-        if issued.isSuperseded, state.supports(.renewalTerms) {
+        if issued.isSuperseded, state.follows(.renewalTerms) {
             throw CommandRefusal(.certificateSuperseded, arguments: [])
         }
         let range = CertificateRenewalRules.lifetimeSecondsRange

@@ -22,7 +22,7 @@ package struct ChangeSettings: AppliedChange {
 
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("settings", &settings, shown: true)
-        visit("expected", &expected, since: 2)
+        visit("expected", &expected)
     }
 
     /// The values are not checked here. They depend on each other, so `apply` checks them with the unchanged settings.
@@ -53,7 +53,7 @@ package struct ChangeSettings: AppliedChange {
         let changesFreshness: Bool =
             new.maxStalenessMilliseconds != old.maxStalenessMilliseconds || new.stalenessPolicy != old.stalenessPolicy
         let endsServe: Bool = old.stalenessPolicy == .serve && new.stalenessPolicy == .refuse
-        if endsServe, step.state.supports(.servingRemovedMembers) {
+        if endsServe, step.state.follows(.servingRemovedMembers) {
             cluster.servedUntil = step.index
         }
         if changesFreshness { cluster.freshnessSince = step.index }

@@ -28,7 +28,7 @@ package struct ClusterRecord: Sendable, Equatable {
     package var dataKeyID: [UInt8] = []
     /// When the current data key was activated. Nil for the first key.
     package var dataKeySince: Int64?
-    /// The index of the last rotation of the data key, until a backup contains it. Recorded from feature level 5.
+    /// The index of the last rotation of the data key, until a backup contains it.
     package var backupNeededFrom: LogIndex?
     /// When the current CA was activated. Nil for the first CA.
     package var caSince: Int64?

@@ -103,18 +103,6 @@ package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
         case .issuer: .issuer
         }
     }
-
-    /// The feature level that introduced the setting.
-    var featureLevel: Int64 {
-        switch self {
-        case .clientAudiences: Feature.clientAudiences.level
-        case .renewAfterExpirySeconds: Feature.renewalTerms.level
-        case .apiKeySecondsMax: Feature.apiKeys.level
-        case .apiAudience, .auditTokens, .trackUse, .useReportSeconds: 3
-        case .forgetAfterSeconds, .tokenAlgorithm, .issuer: 2
-        default: 1
-        }
-    }
 }
 
 extension ClusterSettings {

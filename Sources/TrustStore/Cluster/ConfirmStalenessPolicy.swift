@@ -5,7 +5,7 @@ package import Raft
 /// A later leader may have no report of a member that it removes, and would have to assume that the member still serves.
 package struct ConfirmStalenessPolicy: AppliedChange {
     static let kind = ChangeKind(
-        "confirm_staleness_policy", event: "staleness-policy-confirmed", since: Feature.servingRemovedMembers.level)
+        "confirm_staleness_policy", event: "staleness-policy-confirmed")
     var facts: ChangeFacts { .neutral }
 
     /// The entry that ended the policy. The change has no effect if the policy has ended again since.

@@ -1,6 +1,6 @@
 /// Marks the cluster as a test copy. Its members never stop, admit or yield to the members of another cluster.
 package struct MarkTestCopy: AppliedChange {
-    static let kind = ChangeKind("mark_test_copy", event: "cluster-marked-as-test-copy", since: 6)
+    static let kind = ChangeKind("mark_test_copy", event: "cluster-marked-as-test-copy")
     var facts: ChangeFacts { .neutral }
 
     /// A random value that distinguishes this copy from other copies of the same cluster.

@@ -1,7 +1,8 @@
 /// Allows changes of this feature level in the log. The leader proposes it once every member's binary supports the
 /// level.
 package struct RaiseFeatureLevel: AppliedChange {
-    static let kind = ChangeKind("raise_feature_level", event: "cluster-feature-level-raised")
+    static let kind = ChangeKind(
+        "raise_feature_level", event: "cluster-feature-level-raised", since: TrustState.firstFeatureLevel)
     var facts: ChangeFacts { .neutral }
 
     package private(set) var level: Int64 = 0
@@ -20,13 +21,13 @@ package struct RaiseFeatureLevel: AppliedChange {
         guard level > step.state.featureLevel else {
             throw .invalid("level", "must be above \(step.state.featureLevel), where the cluster is")
         }
-        if !step.state.supports(.issuanceTraces), level >= Feature.issuanceTraces.level {
+        if !step.state.follows(.issuanceTraces), level >= ReplayRule.issuanceTraces.level {
             step.beginTracing()
         }
-        if !step.state.supports(.trustChangeRecords), level >= Feature.trustChangeRecords.level {
+        if !step.state.follows(.trustChangeRecords), level >= ReplayRule.trustChangeRecords.level {
             step.beginRecordingTrustChanges()
         }
-        if !step.state.supports(.servingRemovedMembers), level >= Feature.servingRemovedMembers.level {
+        if !step.state.follows(.servingRemovedMembers), level >= ReplayRule.servingRemovedMembers.level {
             step.noteServingMembers()
         }
         step.putMeta { $0.featureLevel = level }

@@ -4,7 +4,7 @@ import Raft
 /// Restarts the cluster with a single member, from a backup or from a surviving member's state. The command is created
 /// offline, without a quorum. A running member never proposes it.
 package struct RebuildCluster: AppliedChange {
-    static let kind = ChangeKind("rebuild_cluster", event: "cluster-rebuilt")
+    static let kind = ChangeKind("rebuild_cluster", event: "cluster-rebuilt", since: TrustState.firstFeatureLevel)
     var facts: ChangeFacts { ChangeFacts(access: .removed, trust: .added) }
 
     /// Where the state of the rebuilt cluster comes from.
@@ -94,10 +94,9 @@ package struct RebuildCluster: AppliedChange {
         step.forgetRemovedMembers(leavingRoom: true)
         var record = RemovedMemberRecord(
             other, at: step.now, keepUntil: step.now + Self.leftBehindSeconds, index: step.index, isLeftBehind: true)
-        // Only `SettlePreviousMembers` clears this flag, so it is set only if the cluster supports that change.
-        record.mayBeRunning = step.state.featureLevel >= SettlePreviousMembers.kind.featureLevel
-        if other.isVerifier, step.state.supports(.previousVerifiers) { record.trace = other.trace }
-        if step.state.supports(.secondClusters) { record.addresses = other.addresses }
+        record.mayBeRunning = step.state.follows(.runningPreviousMembers)
+        if other.isVerifier, step.state.follows(.previousVerifiers) { record.trace = other.trace }
+        if step.state.follows(.secondClusters) { record.addresses = other.addresses }
         step.put(record)
     }
 }

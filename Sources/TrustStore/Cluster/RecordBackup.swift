@@ -2,7 +2,7 @@ import Raft
 
 /// Notes in the audit log that a backup was downloaded.
 package struct RecordBackup: AppliedChange {
-    static let kind = ChangeKind("record_backup", event: "cluster-backup-downloaded", since: 3)
+    static let kind = ChangeKind("record_backup", event: "cluster-backup-downloaded")
     var facts: ChangeFacts {
         ChangeFacts(access: .kept, trust: keyProtection == .keystore ? .unchanged : .recorded(.backup))
     }

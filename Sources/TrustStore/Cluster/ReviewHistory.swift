@@ -3,7 +3,7 @@ package import Raft
 
 /// Records what a restore has done with the entries of a history that it did not continue.
 package struct ReviewHistory: AppliedChange {
-    static let kind = ChangeKind("review_history", event: "cluster-history-reviewed", since: 7)
+    static let kind = ChangeKind("review_history", event: "cluster-history-reviewed")
     var facts: ChangeFacts { .neutral }
 
     /// Names the restore or the recovery with which the history began.

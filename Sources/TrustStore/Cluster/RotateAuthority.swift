@@ -59,7 +59,7 @@ package struct RotateAuthority: AppliedChange {
         visit("former", &former, .blob)
         visit("overlap_seconds", &overlapSeconds, .range(Self.overlapSecondsRange), shown: true)
         visit("fingerprint", &fingerprint, .fingerprint, shown: true)
-        visit("endorsement", &endorsement, .blob, since: 5)
+        visit("endorsement", &endorsement, .blob)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster/authority") }

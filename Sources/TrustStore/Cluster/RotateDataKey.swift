@@ -112,7 +112,7 @@ package struct RotateDataKey: AppliedChange {
 
         cluster.dataKeyID = id
         cluster.dataKeySince = step.now
-        if step.state.supports(.backupReminders) { cluster.backupNeededFrom = step.index }
+        if step.state.follows(.backupReminders) { cluster.backupNeededFrom = step.index }
         cluster.sealedCAKey = sealedCAKey
         if let sealedFormerCAKey { cluster.formerAuthority?.sealedKey = sealedFormerCAKey }
         cluster.sealedServerKey = sealedServerKey

@@ -5,7 +5,7 @@ import HashTreeCollections
 /// All tokens issued so far are revoked. They may be timestamped in the future, and their revocations may have been
 /// pruned.
 package struct SetTime: AppliedChange {
-    static let kind = ChangeKind("set_time", event: "cluster-time-set", since: 2)
+    static let kind = ChangeKind("set_time", event: "cluster-time-set")
     var facts: ChangeFacts { .removal }
 
     /// Unix seconds.

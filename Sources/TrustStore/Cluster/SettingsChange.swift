@@ -34,15 +34,15 @@ package struct SettingsChange: Sendable, Equatable, Record {
                 values[setting] = policy.map { .string($0.rawValue) }
             } else if setting.bounds == .boolean {
                 var flag: Bool? = values[setting]?.boolValue
-                visit(name, &flag, since: setting.featureLevel)
+                visit(name, &flag)
                 values[setting] = flag.map(JSON.bool)
             } else if setting.bounds.areWords {
                 var text = values[setting]?.stringValue
-                visit(name, &text, since: setting.featureLevel)
+                visit(name, &text)
                 values[setting] = text.map(JSON.string)
             } else {
                 var number = values[setting]?.integerValue
-                visit(name, &number, since: setting.featureLevel)
+                visit(name, &number)
                 values[setting] = number.map(JSON.integer)
             }
         }

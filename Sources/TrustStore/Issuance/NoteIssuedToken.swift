@@ -1,6 +1,6 @@
 /// Puts an unnamed token into the audit log, for the setting `audit_tokens`. It stores nothing in the state.
 package struct NoteIssuedToken: AppliedChange {
-    static let kind = ChangeKind("note_issued_token", event: "token-issued", since: 3)
+    static let kind = ChangeKind("note_issued_token", event: "token-issued")
     var facts: ChangeFacts { .neutral }
     static let refusesFirst = true
 

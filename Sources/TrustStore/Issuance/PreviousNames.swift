@@ -6,7 +6,7 @@ enum PreviousNames {
 
     /// The list after a rename from `old` to `new`. Names are compared by their bytes.
     static func updated(_ names: [String], renaming old: String, to new: String, in state: TrustState) -> [String] {
-        guard state.supports(.issuanceTraces) else { return names }
+        guard state.follows(.issuanceTraces) else { return names }
         let isUnchanged: Bool = old.utf8.elementsEqual(new.utf8)
         let isAlreadyListed: Bool = names.contains { $0.utf8.elementsEqual(old.utf8) }
         if isUnchanged || isAlreadyListed { return names }

@@ -4,7 +4,7 @@ import Raft
 ///
 /// The principals' own credentials must be revoked first. Otherwise they can issue new credentials afterwards.
 package struct RevokeDescendants: AppliedChange {
-    static let kind = ChangeKind("revoke_descendants", event: "revocation-created", since: 3)
+    static let kind = ChangeKind("revoke_descendants", event: "revocation-created")
     var facts: ChangeFacts { .removal }
 
     /// One principal whose descendants are revoked.
@@ -50,7 +50,7 @@ package struct RevokeDescendants: AppliedChange {
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("sources", &sources, max: Self.sourcesMax)
         visit("reason", &reason, .text, shown: true)
-        visit("group", &group, since: Feature.reversibleRevocations.level)
+        visit("group", &group)
     }
 
     func checkWhole() throws(CommandRefusal) {

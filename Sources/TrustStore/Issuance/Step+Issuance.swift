@@ -1,10 +1,9 @@
 extension Actor {
     /// The actor as the log records it for `change`. The trace is kept only where the change stores it.
-    package func recorded(for change: any Change, atFeatureLevel level: Int64) -> Actor {
+    package func recorded(for change: any Change) -> Actor {
         guard !trace.isEmpty else { return self }
         // The trace is stored either with a new credential or in a `TrustChangeRecord`.
-        if level >= Feature.issuanceTraces.level, change.applied.recordsTrace { return self }
-        if level >= Feature.trustChangeRecords.level, change.applied.facts.recordedKind != nil { return self }
+        if change.applied.recordsTrace || change.applied.facts.recordedKind != nil { return self }
         var actor = self
         actor.trace = IssuanceTrace()
         return actor
@@ -15,9 +14,9 @@ extension Step {
     /// The trace of a credential that this command creates.
     var trace: IssuanceTrace { command.actor.trace }
 
-    /// The value for `IssuedCertificateRecord.trace`. It is empty until every member supports storing it.
+    /// The value for `IssuedCertificateRecord.trace`.
     func traceOfIssued(_ trace: IssuanceTrace) -> IssuanceTrace {
-        state.supports(.trustChangeRecords) ? trace : IssuanceTrace()
+        state.follows(.trustChangeRecords) ? trace : IssuanceTrace()
     }
 
     /// Rejects a caller whose trace is too long or is covered by a revocation.

@@ -4,7 +4,7 @@ import Raft
 extension Step {
     /// The records to store if the change succeeds. Call it before the change is applied.
     func trustChanges(of change: any AppliedChange) -> [TrustChangeRecord] {
-        guard state.supports(.trustChangeRecords) else { return [] }
+        guard state.follows(.trustChangeRecords) else { return [] }
         var records: [TrustChangeRecord] = []
         if let remnant: TrustChangeRecord = change.remnant(in: state) { records.append(remnant) }
         if !trace.isEmpty, let kind: TrustChangeRecord.Kind = change.facts.recordedKind, !isRenewalOnly(change) {

@@ -13,10 +13,6 @@ struct TracingStartRecord: TableRow {
 }
 
 extension TrustState {
-    /// Credentials issued up to this second can lack a trace. Nil for a cluster that has always traced them, and
-    /// `Int64.max` for one that does not trace them yet.
-    package var untracedUntil: Int64? {
-        guard supports(.issuanceTraces) else { return .max }
-        return self[TracingStartRecord.self][TracingStartRecord.onlyKey]?.seconds
-    }
+    /// Credentials issued up to this second can lack a trace. Nil for a cluster that has always traced them.
+    package var untracedUntil: Int64? { self[TracingStartRecord.self][TracingStartRecord.onlyKey]?.seconds }
 }

@@ -81,15 +81,11 @@ extension TrustState {
     func remnant(_ kind: TrustChangeRecord.Kind = .revokedName, named name: String?, hasOtherNamesake: Bool = false)
         -> TrustChangeRecord?
     {
-        guard let name, supports(.revokedNames) else { return nil }
+        guard let name, follows(.revokedNames) else { return nil }
         guard hasOtherNamesake || authorities.values.contains(where: { $0.name == name }) else { return nil }
         return TrustChangeRecord(kind: kind, id: name, name: name)
     }
 
-    /// Changes up to this second can be missing from `trustChanges`. Nil if none is missing, and `Int64.max` if the
-    /// cluster does not record them yet.
-    package var trustChangesMissingUntil: Int64? {
-        guard supports(.trustChangeRecords) else { return .max }
-        return self[TrustChangeRecord.self][TrustChangeRecord.gapKey]?.changedAt
-    }
+    /// Changes up to this second can be missing from `trustChanges`. Nil if none is missing.
+    package var trustChangesMissingUntil: Int64? { self[TrustChangeRecord.self][TrustChangeRecord.gapKey]?.changedAt }
 }

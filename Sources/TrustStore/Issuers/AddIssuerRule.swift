@@ -2,7 +2,7 @@ package import Raft
 
 /// Appends a rule to an issuer's rules.
 package struct AddIssuerRule: AppliedChange, ConditionalChange {
-    static let kind = ChangeKind("add_issuer_rule", event: "issuer-updated", since: 2)
+    static let kind = ChangeKind("add_issuer_rule", event: "issuer-updated")
     var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .recorded(.issuer)) }
 
     package var issuer = ""
@@ -20,7 +20,7 @@ package struct AddIssuerRule: AppliedChange, ConditionalChange {
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("issuer", &issuer, .issuerName, shown: true)
         visit("rule", &rule)
-        visit("expected_version", &expectedVersion, since: 6)
+        visit("expected_version", &expectedVersion)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("issuers", issuer) }

@@ -1,6 +1,6 @@
 /// Requests that the leader fetch the issuer's keys, because a member received a token signed with an unknown key.
 package struct AskForIssuerKeys: AppliedChange {
-    static let kind = ChangeKind("ask_for_issuer_keys", event: "issuer-keys-asked", since: 2)
+    static let kind = ChangeKind("ask_for_issuer_keys", event: "issuer-keys-asked")
     var facts: ChangeFacts { .neutral }
 
     package var issuer = ""

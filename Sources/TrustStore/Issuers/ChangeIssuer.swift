@@ -4,7 +4,7 @@ package import Raft
 /// Updates an issuer. Nil fields are left unchanged. The name and `iss` cannot be changed, because they identify the
 /// issuer's tokens.
 package struct ChangeIssuer: AppliedChange, ConditionalChange {
-    static let kind = ChangeKind("change_issuer", event: "issuer-updated", since: 2)
+    static let kind = ChangeKind("change_issuer", event: "issuer-updated")
     var facts: ChangeFacts {
         ChangeFacts(access: .edited(narrows: mayNarrow), trust: .recorded(.issuer))
     }
@@ -55,21 +55,19 @@ package struct ChangeIssuer: AppliedChange, ConditionalChange {
         visit("name", &name, .issuerName, shown: "issuer")
         visit("audiences", &audiences, .audiences, shown: true)
         visit("client_id", &clientID, .remark, shown: true)
-        // A list with more CAs than version 0.2.0 can decode needs a higher feature level.
-        let level = IssuerFeatures.level(ofAuthorities: authorities)
         visit(
-            "authorities", &authorities, .issuerAuthoritiesOrNone, max: StateLimits.issuerAuthoritiesMax, since: level)
+            "authorities", &authorities, .issuerAuthoritiesOrNone, max: StateLimits.issuerAuthoritiesMax)
         visit("source", &source, shown: true)
         visit("keys_url", &keysURL, .address, shown: true)
         visit("refresh_seconds", &refreshSeconds, .zeroOr(IssuerRecord.refreshRange), shown: true)
         visit("keys", &keys, .issuerKeys)
-        visit("discovery_url", &discoveryURL, .addressOrNone, shown: true, since: 3)
-        visit("login_scopes", &loginScopes, .scopes, shown: true, since: 3)
-        visit("skipped_keys", &skippedKeys, absent: [], max: StateLimits.issuerSkippedKeysMax, since: 3)
-        visit("audience_claim", &audienceClaim, .substituteClaimOrNone, shown: true, since: 3)
-        visit("subject_claim", &subjectClaim, .substituteClaimOrNone, shown: true, since: 3)
-        visit("rules", &rules, shown: true, max: StateLimits.issuerRulesMax, since: 3)
-        visit("expected_version", &expectedVersion, since: Self.conditionLevel)
+        visit("discovery_url", &discoveryURL, .addressOrNone, shown: true)
+        visit("login_scopes", &loginScopes, .scopes, shown: true)
+        visit("skipped_keys", &skippedKeys, absent: [], max: StateLimits.issuerSkippedKeysMax)
+        visit("audience_claim", &audienceClaim, .substituteClaimOrNone, shown: true)
+        visit("subject_claim", &subjectClaim, .substituteClaimOrNone, shown: true)
+        visit("rules", &rules, shown: true, max: StateLimits.issuerRulesMax)
+        visit("expected_version", &expectedVersion)
     }
 
     func checkWhole() throws(CommandRefusal) {

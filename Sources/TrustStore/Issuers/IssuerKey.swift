@@ -31,7 +31,7 @@ extension IssuerKey: Record {
         visit("kid", &keyID, .text)
         visit("algorithm", &algorithm, .publicAlgorithm)
         visit("public_key", &publicKey, .blob)
-        visit("thumbprints", &thumbprints, .keys(0...2), absent: [], since: Feature.issuerExtensions.level)
+        visit("thumbprints", &thumbprints, .keys(0...2), absent: [])
     }
 }
 

@@ -56,17 +56,4 @@ package struct IssuerKeyList: Sendable, Equatable {
         let summary = SkippedIssuerKey("\(excess.count) more keys", isForOtherUse: excess.allSatisfy(\.isForOtherUse))
         skipped = skipped.dropLast(excess.count) + [summary]
     }
-
-    /// The list without the fields that older members cannot decode, if the cluster may still have such members.
-    package func storable(atFeatureLevel level: Int64) -> IssuerKeyList {
-        guard level < Feature.issuerExtensions.level else { return self }
-        // Keys that differ only in their thumbprints become equal, and older members reject a token with two
-        // candidates.
-        var plain: [IssuerKey] = []
-        for key in keys {
-            let withoutThumbprints = IssuerKey(keyID: key.keyID, algorithm: key.algorithm, publicKey: key.publicKey)
-            if !plain.contains(withoutThumbprints) { plain.append(withoutThumbprints) }
-        }
-        return IssuerKeyList(plain)
-    }
 }

@@ -37,10 +37,10 @@ package struct IssuerRule: Sendable, Equatable {
         return !other.projects.isEmpty && Set(other.projects).isSubset(of: projects)
     }
 
-    /// The rule as it is stored when it is added to this cluster now.
-    package func asNew(in state: TrustState) -> IssuerRule {
+    /// The rule as it is stored when it is added now.
+    package var asNew: IssuerRule {
         var rule = self
-        rule.version = IssuerFeatures.areEnabled(in: state) ? Self.newestVersion : 1
+        rule.version = Self.newestVersion
         return rule
     }
 }
@@ -54,8 +54,7 @@ extension IssuerRule: Record {
         visit("scopes", &scopes, .scopes, shown: true)
         visit("projects", &projects, .projects, shown: true)
         visit(
-            "version", &version, .range(1...Self.newestVersion), shown: true, absent: 1,
-            since: Feature.issuerExtensions.level)
-        visit("audiences", &audiences, .rolePatterns, shown: true, since: Feature.clientAudiences.level)
+            "version", &version, .range(1...Self.newestVersion), shown: true, absent: 1)
+        visit("audiences", &audiences, .rolePatterns, shown: true)
     }
 }

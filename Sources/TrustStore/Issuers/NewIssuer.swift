@@ -13,7 +13,7 @@ package enum IssuerKeySource: String, Sendable, Hashable, CaseIterable, FieldVal
 
 /// Adds an external issuer whose tokens the cluster accepts, with its signing keys or their source.
 package struct NewIssuer: AppliedChange {
-    static let kind = ChangeKind("add_issuer", event: "issuer-created", since: 2)
+    static let kind = ChangeKind("add_issuer", event: "issuer-created")
     var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .recorded(.issuer)) }
     var recordsTrace: Bool { true }
 
@@ -68,18 +68,16 @@ package struct NewIssuer: AppliedChange {
         visit("issuer", &issuer, .issuer, shown: "url")
         visit("audiences", &audiences, .audiences, shown: true)
         visit("client_id", &clientID, .text, shown: true)
-        // A list with more CAs than version 0.2.0 can decode needs a higher feature level.
-        let level = IssuerFeatures.level(ofAuthorities: authorities)
-        visit("authorities", &authorities, .issuerAuthorities, max: StateLimits.issuerAuthoritiesMax, since: level)
+        visit("authorities", &authorities, .issuerAuthorities, max: StateLimits.issuerAuthoritiesMax)
         visit("source", &source, shown: true)
         visit("keys_url", &keysURL, .address, shown: true)
         visit("refresh_seconds", &refreshSeconds, .range(IssuerRecord.refreshRange), shown: true)
         visit("keys", &keys, .issuerKeysOrNone)
-        visit("discovery_url", &discoveryURL, .address, shown: true, since: 3)
-        visit("login_scopes", &loginScopes, .scopes, shown: true, since: 3)
-        visit("skipped_keys", &skippedKeys, absent: [], max: StateLimits.issuerSkippedKeysMax, since: 3)
-        visit("audience_claim", &audienceClaim, .substituteClaim, shown: true, since: 3)
-        visit("subject_claim", &subjectClaim, .substituteClaim, shown: true, since: 3)
+        visit("discovery_url", &discoveryURL, .address, shown: true)
+        visit("login_scopes", &loginScopes, .scopes, shown: true)
+        visit("skipped_keys", &skippedKeys, absent: [], max: StateLimits.issuerSkippedKeysMax)
+        visit("audience_claim", &audienceClaim, .substituteClaim, shown: true)
+        visit("subject_claim", &subjectClaim, .substituteClaim, shown: true)
     }
 
     func checkWhole() throws(CommandRefusal) {

@@ -2,7 +2,7 @@ package import Raft
 
 /// Records the result of a fetch that failed or returned unchanged keys.
 package struct NoteIssuerFetch: AppliedChange {
-    static let kind = ChangeKind("note_issuer_fetch", event: "issuer-fetched", since: 2)
+    static let kind = ChangeKind("note_issuer_fetch", event: "issuer-fetched")
     var facts: ChangeFacts { .neutral }
 
     package var issuer = ""

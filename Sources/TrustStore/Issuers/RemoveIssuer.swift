@@ -2,7 +2,7 @@ package import Raft
 
 /// Removes an issuer. Its tokens, and all tokens derived from them, are then rejected.
 package struct RemoveIssuer: AppliedChange, ConditionalChange {
-    static let kind = ChangeKind("remove_issuer", event: "issuer-deleted", since: 2)
+    static let kind = ChangeKind("remove_issuer", event: "issuer-deleted")
     var facts: ChangeFacts { .removal }
 
     package var name = ""
@@ -14,7 +14,7 @@ package struct RemoveIssuer: AppliedChange, ConditionalChange {
 
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("name", &name, .issuerName, shown: "issuer")
-        visit("expected_version", &expectedVersion, since: Self.conditionLevel)
+        visit("expected_version", &expectedVersion)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("issuers", name) }

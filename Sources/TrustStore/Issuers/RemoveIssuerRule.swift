@@ -2,7 +2,7 @@ package import Raft
 
 /// Removes a rule. Tokens that were derived from the issuer's tokens before this change are then rejected.
 package struct RemoveIssuerRule: AppliedChange, ConditionalChange {
-    static let kind = ChangeKind("remove_issuer_rule", event: "issuer-updated", since: 2)
+    static let kind = ChangeKind("remove_issuer_rule", event: "issuer-updated")
     var facts: ChangeFacts { ChangeFacts(access: .removed, trust: .recorded(.issuer)) }
 
     package var issuer = ""
@@ -19,7 +19,7 @@ package struct RemoveIssuerRule: AppliedChange, ConditionalChange {
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("issuer", &issuer, .issuerName, shown: true)
         visit("name", &name, .issuerName, shown: "rule")
-        visit("expected_version", &expectedVersion, since: 6)
+        visit("expected_version", &expectedVersion)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("issuers", issuer) }

@@ -2,7 +2,7 @@ package import Raft
 
 /// Stores the keys that the leader has fetched from an external issuer. Keys that are not among them are removed.
 package struct SetIssuerKeys: AppliedChange {
-    static let kind = ChangeKind("set_issuer_keys", event: "issuer-keys-updated", since: 2)
+    static let kind = ChangeKind("set_issuer_keys", event: "issuer-keys-updated")
     /// The list replaces the stored keys. A key that it omits stops verifying tokens, and a new key becomes trusted.
     var facts: ChangeFacts { ChangeFacts(access: .removed, trust: .added) }
 
@@ -33,9 +33,7 @@ package struct SetIssuerKeys: AppliedChange {
         visit("asked", &asked)
         visit("keys", &keys, .issuerKeys)
         visit(
-            "skipped_keys", &skippedKeys, absent: [], max: StateLimits.issuerSkippedKeysMax,
-            since: Feature.issuerExtensions.level
-        )
+            "skipped_keys", &skippedKeys, absent: [], max: StateLimits.issuerSkippedKeysMax)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("issuers", issuer) }

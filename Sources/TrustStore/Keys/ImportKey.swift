@@ -40,7 +40,7 @@ package struct ImportKey: AppliedChange {
         if let existing = existingKey(in: step.state) {
             return CommandResult(id: existing.id, index: existing.version)
         }
-        if step.state.supports(.removedSecrets) {
+        if step.state.follows(.removedSecrets) {
             let isRevoked = step.state.broadRevocations[RevocationTarget.key(kid: id).name] != nil
             guard !isRevoked else { throw CommandRefusal(.secretRevoked) }
         }

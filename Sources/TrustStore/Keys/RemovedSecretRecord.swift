@@ -16,7 +16,7 @@ extension Step {
     /// Whether the cluster knows that it has not trusted this secret before.
     func isFirstImport(of id: String) -> Bool {
         let removed: TreeDictionary<String, RemovedSecretRecord> = state[RemovedSecretRecord.self]
-        return state.supports(.removedSecrets) && removed[id] == nil
+        return state.follows(.removedSecrets) && removed[id] == nil
             && removed.count < RemovedSecretRecord.countMax
     }
 }

@@ -10,7 +10,7 @@ package struct Actor: Sendable, Equatable {
     package var trace = IssuanceTrace()
     /// Set if the caller is not an administrator and acts through a role.
     package var role: ActingRole?
-    /// The same for all entries of one API request. Set only with `Feature.linkedEntries`.
+    /// The same for all entries of one API request. Nil in entries from below feature level 8.
     package var request: String?
 
     package init(id: String, method: String, address: String?, trace: IssuanceTrace = IssuanceTrace()) {

@@ -37,10 +37,10 @@ package struct ChangeKind: Sendable, Hashable {
     package let name: String
     /// The name in events, which matches the Incus name if there is one. Scripts depend on it, so it must never change.
     package let event: String
-    /// The feature level that introduced this kind. It is never written to the log of a cluster below that level.
+    /// The lowest feature level at which this kind is written to the log.
     package let featureLevel: Int64
 
-    init(_ name: String, event: String, since featureLevel: Int64 = 1) {
+    init(_ name: String, event: String, since featureLevel: Int64 = TrustState.featureLevelMin) {
         self.name = name
         self.event = event
         self.featureLevel = featureLevel
@@ -97,7 +97,6 @@ extension Change {
     /// The change with the subject of the record that it refers to by ID, so that the audit log can be searched for
     /// that subject.
     package func withSubject(in state: TrustState) -> any Change {
-        guard state.supports(.changeSubjects) else { return self }
         var change: any AppliedChange = applied
         change.nameSubject(in: state)
         return change

@@ -15,7 +15,7 @@ package struct CommandRefusal: Error, Sendable, Equatable {
         storedMessage = message
     }
 
-    /// Use this for every new refusal, and only from feature level 4 on. `RefusalCode.wording` supplies the text.
+    /// Use this for every new refusal. `RefusalCode.wording` supplies the text.
     package init(_ code: RefusalCode, arguments: [String] = []) {
         self.code = code
         self.arguments = arguments
@@ -42,6 +42,6 @@ extension CommandRefusal: Record {
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("code", &code)
         visit("message", &storedMessage)
-        visit("arguments", &arguments, absent: [], since: 4)
+        visit("arguments", &arguments, absent: [])
     }
 }

@@ -7,9 +7,6 @@ package protocol ConditionalChange: Change {
 }
 
 extension ConditionalChange {
-    /// The feature level that introduced `expectedVersion`.
-    package static var conditionLevel: Int64 { 3 }
-
     func checkVersion(_ version: LogIndex) throws(CommandRefusal) {
         guard expectedVersion == nil || expectedVersion == version else { throw .resourceChanged }
     }

@@ -2,7 +2,7 @@
 ///
 /// A request needs it if it takes no log entry, or a number of entries that is not known in advance.
 package struct NoteRequest: AppliedChange {
-    static let kind = ChangeKind("note_request", event: "request-completed", since: Feature.requestNotes.level)
+    static let kind = ChangeKind("note_request", event: "request-completed")
     var facts: ChangeFacts { .neutral }
 
     /// Every member keeps the values in memory for as long as it remembers the request.

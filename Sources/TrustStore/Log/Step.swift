@@ -94,7 +94,7 @@ struct Step {
     private mutating func note(
         _ collection: StateCollection, _ key: String, _ value: [UInt8]?, _ origin: RowOrigin? = nil
     ) {
-        let supportedOrigin: RowOrigin? = state.supports(.rowOrigins) ? origin : nil
+        let supportedOrigin: RowOrigin? = state.follows(.rowOrigins) ? origin : nil
         changes.append(StateChange(collection: collection, key: key, value: value, origin: supportedOrigin))
     }
 

@@ -37,7 +37,7 @@ package struct AddJoinToken: AppliedChange {
         visit("member_name", &memberName, .memberName, shown: true)
         visit("secret_hash", &secretHash, .hash)
         visit("expires_at", &expiresAt, .time, shown: true)
-        visit("sealed_secret", &sealedSecret, .blob, since: 2)
+        visit("sealed_secret", &sealedSecret, .blob)
         admission.fields(&visit)
     }
 

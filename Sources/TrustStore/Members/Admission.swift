@@ -24,11 +24,11 @@ package struct Admission: Sendable, Equatable {
         // The field is present only when true, so that members of all versions encode and report other tokens
         // identically.
         var isVerifier: Bool? = isForVerifiers ? true : nil
-        visit("verifier", &isVerifier, shown: true, since: 2)
+        visit("verifier", &isVerifier, shown: true)
         isForVerifiers = isVerifier == true
-        visit("replicas", &replicas, .range(Self.replicasRange), shown: true, since: 2)
+        visit("replicas", &replicas, .range(Self.replicasRange), shown: true)
         var ephemeral: Bool? = isEphemeral ? true : nil
-        visit("ephemeral", &ephemeral, shown: true, since: 5)
+        visit("ephemeral", &ephemeral, shown: true)
         isEphemeral = ephemeral == true
     }
 

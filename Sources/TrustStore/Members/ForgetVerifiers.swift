@@ -7,7 +7,7 @@ package import Raft
 /// it takes two. The first change replaces its member record with a `RemovedMemberRecord`. The second change deletes
 /// that record once the verifier is too stale to accept tokens.
 package struct ForgetVerifiers: AppliedChange {
-    static let kind = ChangeKind("forget_verifiers", event: "cluster-verifiers-forgotten", since: 5)
+    static let kind = ChangeKind("forget_verifiers", event: "cluster-verifiers-forgotten")
     var facts: ChangeFacts { .neutral }
 
     /// Member IDs. An ID is ignored unless it belongs to a current or a removed ephemeral verifier.

@@ -110,13 +110,13 @@ package struct JoinMember: AppliedChange {
         token.admission.restrict(&record)
         // A verifier gets no secret, but it receives all records, so it is traced too. An ephemeral verifier needs no
         // trace, because it is removed with its token.
-        let supportsTrace = !record.isVerifier || step.state.supports(.verifierTraces)
+        let supportsTrace = !record.isVerifier || step.state.follows(.verifierTraces)
         if supportsTrace, !record.isEphemeral { record.trace = token.trace }
-        if step.state.supports(.previousVerifiers) {
+        if step.state.follows(.previousVerifiers) {
             let previous: RemovedMemberRecord? = step.closePreviousMembers(named: member.name)
             if let previous, token.isForFollowing { record.trace = previous.trace }
         }
-        if !record.isVerifier, step.state.supports(.trustChangeRecords) {
+        if !record.isVerifier, step.state.follows(.trustChangeRecords) {
             step.store(
                 TrustChangeRecord(kind: .member, id: member.id.description, name: member.name, trace: token.trace))
         }

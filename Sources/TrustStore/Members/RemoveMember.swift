@@ -21,14 +21,13 @@ package struct RemoveMember: AppliedChange {
     /// - Parameter appliedIndex: The member's latest report, if the leader has one.
     package init(_ member: MemberID, keepUntil: Int64, appliedIndex: LogIndex?, in state: TrustState) {
         self.init(member, keepUntil: keepUntil)
-        // `servedUntil` is zero below the feature level of this field.
         self.appliedIndex = min(appliedIndex ?? .zero, state.cluster?.servedUntil ?? .zero)
     }
 
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("member", &member, shown: true)
         visit("keep_until", &keepUntil, .time)
-        visit("applied_index", &appliedIndex, absent: .zero, since: Feature.servingRemovedMembers.level)
+        visit("applied_index", &appliedIndex, absent: .zero)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster/members") }
@@ -47,7 +46,7 @@ package struct RemoveMember: AppliedChange {
         let servedUntil: LogIndex = step.state.cluster?.servedUntil ?? .zero
         let mayHaveMissedEnd: Bool = max(appliedIndex, record.joinedIndex) < servedUntil
         let mayServe: Bool = step.state.settings.stalenessPolicy == .serve || mayHaveMissedEnd
-        removed.mayServe = mayServe && !record.isEphemeral && step.state.supports(.servingRemovedMembers)
+        removed.mayServe = mayServe && !record.isEphemeral && step.state.follows(.servingRemovedMembers)
         step.put(removed)
         return step.done(member.description)
     }

@@ -3,7 +3,7 @@ import Raft
 
 /// Keeps a verifier that a restore or a recovery has left behind from joining this cluster automatically.
 package struct RemovePreviousVerifier: AppliedChange {
-    static let kind = ChangeKind("remove_previous_verifier", event: "cluster-previous-members-updated", since: 6)
+    static let kind = ChangeKind("remove_previous_verifier", event: "cluster-previous-members-updated")
     var facts: ChangeFacts { .neutral }
 
     var name: String = ""

@@ -90,7 +90,7 @@ extension TrustState {
 }
 
 extension Step {
-    /// Marks the members that were removed below `Feature.servingRemovedMembers`, if they may have the current policy `serve`.
+    /// Marks the members that were removed below `ReplayRule.servingRemovedMembers`, if they may have the current policy `serve`.
     mutating func noteServingMembers() {
         guard state.settings.stalenessPolicy == .serve else { return }
         for var record in state.removedMembers.values.sorted(by: { $0.id < $1.id }) {

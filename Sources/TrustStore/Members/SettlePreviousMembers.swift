@@ -3,7 +3,7 @@ package import Raft
 
 /// Records what is known about members that a restore or a recovery has left behind.
 package struct SettlePreviousMembers: AppliedChange {
-    static let kind = ChangeKind("settle_previous_members", event: "cluster-previous-members-updated", since: 5)
+    static let kind = ChangeKind("settle_previous_members", event: "cluster-previous-members-updated")
     var facts: ChangeFacts { .neutral }
 
     /// Member IDs. Only previous members, members of a second cluster and removed members that may serve count.
@@ -41,8 +41,8 @@ package struct SettlePreviousMembers: AppliedChange {
             max: StateLimits.removedMembersMax)
         visit("have_stopped", &haveStopped, shown: true)
         visit("discard_through", &discardThrough, shown: true)
-        visit("may_have_followed", &mayHaveFollowed, shown: true, since: 6)
-        visit("found_running", &foundRunning, shown: true, since: Feature.secondClusters.level)
+        visit("may_have_followed", &mayHaveFollowed, shown: true)
+        visit("found_running", &foundRunning, shown: true)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster/members") }

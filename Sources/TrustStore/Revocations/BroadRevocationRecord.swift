@@ -58,7 +58,7 @@ extension BroadRevocationRecord: TableRow {
 extension TrustState {
     /// The capacity of the table, without `SignOuts.reservedRows`.
     package var broadRevocationsMax: Int {
-        supports(.manyBroadRevocations) ? StateLimits.broadRevocationsMax : StateLimits.earlierBroadRevocationsMax
+        follows(.manyBroadRevocations) ? StateLimits.broadRevocationsMax : StateLimits.earlierBroadRevocationsMax
     }
 }
 
@@ -94,7 +94,7 @@ extension Step {
     func checkRoom(forRevocationOf target: RevocationTarget) throws(CommandRefusal) {
         guard state.broadRevocations[target.name] == nil else { return }
         // Back-channel logouts cannot use the reserve, so they cannot take all the room from other revocations.
-        let mayUseReserve = state.supports(.signOutLimits) && command.actor.method != SignOuts.method
+        let mayUseReserve = state.follows(.signOutLimits) && command.actor.method != SignOuts.method
         let limit: Int = state.broadRevocationsMax + (mayUseReserve ? SignOuts.reservedRows : 0)
         try checkRoom(state.broadRevocations.count, below: limit, "revocations of subjects, keys and certificates")
     }

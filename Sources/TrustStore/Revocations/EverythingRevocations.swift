@@ -153,7 +153,7 @@ extension Step {
 
     /// Members compare digests of all writes. Version 0.5.0 first writes the row without its cutoff for API keys.
     private mutating func putRow(ofEverything row: BroadRevocationRecord) {
-        if row.apiKeysBefore != nil, !state.supports(.reversibleRevocations) {
+        if row.apiKeysBefore != nil, !state.follows(.reversibleRevocations) {
             var first: BroadRevocationRecord = row
             first.apiKeysBefore = nil
             put(first)

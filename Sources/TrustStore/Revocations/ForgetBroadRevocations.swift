@@ -4,7 +4,7 @@
 /// single revocation of the issuer that has the latest of their cutoffs. No token becomes valid again.
 package struct ForgetBroadRevocations: AppliedChange {
     static let kind = ChangeKind(
-        "forget_broad_revocations", event: "revocations-forgotten", since: Feature.signOutLimits.level)
+        "forget_broad_revocations", event: "revocations-forgotten")
     var facts: ChangeFacts { .removal }
 
     /// The most entries of each type that one change removes. The next change removes the rest.

@@ -62,7 +62,7 @@ extension Step {
         record.expiresAt = revocationExpiry(ofToken: earlier.tokenID, requested: expiresAt)
         // A nil expiry means that the revocation is permanent.
         let lastsLonger: Bool = (record.expiresAt ?? .max) > (earlier.expiresAt ?? .max)
-        guard state.correctsTokenEnds, lastsLonger else { return }
+        guard state.follows(.correctedTokenExpiry), lastsLonger else { return }
         put(record, origin: RowOrigin(index: earlier.index, isNew: false))
     }
 
@@ -74,12 +74,6 @@ extension Step {
         // The revocation of a key is permanent, because an import could store the key again with a later expiry.
         guard stored.apiKey == nil else { return nil }
         guard let requested else { return stored.expiresAt }
-        return state.correctsTokenEnds ? max(requested, stored.expiresAt) : requested
+        return state.follows(.correctedTokenExpiry) ? max(requested, stored.expiresAt) : requested
     }
-}
-
-extension TrustState {
-    /// Whether a revocation lasts until the latest expiry that a caller gave or that is stored for the token. Below
-    /// this feature level the first expiry is final, so it must not be a caller's guess.
-    package var correctsTokenEnds: Bool { supports(.correctedTokenExpiry) }
 }

@@ -63,11 +63,11 @@ extension Revoke {
             case .everything:
                 visit("before", &before, .time, shown: true)
             case .issuer:
-                visit("issuer", &issuer, .issuerName, shown: true, since: 2)
+                visit("issuer", &issuer, .issuerName, shown: true)
                 visit("before", &before, .time, shown: true)
             case .session:
-                visit("issuer", &issuer, .issuerName, shown: true, since: 2)
-                visit("session", &session, .text, shown: true, since: 2)
+                visit("issuer", &issuer, .issuerName, shown: true)
+                visit("session", &session, .text, shown: true)
             }
         }
     }

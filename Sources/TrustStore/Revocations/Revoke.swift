@@ -70,9 +70,9 @@ package struct Revoke: AppliedChange {
         var flat = FlatTarget(target)
         flat.fields(&visit)
         visit("reason", &reason, .text, shown: true)
-        if flat.kind == .everything { visit("keeps_api_keys", &keepsAPIKeys, absent: false, since: 5) }
-        visit("is_reversible", &isReversible, absent: false, since: Feature.reversibleRevocations.level)
-        visit("group", &group, since: Feature.reversibleRevocations.level)
+        if flat.kind == .everything { visit("keeps_api_keys", &keepsAPIKeys, absent: false) }
+        visit("is_reversible", &isReversible, absent: false)
+        visit("group", &group)
         target = flat.target
     }
 
@@ -110,7 +110,7 @@ package struct Revoke: AppliedChange {
             try Self.removeOrRetireKey(kid, &step)
         case .session:
             // At higher feature levels, the leader removes expired session revocations.
-            if !step.state.supports(.signOutLimits) { step.forgetEndedSessions() }
+            if !step.state.follows(.signOutLimits) { step.forgetEndedSessions() }
         case .subject, .certificate, .issuer, .formerCertificate, .formerAuthority:
             break
         }
@@ -136,7 +136,7 @@ package struct Revoke: AppliedChange {
 
     /// Runs even if the key is already revoked, so that the state always matches the revocation.
     private static func removeOrRetireKey(_ kid: String, _ step: inout Step) throws(CommandRefusal) {
-        let removesImportedKey: Bool = step.state.supports(.removedSecrets) && step.state.importedKeys[kid] != nil
+        let removesImportedKey: Bool = step.state.follows(.removedSecrets) && step.state.importedKeys[kid] != nil
         if removesImportedKey { _ = try RemoveImportedKey(id: kid).apply(to: &step) }
 
         let isSigningKey: Bool = step.state.signingKeys[kid] != nil

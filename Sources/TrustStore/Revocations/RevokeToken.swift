@@ -30,8 +30,8 @@ package struct RevokeToken: AppliedChange {
         visit("token_id", &tokenID, .key, shown: true)
         visit("expires_at", &expiresAt)
         visit("reason", &reason, .text, shown: true)
-        visit("subject", &verifiedSubject, .text, shown: true, since: 3)
-        visit("origin_role_id", &originRoleID, .key, since: Feature.roleShares.level)
+        visit("subject", &verifiedSubject, .text, shown: true)
+        visit("origin_role_id", &originRoleID, .key)
     }
 
     func remnant(in state: TrustState) -> TrustChangeRecord? {

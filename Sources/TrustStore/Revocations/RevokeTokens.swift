@@ -39,7 +39,7 @@ package struct RevokeTokens: AppliedChange {
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("tokens", &tokens, max: Self.countMax)
         visit("reason", &reason, .text)
-        visit("subjects", &subjects, absent: [], max: Self.countMax, since: Feature.keyReclamation.level)
+        visit("subjects", &subjects, absent: [], max: Self.countMax)
     }
 
     mutating func nameSubject(in state: TrustState) { subjects = state.subjects(ofTokens: tokens.map(\.id)) }

@@ -33,9 +33,7 @@ package enum SignOuts {
         // The stored form of the target has `now` as its cutoff if it names none.
         let wanted: RevocationTarget = Revoke(target, reason: nil).target(at: now)
         guard let stored = state.broadRevocations[wanted.name] else { return false }
-        guard stored.canBeWithdrawn, state.supports(.reversibleRevocations) else {
-            return stored.target.includes(wanted)
-        }
+        guard stored.canBeWithdrawn else { return stored.target.includes(wanted) }
         return state.revocations(named: wanted.name).contains { record in
             guard issuer(of: record) != nil else { return false }
             return record.target == wanted || (record.absorbedCutoff ?? .min) >= (wanted.before ?? .max)

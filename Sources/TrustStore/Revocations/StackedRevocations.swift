@@ -22,8 +22,8 @@ enum StackedRevocations {
 
     static func applies(to target: RevocationTarget, in state: TrustState) -> Bool {
         switch target.kind {
-        case .subject: state.supports(.stackedRevocations)
-        case .certificate: state.supports(.reversibleRevocations)
+        case .subject: state.follows(.stackedRevocations)
+        case .certificate: state.follows(.reversibleRevocations)
         case .key, .everything, .issuer, .session, .formerCertificate, .formerAuthority: false
         }
     }
@@ -46,7 +46,7 @@ extension BroadRevocationRecord {
 
     /// Returns this record with a note that it also stands for a revocation which it covers.
     fileprivate func absorbing(_ other: BroadRevocationRecord, in state: TrustState) -> BroadRevocationRecord {
-        guard state.supports(.reversibleRevocations), target.canAlwaysBeWithdrawn else { return self }
+        guard state.follows(.reversibleRevocations), target.canAlwaysBeWithdrawn else { return self }
         var record: BroadRevocationRecord = self
         record.absorbedCutoff = max(absorbedCutoff ?? 0, other.target.before ?? 0)
         // The group of an owner's revocation makes it cover the owner's certificates.

@@ -23,7 +23,7 @@ extension TrustState {
 
     /// The group of another revocation that covers the same certificate as `record`. Nil if there is none.
     func group(covering record: BroadRevocationRecord) -> RevocationGroup? {
-        guard supports(.reversibleRevocations), case .certificate(let fingerprint) = record.target,
+        guard follows(.reversibleRevocations), case .certificate(let fingerprint) = record.target,
             let origin: CertificateOrigin = origin(ofCertificate: fingerprint)
         else { return nil }
         let ofDescendants: [DescendantRevocationRecord] = origin.trace.steps.flatMap { step in

@@ -17,14 +17,14 @@ package struct WithdrawRevocation: AppliedChange {
 
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("id", &id, .key, shown: true)
-        visit("subject", &revokedSubject, shown: true, since: 5)
-        visit("fingerprint", &revokedCertificate, shown: true, since: Feature.certificateLabels.level)
+        visit("subject", &revokedSubject, shown: true)
+        visit("fingerprint", &revokedCertificate, shown: true)
     }
 
     mutating func nameSubject(in state: TrustState) {
         switch state.broadRevocation(id: id)?.target {
         case .subject(let subject, _)?: revokedSubject = subject
-        case .certificate(let fingerprint)? where state.supports(.certificateLabels): revokedCertificate = fingerprint
+        case .certificate(let fingerprint)?: revokedCertificate = fingerprint
         default: break
         }
     }
@@ -32,7 +32,7 @@ package struct WithdrawRevocation: AppliedChange {
     func subject(_ result: CommandResult?) -> Subject { Subject("revocations", id) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        if step.state.supports(.reversibleRevocations), let record = step.state.descendantRevocation(id: id) {
+        if step.state.follows(.reversibleRevocations), let record = step.state.descendantRevocation(id: id) {
             guard let group: RevocationGroup = record.group else { throw Self.permanent }
             step.removeDescendantRevocations(inGroup: group.id)
             Self.releaseParts(of: group, &step)

@@ -94,8 +94,7 @@ extension NoteIssuedToken: DelegableChange {
 extension IssueCertificate: DelegableChange {
     func check(against role: RoleRecord, in state: TrustState, _ context: RoleContext) throws(CommandRefusal) {
         try role.checkCertificate(entry, expiresAt: expiresAt, at: context.now)
-        // Older members would renew the certificate regardless of the role.
-        guard renewsForSeconds == nil || state.supports(.renewalTerms) else {
+        guard renewsForSeconds == nil || state.follows(.renewalTerms) else {
             throw role.refusal("a renewable certificate requires the admin scope")
         }
     }

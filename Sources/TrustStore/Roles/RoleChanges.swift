@@ -3,7 +3,7 @@ package import Raft
 
 /// Creates a role, or replaces some of its limits. A limit that is nil stays as it is.
 package struct PutRole: AppliedChange {
-    static let kind = ChangeKind("put_role", event: "role-changed", since: Feature.roles.level)
+    static let kind = ChangeKind("put_role", event: "role-changed")
     var facts: ChangeFacts {
         let access: ChangeFacts.Access = newID == nil ? .edited(narrows: narrows) : .kept
         return ChangeFacts(access: access, trust: .recorded(.role))
@@ -42,8 +42,7 @@ package struct PutRole: AppliedChange {
         visit("name", &name, .roleName, shown: true)
         visit("new_id", &newID, .key, shown: "role_id")
         visit("expected_version", &expectedVersion)
-        let allowLevel: Int64 = allow?.map(\.featureLevel).max() ?? Feature.roles.level
-        visit("allow", &allow, shown: true, since: allowLevel)
+        visit("allow", &allow, shown: true)
         visit("subjects", &subjects, .rolePatterns, shown: true)
         visit("scopes", &scopes, .roleScopePatterns, shown: true)
         visit("audiences", &audiences, .rolePatterns, shown: true)
@@ -112,7 +111,7 @@ package struct PutRole: AppliedChange {
 
 /// Removes a role and its unused enrollment tokens. Its tokens are rejected from then on, and its certificates stay.
 package struct RemoveRole: AppliedChange {
-    static let kind = ChangeKind("remove_role", event: "role-deleted", since: Feature.roles.level)
+    static let kind = ChangeKind("remove_role", event: "role-deleted")
     var facts: ChangeFacts { .removal }
 
     var name: String = ""

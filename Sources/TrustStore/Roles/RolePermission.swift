@@ -15,9 +15,6 @@ package enum RolePermission: String, Sendable, CaseIterable {
     /// Introspect tokens (RFC 7662).
     case introspect
 
-    /// The feature level that introduced the permission. Older members cannot decode a role that has it.
-    var featureLevel: Int64 { self == .introspect ? 4 : Feature.roles.level }
-
     package static var namesText: String { allCases.map(\.rawValue).joined(separator: ", ") }
 }
 

@@ -66,7 +66,7 @@ extension RoleQuota.Table {
         let total: Int = count(in: state) - obsoleteCount(upTo: excess, in: state, at: now) + added
         guard total > commonLimit else { return }
 
-        guard state.supports(.roleShares) else {
+        guard state.follows(.roleShares) else {
             throw CommandRefusal(
                 .limitReached,
                 "roles cannot raise the number of \(rawValue) above \(commonLimit); the rest is reserved for administrators"
@@ -88,7 +88,7 @@ extension RoleQuota.Table {
     private func obsoleteCount(upTo countMax: Int, in state: TrustState, at now: Int64) -> Int {
         switch self {
         case .storedTokens: RoleQuota.obsoleteTokens(in: state, at: now, countMax: countMax).count
-        case .addTokens where state.supports(.roleShares):
+        case .addTokens where state.follows(.roleShares):
             state.addTokens.values.count { $0.isExpired(at: now) }
         default: 0
         }

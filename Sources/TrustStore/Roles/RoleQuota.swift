@@ -49,7 +49,7 @@ package enum RoleQuota {
     static func makeRoom(for change: any Change, in step: inout Step) {
         let now: Int64 = step.now
         if change is NewAddToken {
-            guard step.state.supports(.roleShares), Table.addTokens.isCommonHalfFull(in: step.state) else { return }
+            guard step.state.follows(.roleShares), Table.addTokens.isCommonHalfFull(in: step.state) else { return }
             step.removeAll(AddTokenRecord.self) { $0.isExpired(at: now) }
         } else if change is RecordToken {
             guard Table.storedTokens.isCommonHalfFull(in: step.state) else { return }
@@ -61,18 +61,12 @@ package enum RoleQuota {
     /// For the doctor and the metrics. Empty while there are no roles.
     static func usage(in state: TrustState) -> [TableUsage] {
         guard !state.roles.isEmpty else { return [] }
-        let consequence: String =
-            if state.supports(.roleShares) {
-                "a role can add entries only within its own share."
-            } else {
-                "only administrators can add entries."
-            }
         return Table.allCases.map { table in
             TableUsage(
                 "\(table.rawValue) (limit for roles)",
                 table == .storedTokens ? state.unexpiredTokenCount : table.count(in: state),
                 of: table.commonLimit(in: state),
-                remedy: table.remedy + " At this limit, " + consequence)
+                remedy: table.remedy + " At this limit, a role can add entries only within its own share.")
         }
     }
 

@@ -70,5 +70,5 @@ package enum RoleShare {
 
 extension Step {
     /// The role ID to store in a record that has one only for shares. Nil below the feature level of shares.
-    func shareOwner(_ id: String?) -> String? { state.supports(.roleShares) ? id : nil }
+    func shareOwner(_ id: String?) -> String? { state.follows(.roleShares) ? id : nil }
 }

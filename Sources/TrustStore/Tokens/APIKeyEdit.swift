@@ -48,7 +48,7 @@ package struct APIKeyEdit: Sendable, Equatable, Record {
         visit("expires_at", &expiresAt, .time, shown: true)
         visit("disabled", &isDisabled, shown: true)
         visit("role_id", &roleID, shown: true)
-        visit("end_overlap", &endsOverlap, shown: true, since: 6)
+        visit("end_overlap", &endsOverlap, shown: true)
     }
 
     /// Whether the key could do something as `new` that it could not do as `old`.

@@ -3,7 +3,7 @@ package import Raft
 
 /// Updates an OAuth client. Nil fields are left unchanged.
 package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
-    static let kind = ChangeKind("change_oauth_client", event: "client-updated", since: 2)
+    static let kind = ChangeKind("change_oauth_client", event: "client-updated")
     var facts: ChangeFacts {
         let access: ChangeFacts.Access = secret == nil ? .edited(narrows: narrows) : .removed
         return ChangeFacts(access: access, trust: .recorded(.client))
@@ -55,11 +55,11 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
         visit("name", &name, .text, shown: true)
         visit("scopes", &scopes, .scopes, shown: true)
         visit("secret", &secret)
-        visit("expected_version", &expectedVersion, since: Self.conditionLevel)
-        visit("audiences", &audiences, .rolePatterns, shown: true, since: Feature.clientAudiences.level)
-        visit("exchange_from", &exchangeFrom, .rolePatterns, shown: true, since: Feature.clientAudiences.level)
-        visit("claims", &claims, .clientClaims, shown: true, since: Feature.clientTokenFormats.level)
-        visit("token_type", &tokenType, shown: true, since: Feature.clientTokenFormats.level)
+        visit("expected_version", &expectedVersion)
+        visit("audiences", &audiences, .rolePatterns, shown: true)
+        visit("exchange_from", &exchangeFrom, .rolePatterns, shown: true)
+        visit("claims", &claims, .clientClaims, shown: true)
+        visit("token_type", &tokenType, shown: true)
     }
 
     /// Whether the update may have removed access. Any change to the audience patterns or to the claims counts.
@@ -120,7 +120,7 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
         let now: Int64 = step.now
         let replaced = OAuthClientRecord.FormerSecret(
             hash: record.secretHash, goodUntil: now + overlapSeconds, lastUsedOn: record.lastUsedOn)
-        guard step.state.supports(.severalPreviousSecrets) else { return [replaced] }
+        guard step.state.follows(.severalPreviousSecrets) else { return [replaced] }
         return [replaced] + record.formerSecrets.filter { now < $0.goodUntil }
     }
 }

@@ -1,6 +1,6 @@
 /// Changes API keys without changing their secrets. The issue time stays, so no edit escapes a revocation.
 package struct EditAPIKeys: AppliedChange, ConditionalTokenChange {
-    static let kind = ChangeKind("edit_api_keys", event: "tokens-updated", since: 5)
+    static let kind = ChangeKind("edit_api_keys", event: "tokens-updated")
     var facts: ChangeFacts { ChangeFacts(access: .edited(narrows: narrows), trust: .unchanged) }
     var recordsTrace: Bool { true }
 
@@ -32,7 +32,7 @@ package struct EditAPIKeys: AppliedChange, ConditionalTokenChange {
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("edits", &edits, max: ImportAPIKeys.countMax)
         visit("reason", &reason, .text, shown: true)
-        visit("expected_values", &expectedValues, max: Self.expectedBytesMax, since: 6)
+        visit("expected_values", &expectedValues, max: Self.expectedBytesMax)
     }
 
     /// The audit log shows the new values of a single edit, but only the IDs of several edits.
@@ -71,7 +71,7 @@ package struct EditAPIKeys: AppliedChange, ConditionalTokenChange {
         for edit in edits {
             var record = try edit.editedRecord(in: step.state, hold: step.hold(reason: reason), caller: step.trace)
             let endsImportedOverlap: Bool =
-                edit.endsOverlap == true && record.apiKey?.prefix == nil && step.state.supports(.importedRotations)
+                edit.endsOverlap == true && record.apiKey?.prefix == nil && step.state.follows(.importedRotations)
             if endsImportedOverlap, let old: NamedTokenRecord = step.state.namedTokens[edit.id] {
                 step.revokeSecrets(droppedFrom: old, in: record)
                 record.token.apiKey?.isComplete = true

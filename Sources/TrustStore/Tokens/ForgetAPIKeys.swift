@@ -2,7 +2,7 @@ import HashTreeCollections
 
 /// Deletes the records of revoked API keys, which stay revoked permanently. The leader proposes it to make room.
 package struct ForgetAPIKeys: AppliedChange {
-    static let kind = ChangeKind("forget_api_keys", event: "tokens-forgotten", since: Feature.keyReclamation.level)
+    static let kind = ChangeKind("forget_api_keys", event: "tokens-forgotten")
     var facts: ChangeFacts { .removal }
 
     package static let countMax: Int = ImportAPIKeys.countMax

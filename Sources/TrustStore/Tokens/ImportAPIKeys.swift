@@ -2,7 +2,7 @@ import HashTreeCollections
 
 /// Stores API keys that another system issued. Applying it again changes nothing.
 package struct ImportAPIKeys: AppliedChange {
-    static let kind = ChangeKind("import_api_keys", event: "tokens-imported", since: Feature.apiKeys.level)
+    static let kind = ChangeKind("import_api_keys", event: "tokens-imported")
     var facts: ChangeFacts { .neutral }
     var recordsTrace: Bool { true }
 
@@ -77,7 +77,7 @@ package struct ImportAPIKeys: AppliedChange {
             visit("scopes", &scopes, .scopes)
             visit("audiences", &audiences, max: StateLimits.audiencesMax)
             visit("expires_at", &expiresAt, .time, absent: StoredAPIKey.neverExpiresAt)
-            visit("id", &rotatedID, .key, since: Feature.importedRotations.level)
+            visit("id", &rotatedID, .key)
         }
 
         func checkWhole() throws(CommandRefusal) {
@@ -172,7 +172,7 @@ package struct ImportAPIKeys: AppliedChange {
         if state.revokedTokens.contains(id) { return .revoked }
         if let stored {
             // The outcomes are replicated, and earlier versions count a key under a broader revocation as already stored.
-            let isRevoked: Bool = state.supports(.revokedImportOutcomes) && state.isRevoked(apiKey: stored)
+            let isRevoked: Bool = state.follows(.revokedImportOutcomes) && state.isRevoked(apiKey: stored)
             return isRevoked ? .revoked : .alreadyStored
         }
         if key.isRotated, state.revokedTokens.contains(key.hash.tokenID) { return .revoked }
@@ -202,7 +202,7 @@ package struct ImportAPIKeys: AppliedChange {
 
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("keys", &keys, max: Self.countMax)
-        visit("role_id", &roleID, .key, shown: true, since: 5)
+        visit("role_id", &roleID, .key, shown: true)
     }
 
     func tokenSubjects(in state: TrustState) -> [String] { keys.map(\.subject) }

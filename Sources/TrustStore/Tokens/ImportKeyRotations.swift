@@ -3,7 +3,7 @@ import HashTreeCollections
 /// Gives stored API keys the secrets that they got from rotations in another cluster.
 package struct ImportKeyRotations: AppliedChange {
     static let kind = ChangeKind(
-        "import_key_rotations", event: "tokens-rotated", since: Feature.importedRotations.level)
+        "import_key_rotations", event: "tokens-rotated")
     var facts: ChangeFacts { ChangeFacts(access: .edited(narrows: replacesSecret), trust: .unchanged) }
     var recordsTrace: Bool { true }
 

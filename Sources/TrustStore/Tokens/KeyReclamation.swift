@@ -22,7 +22,7 @@ package struct KeyReclamation: Sendable {
         self.limit = limit
     }
 
-    package var isDue: Bool { state.supports(.keyReclamation) && excess > 0 }
+    package var isDue: Bool { excess > 0 }
 
     /// The margin gives the leader time to make room before a new key is refused.
     package var isAlmostFull: Bool { state.namedTokens.count >= limit - limit / 100 }

@@ -63,7 +63,7 @@ extension Step {
             let expired = state.namedTokens.records(.expiry, in: .min...now).prefix(state.tokenRemovalsMax)
             for id in expired.map(\.id).sorted() { evictToken(id) }
         }
-        let mayUseReserve: Bool = isAdministrator && state.supports(.administratorTokenReserve)
+        let mayUseReserve: Bool = isAdministrator && state.follows(.administratorTokenReserve)
         let reserve: Int = mayUseReserve ? StateLimits.adminTokensReserved : 0
         try checkRoom(state.namedTokens.count, below: limit + reserve, "named tokens")
     }
@@ -72,7 +72,7 @@ extension Step {
 extension TrustState {
     /// The capacity of the token table, without the reserve for administrators.
     package var namedTokensMax: Int {
-        supports(.apiKeys) ? StateLimits.namedTokensMax : StateLimits.earlierNamedTokensMax
+        follows(.manyStoredTokens) ? StateLimits.namedTokensMax : StateLimits.earlierNamedTokensMax
     }
 
     /// The stored tokens that take room. Those that had expired at the last entry give way to new ones.
@@ -81,5 +81,5 @@ extension TrustState {
     }
 
     /// The most obsolete tokens that are removed at once to make room. Removing a million would stall every member.
-    var tokenRemovalsMax: Int { supports(.apiKeys) ? 2_000 : .max }
+    var tokenRemovalsMax: Int { follows(.manyStoredTokens) ? 2_000 : .max }
 }

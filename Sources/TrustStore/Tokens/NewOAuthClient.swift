@@ -2,7 +2,7 @@ import HashTreeCollections
 
 /// Creates an OAuth client, which authenticates with an ID and a secret (RFC 6749 §2.3.1).
 package struct NewOAuthClient: AppliedChange {
-    static let kind = ChangeKind("add_oauth_client", event: "client-created", since: 2)
+    static let kind = ChangeKind("add_oauth_client", event: "client-created")
     var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .granting(scopes)) }
     var recordsTrace: Bool { true }
 
@@ -38,10 +38,10 @@ package struct NewOAuthClient: AppliedChange {
         visit("name", &name, .text, shown: true)
         visit("scopes", &scopes, .scopes, shown: true)
         visit("secret_hash", &secretHash, .hash)
-        visit("audiences", &audiences, .rolePatterns, shown: true, since: Feature.clientAudiences.level)
-        visit("exchange_from", &exchangeFrom, .rolePatterns, shown: true, since: Feature.clientAudiences.level)
-        visit("claims", &claims, .clientClaims, shown: true, since: Feature.clientTokenFormats.level)
-        visit("token_type", &tokenType, shown: true, since: Feature.clientTokenFormats.level)
+        visit("audiences", &audiences, .rolePatterns, shown: true)
+        visit("exchange_from", &exchangeFrom, .rolePatterns, shown: true)
+        visit("claims", &claims, .clientClaims, shown: true)
+        visit("token_type", &tokenType, shown: true)
     }
 
     func checkWhole() throws(CommandRefusal) {

@@ -1,6 +1,6 @@
 /// Notes in the audit log that the hashes of API keys were exported. It changes nothing.
 package struct RecordKeyExport: AppliedChange {
-    static let kind = ChangeKind("record_key_export", event: "tokens-exported", since: 6)
+    static let kind = ChangeKind("record_key_export", event: "tokens-exported")
     var facts: ChangeFacts { .neutral }
 
     /// The number of keys on the exported page.

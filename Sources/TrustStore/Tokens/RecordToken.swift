@@ -55,9 +55,9 @@ package struct RecordToken: AppliedChange {
         visit("issued_at", &issuedAt, .time)
         visit("expires_at", &expiresAt, .time, shown: true)
         visit("certificate_fingerprint", &certificateFingerprint, .fingerprint, shown: true)
-        visit("origin_claims", &originClaims, max: Self.originClaimsBytesMax, since: 3)
-        visit("audiences", &audiences, shown: "audience", max: StateLimits.audiencesMax, since: 3)
-        visit("api_key", &apiKey, since: Feature.apiKeys.level)
+        visit("origin_claims", &originClaims, max: Self.originClaimsBytesMax)
+        visit("audiences", &audiences, shown: "audience", max: StateLimits.audiencesMax)
+        visit("api_key", &apiKey)
     }
 
     func checkWhole() throws(CommandRefusal) {
@@ -92,7 +92,7 @@ package struct RecordToken: AppliedChange {
     }
 
     private func hasKnownSigner(in state: TrustState) -> Bool {
-        let isImportedKey: Bool = state.supports(.nodeTokenRecords) && state.importedKeys[keyID] != nil
+        let isImportedKey: Bool = state.follows(.nodeTokenRecords) && state.importedKeys[keyID] != nil
         return isImportedKey || state.signingKeys[keyID] != nil
     }
 }

@@ -19,8 +19,8 @@ package struct RemoveNamedToken: AppliedChange, ConditionalTokenChange {
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("id", &id, .key, shown: "token_id")
         visit("reason", &reason, .text, shown: true)
-        visit("subject", &tokenSubject, shown: true, since: 5)
-        visit("expected_values", &expectedValues, max: Self.expectedBytesMax, since: 6)
+        visit("subject", &tokenSubject, shown: true)
+        visit("expected_values", &expectedValues, max: Self.expectedBytesMax)
     }
 
     mutating func nameSubject(in state: TrustState) { tokenSubject = state.namedTokens[id]?.subject }

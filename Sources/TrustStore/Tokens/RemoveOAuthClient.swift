@@ -3,7 +3,7 @@ package import Raft
 
 /// Deletes an OAuth client. Its tokens are rejected from then on.
 package struct RemoveOAuthClient: AppliedChange, ConditionalChange {
-    static let kind = ChangeKind("remove_oauth_client", event: "client-deleted", since: 2)
+    static let kind = ChangeKind("remove_oauth_client", event: "client-deleted")
     var facts: ChangeFacts { .removal }
 
     package var id = ""
@@ -16,7 +16,7 @@ package struct RemoveOAuthClient: AppliedChange, ConditionalChange {
 
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("id", &id, .clientID, shown: "client")
-        visit("expected_version", &expectedVersion, since: Self.conditionLevel)
+        visit("expected_version", &expectedVersion)
     }
 
     /// The record that keeps the client identifiable after its deletion. Only a client with the admin scope or a role's
@@ -26,7 +26,7 @@ package struct RemoveOAuthClient: AppliedChange, ConditionalChange {
         if client.scopes.contains("admin") {
             return TrustChangeRecord(kind: .deletedClient, id: id, name: client.name, trace: client.trace)
         }
-        guard state.supports(.deletedRoleClients), client.scopes.contains(where: RoleScope.isRole) else { return nil }
+        guard state.follows(.deletedRoleClients), client.scopes.contains(where: RoleScope.isRole) else { return nil }
         return TrustChangeRecord(kind: .deletedRoleClient, id: id, name: client.name)
     }
 

@@ -1,7 +1,7 @@
 /// Ends the suspension of a subject, once no holds remain. A hold records that a role or an administrator suspended the
 /// subject. A role lifts only its own hold, and an administrator lifts all holds.
 package struct ResumeSubject: AppliedChange {
-    static let kind = ChangeKind("resume_subject", event: "subject-resumed", since: 5)
+    static let kind = ChangeKind("resume_subject", event: "subject-resumed")
     static let refusesFirst: Bool = true
     var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .recorded(.resumption)) }
     private(set) var subject: String = ""

@@ -5,7 +5,7 @@ import HashTreeCollections
 /// With an overlap, the replaced secret stays valid for that long, and the overlaps of earlier rotations continue.
 /// Without an overlap, all earlier secrets are rejected immediately.
 package struct RotateAPIKey: AppliedChange, ConditionalTokenChange {
-    static let kind = ChangeKind("rotate_api_key", event: "token-rotated", since: Feature.apiKeys.level)
+    static let kind = ChangeKind("rotate_api_key", event: "token-rotated")
     static let refusesFirst: Bool = true
     var facts: ChangeFacts { .removal }
     var recordsTrace: Bool { true }
@@ -36,8 +36,8 @@ package struct RotateAPIKey: AppliedChange, ConditionalTokenChange {
         visit("prefix", &prefix, .key, shown: true)
         visit("last_four", &lastFour, .key, shown: true)
         visit("overlap_seconds", &overlapSeconds, .span, shown: true)
-        visit("subject", &keySubject, shown: true, since: 5)
-        visit("expected_values", &expectedValues, max: Self.expectedBytesMax, since: 6)
+        visit("subject", &keySubject, shown: true)
+        visit("expected_values", &expectedValues, max: Self.expectedBytesMax)
     }
 
     mutating func nameSubject(in state: TrustState) { keySubject = state.namedTokens[id]?.subject }
@@ -82,7 +82,7 @@ package struct RotateAPIKey: AppliedChange, ConditionalTokenChange {
         guard overlapSeconds != 0 else { return [] }
         let overlapEndsAt: Int64 = min(step.now + overlapSeconds, record.expiresAt)
         var replaced = StoredAPIKey.PreviousSecret(hash: key.hash, expiresAt: overlapEndsAt)
-        guard step.state.supports(.severalPreviousSecrets) else { return [replaced] }
+        guard step.state.follows(.severalPreviousSecrets) else { return [replaced] }
         replaced.lastFour = key.lastFour
         return [replaced] + record.previousSecrets(at: step.now)
     }

@@ -3,21 +3,21 @@
 extension TrustState {
     /// Whether no limit prevents the revocation of this token. The room is checked when an API key is stored.
     func hasReservedRevocation(_ tokenID: String) -> Bool {
-        supports(.keyReclamation) && namedTokens[tokenID]?.apiKey != nil
+        follows(.keyReclamation) && namedTokens[tokenID]?.apiKey != nil
     }
 }
 
 extension Step {
     /// Throws if the table of revoked tokens is too full for a new API key. Roles leave a quarter to administrators.
     func checkRoomToRevokeKey() throws(CommandRefusal) {
-        guard state.supports(.keyReclamation) else { return }
+        guard state.follows(.keyReclamation) else { return }
         let limit: Int = roleID == nil ? StateLimits.revocationsMax : StateLimits.revocationsMax / 4 * 3
         guard state.revokedTokens.count < limit else { throw CommandRefusal(.revocationsFull) }
     }
 
     /// Revokes each ID that an import would give to a secret of this API key. Does nothing for a JWT.
     mutating func revokeSecrets(of record: NamedTokenRecord) {
-        guard state.supports(.keyReclamation), let key: StoredAPIKey = record.apiKey else { return }
+        guard state.follows(.keyReclamation), let key: StoredAPIKey = record.apiKey else { return }
         let ids: [String] = [record.id] + key.hashes.map(\.tokenID)
         for id in ids where !state.revokedTokens.contains(id) {
             putRevocation(ofToken: id, expiresAt: nil, reason: "the record of this API key was deleted")

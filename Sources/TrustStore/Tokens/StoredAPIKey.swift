@@ -83,10 +83,10 @@ extension StoredAPIKey: Record {
         visit("last_four", &lastFour, .key, shown: true)
         visit("metadata", &metadata, max: Self.metadataBytesMax)
         visit("previous", &previousSecrets, absent: [], max: StateLimits.previousSecretsMax)
-        visit("sha512", &isSHA512, absent: false, since: 5)
-        visit("disabled", &holds, absent: [], max: 1, since: 5)
-        visit("awaits_current", &awaitsCurrentSecret, absent: false, since: Feature.importedRotations.level)
-        visit("complete", &isComplete, absent: false, since: Feature.importedRotations.level)
+        visit("sha512", &isSHA512, absent: false)
+        visit("disabled", &holds, absent: [], max: 1)
+        visit("awaits_current", &awaitsCurrentSecret, absent: false)
+        visit("complete", &isComplete, absent: false)
     }
 
     /// The decoder enforces the same limit, but a record that a proposer builds does not pass through the decoder.

@@ -1,7 +1,7 @@
 /// Suspends a subject by adding a hold, which records who suspended it. Each role has its own hold, and all
 /// administrators share one. Repeating the change has no effect.
 package struct SuspendSubject: AppliedChange {
-    static let kind = ChangeKind("suspend_subject", event: "subject-suspended", since: 5)
+    static let kind = ChangeKind("suspend_subject", event: "subject-suspended")
     static let refusesFirst: Bool = true
     var facts: ChangeFacts { ChangeFacts(access: .edited(narrows: narrows), trust: .unchanged) }
 
@@ -20,7 +20,7 @@ package struct SuspendSubject: AppliedChange {
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("subject", &subject, .text, shown: true)
         visit("reason", &reason, .text, shown: true)
-        visit("is_repetition", &isRepetition, shown: true, since: Feature.repeatedSuspensions.level)
+        visit("is_repetition", &isRepetition, shown: true)
     }
 
     private func narrows(from before: TrustState, to after: TrustState) -> Bool {

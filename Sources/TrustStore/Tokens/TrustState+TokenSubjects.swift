@@ -5,7 +5,6 @@ extension TrustState {
     /// The distinct subjects of the stored tokens among these IDs, for the audit log, which outlives the records. The
     /// result has only as many as fit into one log entry together with the IDs.
     func subjects(ofTokens ids: [String]) -> [String] {
-        guard supports(.keyReclamation) else { return [] }
         // Escaping can double a string.
         var room: Int = ImportAPIKeys.bytesMax - ids.reduce(0) { $0 + 2 * $1.utf8.count + Self.bytesPerTokenMax }
         var seen: Set<[UInt8]> = []

@@ -2,7 +2,7 @@ import HashTreeCollections
 
 /// Records that some credentials were used on a day. Unknown credentials are skipped, and a later day is kept.
 package struct NoteUse: AppliedChange {
-    static let kind = ChangeKind("note_use", event: "credentials-used", since: Feature.useTracking.level)
+    static let kind = ChangeKind("note_use", event: "credentials-used")
     var facts: ChangeFacts { .neutral }
     /// The change never modifies the state before it rejects a command, so it needs no copy for a rollback.
     static let refusesFirst: Bool = true

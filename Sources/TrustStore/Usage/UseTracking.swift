@@ -49,7 +49,7 @@ struct UseTrackingRecord: TableRow {
 }
 
 extension TrustState {
-    package var tracksUse: Bool { supports(.useTracking) && cluster?.settings.trackUse == true }
+    package var tracksUse: Bool { follows(.useTracking) && cluster?.settings.trackUse == true }
 
     /// Tracking first starts together with issuance traces, when the cluster reaches feature level 3. The result is
     /// zero for a cluster that has always had traces, and has never restarted tracking.

@@ -85,7 +85,7 @@ package struct UsedCredential: Hashable, Sendable {
     /// Finds the token by its `jti`, or the API key by the `ID:TAG` of a replaced secret.
     func token(in state: borrowing TrustState) -> UsedToken? {
         if let record = state.namedTokens[id] { return UsedToken(record: record, previousSecretPosition: nil) }
-        guard state.supports(.severalPreviousSecrets) else { return nil }
+        guard state.follows(.severalPreviousSecrets) else { return nil }
         guard let record = state.namedTokens[recordID], let key = record.apiKey else { return nil }
         let position = key.previousSecrets.firstIndex { secret in
             self == UsedCredential(apiKey: record.id, previousSecret: secret.hash)

@@ -13,14 +13,7 @@ struct MissingAuditEntries {
     private var gaps: [Gap] = []
 
     /// Takes the gaps that a running member reports.
-    init(_ head: Body<AuditHeadFields>) {
-        if let missing = head.missing {
-            gaps = missing.map { Gap(first: $0.first, last: $0.last) }
-        } else if head.fromIndex > 1 {
-            // Members before 0.6.0 report only where their last gap ends.
-            gaps = [Gap(first: 1, last: head.fromIndex - 1)]
-        }
-    }
+    init(_ head: Body<AuditHeadFields>) { gaps = (head.missing ?? []).map { Gap(first: $0.first, last: $0.last) } }
 
     /// Takes the gaps that a page reports.
     init(_ page: Body<AuditPageFields>) { gaps = (page.missing ?? []).map { Gap(first: $0.first, last: $0.last) } }

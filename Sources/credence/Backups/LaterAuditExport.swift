@@ -42,26 +42,6 @@ enum LaterAuditExport {
             }
         }
     }
-
-    /// Describes the result of `--audit-export`, which repeats only the later revocations and removals.
-    static func report(_ repeated: AuditExportReview) -> [String] {
-        var lines: [String] = ["Applied again from the audit export: \(list(repeated.counts))."]
-        if !repeated.lostCounts.isEmpty {
-            lines.append(
-                "NOT applied again, because they are not revocations or removals: \(list(repeated.lostCounts)). "
-                    + "Use --replay to keep them.")
-        }
-        if repeated.counts["rotate_api_key"] != nil || repeated.counts["change_oauth_client"] != nil {
-            lines.append("The overlaps of rotated secrets end now. Use --replay to keep them.")
-        }
-        lines += repeated.undone.map { "UNDONE, unless you use --replay: \(Table.printable($0))" }
-        return lines + repeated.failures.map { "WARNING: could not apply this change: \(Table.printable($0))" }
-    }
-
-    private static func list(_ counts: [String: Int]) -> String {
-        guard !counts.isEmpty else { return "nothing" }
-        return counts.sorted { $0.key < $1.key }.map { "\($0.value) \($0.key)" }.joined(separator: ", ")
-    }
 }
 
 extension LaterEntries {

@@ -38,16 +38,8 @@ struct RebuildOptions: ParsableArguments {
         lines +=
             plan.review?.explanation(of: plan, keepsRevocations: keepsRevocations, isBrief: Terminal.isErrorTerminal)
             ?? []
-        if let repeated = plan.repeated { lines += LaterAuditExport.report(repeated) }
         lines.append(lostChangesWarning(of: plan))
         if let dropped = Self.text(of: plan.dropped) { lines.append(dropped) }
-        if !plan.untrackedVerifiers.isEmpty, !plan.isTestCopy {
-            lines.append(
-                "WARNING: these verifiers may have followed an earlier restore, which this feature level cannot track: "
-                    + "\(Table.printable(plan.untrackedVerifiers.joined(separator: ", "))). "
-                    + "A revocation may be confirmed without them, so stop them. To keep their revocations, pass their exports with --replay."
-            )
-        }
         lines += plan.replacedSecrets.compactMap(Self.consequence)
         if !plan.addedServerHosts.isEmpty {
             lines.append(
@@ -61,7 +53,7 @@ struct RebuildOptions: ParsableArguments {
 
     private func lostChangesWarning(of plan: RebuildPlan) -> String {
         // The later revocations that are applied again are not lost.
-        let repeatsRevocations: Bool = plan.repeated != nil || plan.review?.repeated.isEmpty == false
+        let repeatsRevocations: Bool = plan.review?.repeated.isEmpty == false
         let changes = repeatsRevocations ? "Any other changes" : "Any changes"
         let advice = replay.isEmpty ? " To keep later changes, pass an audit export with --replay." : ""
         return "\(changes) after \(RFC3339.text(plan.changedAt)) (entry \(plan.lastIndex)) will be LOST. "

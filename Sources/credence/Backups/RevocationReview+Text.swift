@@ -31,11 +31,6 @@ extension RevocationReview {
             lines += Self.items(others[...])
         }
         lines += warnings.map { "WARNING: " + Table.printable($0) }
-        if !isRecorded, !undone.isEmpty, !plan.isTestCopy {
-            lines.append(
-                "WARNING: the backup's feature level is too low to record this review. A later restore with "
-                    + "--keep-revocations applies the undone changes again, unless you remove their files first.")
-        }
         return lines
     }
 

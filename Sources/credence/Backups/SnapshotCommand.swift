@@ -176,7 +176,6 @@ extension SnapshotCommand {
         var keepRevocations = false
         @Option(help: "With --until and --keep-revocations, the index of the last entry of a mistake that has several entries.") var dropThrough: UInt64?
         @Flag(help: "With a directory, restore although damaged or missing files lose later changes.") var acceptLoss = false
-        @Option(help: .hidden, completion: .file()) var auditExport: String?
         @Flag(help: "Do not prompt for confirmation.") var yes = false
         @Flag(help: "Restore a copy for testing, which signs with keys of its own. The original members and verifiers ignore the copy, even if they reach it at one of their addresses.")
         var testCopy = false
@@ -185,11 +184,9 @@ extension SnapshotCommand {
 
         func perform() async throws(CommandFailure) {
             let before = try rebuild.cutoff()
-            guard auditExport == nil || rebuild.replay.isEmpty else { throw .usage("--audit-export cannot be combined with --replay") }
             if let until, let index = UInt64(until), let notice = UnitNotice.index(index, option: "--until") { Terminal.error(notice) }
             let catalog = RestoreSource(file, requiring: rebuild.replay)
             guard until == nil || catalog != nil || !rebuild.replay.isEmpty else { throw .usage("--until requires --replay, or a directory") }
-            guard auditExport == nil || catalog == nil else { throw .usage("--audit-export cannot be combined with a directory") }
             try checkRevocationOptions(hasLaterFiles: catalog != nil || !rebuild.replay.isEmpty)
             guard !start || !testCopy else { throw .usage("--start cannot be combined with --test-copy; start a copy with `credence serve`") }
             guard !start || keystorePassphraseFile == nil else { throw .usage("with --start, put the keystore passphrase into /etc/credence/passphrase instead of passing --keystore-passphrase-file") }
@@ -294,7 +291,7 @@ extension SnapshotCommand {
             try Offline.run { () throws(StartError) in
                 for history in choice?.unusedHistories ?? [] { review.histories.append(try history.read()) }
                 if let choice { return try LaterAuditExport.read(choice.parts, into: &later) }
-                try LaterAuditExport.read(auditExport.map { [$0] } ?? rebuild.replay, into: &later)
+                try LaterAuditExport.read(rebuild.replay, into: &later)
             }
             let name = name ?? String(Terminal.hostName.prefix { $0 != "." })
             for line in explanation(backup, directory: directory, name: name) { Terminal.error(line) }
@@ -306,7 +303,8 @@ extension SnapshotCommand {
                 advertise: advertise, encryptsKeystore: encrypts, passphrase: passphrase,
                 backupPassphrase: try backupPassphrase(backup, in: file, keystore: passphrase), revokeBefore: before)
             restoring.isTestCopy = testCopy
-            (restoring.laterEntries, restoring.until, restoring.onlyRemovesAccess) = (later, limit, auditExport != nil)
+            restoring.laterEntries = later
+            restoring.until = limit
             restoring.keepsAPIKeys = rebuild.keepsAPIKeys
             restoring.review = review
             restoring.serverAddresses = service?.serverAddresses ?? []
@@ -326,12 +324,7 @@ extension SnapshotCommand {
             } catch {
                 throw objection ?? .refused(error.description)
             }
-            let nextSteps = [RebuildOptions.nextStep(after: plan)].compactMap(\.self)
-            guard plan.repeated?.failures.isEmpty ?? true else {
-                for step in nextSteps { Terminal.error(step) }
-                throw .refused("the backup was restored in \(directory), but some later revocations were not; start the member, and repeat those in the warnings above, or restore again with --replay")
-            }
-            return nextSteps
+            return [RebuildOptions.nextStep(after: plan)].compactMap(\.self)
         }
 
         private func backupPassphrase(_ backup: Backup, in file: String, keystore: SecretBytes?) throws(CommandFailure) -> SecretBytes? {

@@ -2,8 +2,8 @@ import FoundationEssentials
 import JOSE
 import Testing
 
-/// Serializers send null for every unset field, and the released OpenAPI documents allow that.
-@Suite("Requests that the released OpenAPI documents allow", .timeLimit(.minutes(30)))
+/// Serializers send null for every unset field, and the OpenAPI document allows that.
+@Suite("Requests that the OpenAPI document of the previous release allows", .timeLimit(.minutes(30)))
 struct ReleasedRequestTests {
     /// A single member rejects these requests, because they need a peer, a provider or a client's own certificate.
     private static let rejectedBodies: [String: JSON] = [
@@ -21,22 +21,16 @@ struct ReleasedRequestTests {
         return try JSON(parsing: String(decoding: Data(contentsOf: file.standardized), as: UTF8.self))
     }
 
-    /// The document of 0.1.0 has no nullable fields.
-    private static func releases() throws -> [String] {
-        try #require(fixture("releases.json").arrayValue).dropFirst().compactMap { $0["commit"]?.stringValue }
-    }
-
-    @Test("null is accepted in every nullable field", arguments: try releases())
-    func nulls(release: String) async throws {
+    @Test("null is accepted in every nullable field")
+    func nulls() async throws {
+        let release = try #require(try Self.fixture("releases.json").arrayValue?.last?["commit"]?.stringValue)
         let operations = PublishedOperation.operations(in: try Self.fixture("\(release)/openapi.json"))
             .filter { !$0.nullableFields.isEmpty }
         try #require(operations.count > 20)
         try await ServedMember.with { served async throws in
             let samples = SampleRequests(served: served)
             for operation in operations {
-                // The oldest documents have no operation IDs.
-                let id = try #require(
-                    PublishedOperation.all.first { $0.method == operation.method && $0.path == operation.path }?.id)
+                let id = operation.id
                 if let body = Self.rejectedBodies[id] {
                     let sample = SampleRequests.Sample(target: operation.path, body: body)
                     try await expectSameResponse(to: sample, of: operation, samples)
@@ -68,7 +62,7 @@ struct ReleasedRequestTests {
         guard let before else { return }
         let after = try await samples.served.operate("GET", sample.target)
         let changed = operation.nullableFields.filter { sample.body?[$0] == nil && after[$0] != before[$0] }
-        // Every release removes the expiry of a key for null.
+        // Null removes the expiry of a key.
         #expect(changed == (operation.id == "updateAPIKey" ? ["expires_at"] : []), "\(operation.path)")
     }
 

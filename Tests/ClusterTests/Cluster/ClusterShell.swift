@@ -37,5 +37,5 @@ struct ClusterShell: Sendable {
     }
 
     /// Waits until every member, including verifiers, has applied all earlier changes.
-    static let settle = "credence revoke subject \"barrier-$RANDOM\" --wait everywhere"
+    static let settle = "credence revoke --kind owner --unseen \"barrier-$RANDOM\" --wait everywhere"
 }

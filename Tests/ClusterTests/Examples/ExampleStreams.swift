@@ -58,8 +58,8 @@ final class ExampleStreams {
         let valid: [Reader] = try await open(token(for: "valid"))
 
         let single: String = try await token(for: "single")
-        try await expectEnd(of: single, by: ["token", "revoke", single])
-        try await expectEnd(of: token(for: "leaver"), by: ["revoke", "subject", "leaver"])
+        try await expectEnd(of: single, by: ["revoke", single])
+        try await expectEnd(of: token(for: "leaver"), by: ["revoke", "--kind", "owner", "--unseen", "leaver"])
         try await expectEnd(of: tokenOfClient(named: "app"), by: ["revoke", "app"])
         let ancestor: String = try await leader.mint("issuer", scopes: ["admin"], by: cluster.adminToken)
         let descendant: String = try await token(for: "descendant", by: ancestor)
@@ -92,7 +92,7 @@ final class ExampleStreams {
         _ = try await eventually("the relay is suspended") {
             Files.text("/proc/\(relay.processID)/status").contains("(stopped)") ? true : nil
         }
-        _ = try await operate(member, "token", "revoke", token)
+        #expect(try await member.callLocally("POST", "/1.0/revocations", ["token": .string(token)]).status == 201)
         try await awaitEnd(of: readers, "a partition")
         for service in services { #expect(try await service.decision(on: token, "partitioned").status == 200) }
     }

@@ -51,8 +51,8 @@ extension ClusterTests {
                 let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
                 try await shell.run(
                     """
-                    credence snapshot save good/ --key-in-clear; credence revoke subject one; credence audit export good
-                    credence revoke subject two; \(Self.head) > last
+                    credence snapshot save good/ --key-in-clear; credence revoke --kind owner --unseen one; credence audit export good
+                    credence revoke --kind owner --unseen two; \(Self.head) > last
                     """)
                 try await cluster.kill(cluster[0])
                 try await shell.run(
@@ -99,9 +99,9 @@ extension ClusterTests {
                 try await shell.run(
                     """
                     for n in 1 2 3; do
-                        credence revoke subject $n; credence snapshot save b/ --key-in-clear; credence audit export b
+                        credence revoke --kind owner --unseen $n; credence snapshot save b/ --key-in-clear; credence audit export b
                     done
-                    credence revoke subject last
+                    credence revoke --kind owner --unseen last
                     """)
                 try await cluster.kill(cluster[0])
                 try await shell.run(

@@ -17,8 +17,8 @@ extension ClusterTests {
                 let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
                 try await shell.run(
                     """
-                    credence snapshot save good/ --key-in-clear; credence revoke subject one; credence audit export good
-                    cp -r good earlier; credence revoke subject two; credence audit export good
+                    credence snapshot save good/ --key-in-clear; credence revoke --kind owner --unseen one; credence audit export good
+                    cp -r good earlier; credence revoke --kind owner --unseen two; credence audit export good
                     """)
                 try await shell.run(Self.functions + script)
             }

@@ -70,7 +70,8 @@ extension ClusterTests {
                 try await site.expectUnconfirmedRevocation()
 
                 try await site.cluster.killAfterWriting(site.verifier)
-                try await site.run("credence cluster declare-gone web; credence revoke subject a --wait everywhere")
+                try await site.run(
+                    "credence cluster declare-gone web; credence revoke --kind owner --unseen a --wait everywhere")
             }
         }
 

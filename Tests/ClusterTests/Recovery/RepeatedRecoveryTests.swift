@@ -111,7 +111,7 @@ extension ClusterTests {
                     """
                     save() { credence snapshot save b/ --key-in-clear; credence audit export b; }
                     restore() { rm -rf r; credence snapshot restore b --data r --advertise 127.0.0.1:1 --encrypt-keystore false --yes "$@" 2> said; }
-                    change() { credence revoke subject "$1" --format json | jq .index; }
+                    change() { credence revoke --kind owner --unseen "$1" --format json | jq .index; }
                     credence audit export b/ && exit 1
                     save; first=$(change one); save; change two; save; last=$(change three); credence audit export b
                     mapfile -t backups < <(ls -tr b/*.snapshot)
@@ -143,7 +143,7 @@ extension ClusterTests {
                 let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
                 let save = "credence snapshot save b/ --key-in-clear"
                 try await shell.run(
-                    "for n in 1 2 3; do credence revoke subject $n; \(save); done; mkdir all; cp b/* all")
+                    "for n in 1 2 3; do credence revoke --kind owner --unseen $n; \(save); done; mkdir all; cp b/* all")
                 try await cluster.kill(cluster[0])
                 for (name, position, exitCode) in [("r1", 1, 0), ("r2", 2, 1)] as [(String, Int, Int32)] {
                     let member = try await cluster.newMember(name)

@@ -127,7 +127,8 @@ extension ClusterTests {
                 try await shell.run("echo 'data: \(member.data)' > config.yaml")
                 #expect(try await shell.attempt(export).errorOutput.contains("-backups is not a directory"))
                 try await shell.run(
-                    "credence snapshot save \(member.data)-backups/ --key-in-clear; credence revoke subject late")
+                    "credence snapshot save \(member.data)-backups/ --key-in-clear; credence revoke --kind owner --unseen late"
+                )
                 try await cluster.kill(member)
                 let done = try await shell.attempt(export)
                 let first = done.errorOutput.firstMatch(of: /from index (\d+)/).flatMap { Int($0.1) } ?? 0

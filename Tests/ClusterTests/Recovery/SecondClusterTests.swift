@@ -37,7 +37,7 @@ extension ClusterTests {
         }
 
         private func isConfirmed(on member: Member) async throws -> Bool {
-            try await member.operate("revoke", "subject", "a", "--wait", "everywhere").exitCode == 0
+            try await member.operate("revoke", "--kind", "owner", "--unseen", "a", "--wait", "everywhere").exitCode == 0
         }
 
         private func expectConflict(on member: Member, with other: Member) async throws {

@@ -27,17 +27,12 @@ struct Release: Sendable, CustomTestStringConvertible {
     private static let binaries =
         ProcessInfo.processInfo.environment["CREDENCE_RELEASED"] ?? "\(repository)/../shared/released"
 
-    /// The releases whose binaries the tests run. The standard suite takes only the newest. `cluster/test --ci` reports missing ones.
-    static var runnable: [Release] {
-        all.suffix(SuiteSize.current >= .ci ? all.count : 1).filter {
-            FileManager.default.fileExists(atPath: $0.compressedBinary)
-        }
-    }
-
-    static var charts: [String] { all.map { "\($0.fixtures)/chart" }.filter(FileManager.default.fileExists) }
+    /// The only release whose interfaces the tests compare, and whose binary runs beside the current one.
+    static var previous: Release { all[all.count - 1] }
 
     var testDescription: String { version }
     var fixtures: String { "\(Self.repository)/Tests/Released/\(commit)" }
+    var chart: String { "\(fixtures)/chart" }
     var compressedBinary: String { "\(Self.binaries)/\(commit)/credence.xz" }
 
     func document(_ name: String) throws -> JSON {
@@ -51,7 +46,9 @@ extension Trait where Self == ConditionTrait {
         .enabled("needs libfaketime: see cluster/test") { FileManager.default.fileExists(atPath: Files.fakeTime) }
     }
 
-    static var needsReleasedBinaries: Self {
-        .enabled("needs the released binaries in ../shared/released or CREDENCE_RELEASED") { !Release.runnable.isEmpty }
+    static var needsReleasedBinary: Self {
+        .enabled("needs the binary of the previous release in ../shared/released or CREDENCE_RELEASED") {
+            FileManager.default.fileExists(atPath: Release.previous.compressedBinary)
+        }
     }
 }

@@ -207,6 +207,10 @@ func withReleasedCluster(_ release: Release, _ body: (ReleasedCluster) async thr
 }
 
 extension Member {
+    func featureLevel() async throws -> Int64 {
+        try await callLocally("GET", "/1.0/cluster/status").metadata["feature_level"]?.integerValue ?? 0
+    }
+
     /// One field of every element of a paged list.
     func allValues(of field: String, at path: String) async throws -> Set<String> {
         var values: Set<String> = []

@@ -6,13 +6,13 @@ import Testing
 struct ReleasedDataChecks {
     let cluster: ReleasedCluster
 
-    /// Each token has the same verdict, reason and claims on every member.
-    func verdicts() async throws {
+    /// Each token has the same verdict, reason and claims as with the released binary.
+    func verdicts(on members: [Member]) async throws {
         let lines = Files.text("\(cluster.directory)/expected.verdicts.tsv").split(separator: "\n").map {
             $0.split(separator: "\t")
         }
         try #require(lines.count > 10)
-        for member in cluster.members {
+        for member in members {
             for line in lines {
                 var expected = try #require(try JSON(parsing: String(line[1])).objectValue)
                 expected["index"] = nil
@@ -76,6 +76,24 @@ struct ReleasedDataChecks {
         try await cluster.start(joiner, arguments: ["--join", cluster.token("join.token")])
         #expect(try await joiner.verdict(on: cluster.token("tokens.revoked"))["reason"] == "token_revoked")
         #expect(try await joiner.verdict(on: cluster.token("tokens.node"))["valid"] == true)
+        try await awaitSameDigest(on: joiner)
+    }
+
+    /// The member computed its state from the log, whereas the others loaded theirs from the released files.
+    private func awaitSameDigest(on member: Member) async throws {
+        _ = try await eventually("\(member.name) has the digest of the first voter") {
+            let own = try await appliedDigest(of: member)
+            let other = try await appliedDigest(of: cluster.members[0])
+            return !own.isEmpty && own == other ? true : nil
+        }
+    }
+
+    /// The applied index and the digest of all changes up to it, from a copy of the member's files.
+    private func appliedDigest(of member: Member) async throws -> String {
+        let script = """
+            cd "$(mktemp -d -p "$1")" && cp "$0"/state.db* . && sqlite3 state.db 'SELECT idx, hex(effects) FROM applied'
+            """
+        return try await Command.run("sh", ["-c", script, member.data, cluster.directory]).line
     }
 
     /// An unused add token enrolls its user, and the first administrator's token still works.
@@ -216,7 +234,7 @@ struct ReleasedDataChecks {
         let member = cluster.members[0]
         #expect(try await member.verdict(on: cluster.token("tokens.descendant"))["reason"] == "token_revoked")
         #expect(try await member.verdict(on: cluster.token("tokens.cart"))["valid"] == true)
-        try await succeed(["revoke", "subject", "shop-team", "--with-descendants"])
+        try await succeed(["revoke", "shop-team", "--kind", "owner", "--with-descendants", "--accept-remaining"])
         #expect(try await member.verdict(on: cluster.token("tokens.cart"))["reason"] == "token_revoked")
     }
 
@@ -239,7 +257,7 @@ struct ReleasedDataChecks {
         #expect(try await verifier.verdict(on: cluster.token("previous-secret.key"))["valid"] == true)
         for key in ["tokens.key", "tokens.keyimported"].map(cluster.token) {
             let id = try #require(try await verifier.verdict(on: key)["token_id"]?.stringValue)
-            try await succeed(["revoke", "token", id, "--wait", "everywhere"])
+            try await succeed(["revoke", "--", id])
             #expect(try await verifier.verdict(on: key)["valid"] == false)
         }
     }
@@ -356,7 +374,7 @@ struct ReleasedDataChecks {
         let token = cluster.token("tokens.clientsigned")
         let verdict = try await verifier.verdict(on: token)
         #expect(verdict["valid"] == true && verdict["method"] == "certificate", "\(verdict.encodedString)")
-        try await succeed(["revoke", "token", token, "--wait", "everywhere"])
+        try await succeed(["revoke", token])
         #expect(try await verifier.verdict(on: token)["reason"] == "token_revoked")
     }
 
@@ -368,8 +386,29 @@ struct ReleasedDataChecks {
         let id = try #require(try await verifier.verdict(on: current)["token_id"]?.stringValue)
         let verdict = try await verifier.verdict(on: previous)
         #expect(verdict["valid"] == true && verdict["token_id"] == .string(id), "\(verdict.encodedString)")
-        try await succeed(["revoke", "token", id, "--wait", "everywhere"])
+        try await succeed(["revoke", "--", id])
         for secret in [current, previous] { #expect(try await verifier.verdict(on: secret)["valid"] == false) }
+    }
+
+    // MARK: - Data from feature level 8
+
+    /// A CA that was added with its chain keeps the revocations from before and after its own restore.
+    func authorityChain() async throws {
+        for member in cluster.members {
+            #expect(try await verdict(onCertificate: "branch1", from: member) == "valid")
+            #expect(try await verdict(onCertificate: "branch2", from: member) == "certificate_revoked")
+            #expect(try await verdict(onCertificate: "branch3", from: member) == "certificate_revoked")
+        }
+    }
+
+    /// The CLI's files select the default remote, and authenticate to it.
+    func savedRemote() async throws {
+        let home: [String: String?] = [
+            "CREDENCE_CONFIG_DIR": "\(cluster.directory)/expected.home/credence", "CREDENCE_ADDRESS": nil,
+            "CREDENCE_TOKEN": nil,
+        ]
+        let listed = try await cluster.run(["cluster", "list", "--format", "csv"], environment: home)
+        #expect(listed.exitCode == 0 && listed.output.contains(cluster.members[0].address), "\(listed.transcript)")
     }
 
     /// Returns `valid`, or the reason for the rejection. The fixtures do not have the keys of these certificates.

@@ -12,7 +12,7 @@ extension ClusterTests {
                 try await cluster.startAll()
                 let checks = ReleasedDataChecks(cluster: cluster)
                 // The checks that only read come first.
-                try await checks.verdicts()
+                try await checks.verdicts(on: cluster.members)
                 try await checks.lists()
                 try await checks.audit()
                 if release.featureLevel >= 6 {
@@ -42,6 +42,10 @@ extension ClusterTests {
                     try await checks.clientSignedToken()
                     try await checks.importedOverlap()
                 }
+                if release.featureLevel >= 8 {
+                    try await checks.authorityChain()
+                    try await checks.savedRemote()
+                }
                 try await checks.joinToken()
                 try await checks.addToken()
                 try await checks.certificates()
@@ -50,11 +54,29 @@ extension ClusterTests {
             }
         }
 
-        @Test(
-            "the released CLI and the current CLI have the same output format and exit codes", .needsReleasedBinaries,
-            arguments: Release.runnable)
-        func commandLine(of release: Release) async throws {
+        @Test("the voters reach the floor without their verifier, which can return later", arguments: Release.all)
+        func withoutVerifier(of release: Release) async throws {
             try await withReleasedCluster(release) { cluster in
+                // A fixture without a verifier starts without one of its voters instead.
+                let absent = cluster.verifiers.first ?? cluster.members[2]
+                let present = cluster.members.filter { $0 != absent }
+                for member in present { try await cluster.launch(member) }
+                for member in present { try await cluster.awaitReady(member) }
+                let checks = ReleasedDataChecks(cluster: cluster)
+                try await checks.verdicts(on: present)
+                #expect(try await present[0].featureLevel() == Release.previous.featureLevel)
+                try await checks.joinToken()
+                try await checks.backup()
+
+                try await cluster.start(absent)
+                #expect(try await absent.verdict(on: cluster.token("tokens.good"))["valid"] == true)
+                #expect(try await absent.verdict(on: cluster.token("tokens.revoked"))["reason"] == "token_revoked")
+            }
+        }
+
+        @Test("the previous CLI and the current CLI have the same output format and exit codes", .needsReleasedBinary)
+        func commandLine() async throws {
+            try await withReleasedCluster(.previous) { cluster in
                 let released = try await cluster.releasedBinary()
                 try await cluster.startAll()
                 try await compareCommands(in: cluster, released: released)
@@ -78,7 +100,7 @@ extension ClusterTests {
                 codes.insert(before.exitCode)
             }
             #expect(codes == [0, 1, 2, 3, 4], "each was seen")
-            for command in [["key", "list"], ["trust", "list"], ["revocation", "list"], ["cluster", "status"]] {
+            for command in [["key", "list"], ["trust", "list"], ["revoke", "list"], ["cluster", "status"]] {
                 let (before, now) = try await both(command + ["--format", "csv"], cluster, released)
                 let old = before.output.split(whereSeparator: \.isNewline).first ?? ""
                 let new = now.output.split(whereSeparator: \.isNewline).first ?? ""

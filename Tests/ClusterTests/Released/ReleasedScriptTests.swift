@@ -4,47 +4,39 @@ import TestTraits
 import Testing
 
 extension ClusterTests {
-    @Suite(
-        "One script with each released binary and the current one", .serialized, .needsFakeTime, .needsReleasedBinaries)
+    @Suite("One script with the previous release and the current binary", .needsFakeTime, .needsReleasedBinary)
     struct ReleasedScriptTests {
-        @Test(
-            "exit codes, JSON fields, CSV columns, captured output and verdicts stay the same",
-            arguments: Release.runnable)
-        func script(with release: Release) async throws {
-            let steps = try ScriptStep.all(for: release)
+        @Test("exit codes, JSON fields, CSV columns, captured output and verdicts stay the same")
+        func script() async throws {
+            let steps = try ScriptStep.all()
             try #require(steps.count > 30)
-            let isRecent = Release.all.suffix(2).contains { $0.commit == release.commit }
-            let depth: ScriptRun.Depth = isRecent ? .repetitionsAndVerdicts : .singleRuns
-            try await withReleasedCluster(release) { cluster in
+            try await withReleasedCluster(.previous) { cluster in
                 let old = try await cluster.releasedBinary()
                 let new = Binary.path
                 func run(_ name: String, port: Int, cli: String, server: String) async throws -> [ScriptRun.Outcome] {
                     try await ScriptRun(name: name, port: port, cli: cli, server: server, cluster: cluster).outcomes(
-                        of: steps, depth: depth)
+                        of: steps)
                 }
                 async let released = run("old", port: 18_471, cli: old, server: old)
                 async let current = run("new", port: 18_472, cli: new, server: new)
                 async let newCLI = run("cli", port: 18_473, cli: new, server: old)
                 async let newMember = run("srv", port: 18_474, cli: old, server: new)
                 let expected = try await released
-                if isRecent { try requireVariedVerdicts(in: expected) }
+                try requireVariedVerdicts(in: expected)
                 let olderCLI = "released CLI, current member"
                 let runs = try await [
                     ("released", expected), ("current", current), ("current CLI, released member", newCLI),
                     (olderCLI, newMember),
                 ]
+                var findings: [String] = []
                 for (name, outcomes) in runs {
                     for (step, (before, now)) in zip(steps, zip(expected, outcomes)) {
-                        if name == olderCLI, step.needsNewerCLI(than: release) { continue }
-                        if step.mayRefuseMember(of: release),
-                            now.first.command.transcript.contains("this member runs version")
-                        {
-                            continue
-                        }
-                        for difference in differences(of: step, from: before, of: release, in: now) {
-                            Issue.record("\(name): \(step.line): \(difference)")
-                        }
+                        if name == olderCLI, step.needsCurrentCLI { continue }
+                        findings += differences(of: step, from: before, in: now).map { "\(step.line): \(name): \($0)" }
                     }
+                }
+                for mismatch in try IntendedBreak.all().mismatches(with: findings, in: .script) {
+                    Issue.record("\(mismatch)")
                 }
             }
         }
@@ -60,40 +52,14 @@ extension ClusterTests {
         }
 
         private func differences(
-            of step: ScriptStep, from before: ScriptRun.Outcome, of release: Release, in now: ScriptRun.Outcome
+            of step: ScriptStep, from before: ScriptRun.Outcome, in now: ScriptRun.Outcome
         ) -> [String] {
-            var found = step.lost(from: before.first.command.output, of: release, in: now.first.command.output)
+            var found = step.lost(from: before.first.command.output, in: now.first.command.output)
             found += now.first.differences(fromExitCode: step.exitCode, verdicts: before.first.changedVerdicts)
             guard let expected = before.second, let second = now.second else { return found }
-            var repeated = step.lostWhenRepeated(from: expected.command.output, of: release, in: second.command.output)
+            var repeated = step.lostWhenRepeated(from: expected.command.output, in: second.command.output)
             repeated += second.differences(fromExitCode: expected.command.exitCode, verdicts: expected.changedVerdicts)
             return found + repeated.map { "in the second run, \($0)" }
-        }
-
-        @Test(
-            "with a member of 0.4.0, a text with two secrets is refused instead of half revoked", .ci,
-            arguments: Release.runnable.filter { $0.version == "0.4.0" })
-        func severalSecrets(with release: Release) async throws {
-            let steps = try [
-                "4 0 imports other sha256,subject HASH,other && new_key first >first",
-                #"4 0 revokes_in "$(new_key logged)" "image=app@sha256:$(openssl rand -hex 32) KEY=SECRET""#,
-                #"4 1 echo "A=$(cat first) B=$(legacy_key other)" | credence revoke -"#,
-                #"4 1 echo "A=$(cat first) B=$(credence cluster add m2)" | credence revoke -"#,
-                #"4 1 echo "A=$(cat first) B=$(credence cluster add m3 | base64 -d | jq -r .secret)" | credence revoke -"#,
-                "4 0 credence role create support --allow revoke --subject 'customer/*'",
-                #"4 1 echo "A=$(cat first) B=$(legacy_key other)" | with_role support revoke -"#,
-                #"4 1 { cat first; credence client create billing --scope read; } | with_role support revoke -"#,
-                #"4 0 credence token verify "$(cat first)""#,
-                #"4 0 echo "export CREDENCE_API_TOKEN=$(cat first)" | with_role support revoke -"#,
-                #"4 0 is_rejected "$(cat first)""#,
-            ].map(ScriptStep.init)
-            try await withReleasedCluster(release) { cluster in
-                let run = ScriptRun(
-                    name: "cli", port: 18_473, cli: Binary.path, server: try await cluster.releasedBinary(),
-                    cluster: cluster)
-                let outcomes = try await run.outcomes(of: steps, depth: .singleRuns)
-                #expect(outcomes.map(\.first.command.exitCode) == steps.map(\.exitCode))
-            }
         }
     }
 
@@ -107,9 +73,8 @@ extension ClusterTests {
                 ("json", #"{"a":1,"b":1}"#, #"{"a":1,"c":1,"b":1}"#, false),
             ])
         func columns(format: String, old: String, new: String, isAllowed: Bool) throws {
-            let step = try ScriptStep("1 0 credence thing show --format \(format)")
-            let release = try #require(Release.all.last)
-            #expect(step.lost(from: old, of: release, in: new).isEmpty == isAllowed)
+            let step = try ScriptStep("0 credence thing show --format \(format)")
+            #expect(step.lost(from: old, in: new).isEmpty == isAllowed)
         }
 
         @Test(
@@ -120,7 +85,7 @@ extension ClusterTests {
                 ("credence token list --format csv", false), ("credence token show a && credence revoke a", true),
             ])
         func repetition(line: String, isRepeated: Bool) throws {
-            #expect(try ScriptStep("1 0 \(line)").isRepeated == isRepeated)
+            #expect(try ScriptStep("0 \(line)").isRepeated == isRepeated)
         }
     }
 }

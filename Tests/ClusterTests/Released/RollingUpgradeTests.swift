@@ -5,17 +5,15 @@ import TestTraits
 import Testing
 
 extension ClusterTests {
-    @Suite("Rolling upgrade from each release", .needsFakeTime, .needsReleasedBinaries)
+    @Suite("Rolling upgrade from the previous release", .needsFakeTime, .needsReleasedBinary)
     struct RollingUpgradeTests {
-        private static let roleCreation = ["role", "create", "collector", "--allow", "audit"]
+        private let release = Release.previous
         /// Arguments for the member that holds the feature level during the first upgrade.
         private static let holding = ["--hold-feature-level", "true"]
 
         @Test(
-            "no valid token is rejected and no data is lost during upgrade, rollback at a held level, and re-upgrade",
-            arguments: Release.runnable
-        )
-        func upgrade(from release: Release) async throws {
+            "no valid token is rejected and no data is lost during upgrade, rollback at a held level, and re-upgrade")
+        func upgrade() async throws {
             try await withReleasedCluster(release) { cluster in
                 try await underLoad(cluster) { try await upgrade(cluster, under: $0) }
 
@@ -31,9 +29,8 @@ extension ClusterTests {
 
         @Test(
             "a mixed-version cluster runs for a minute, each version leading for half of it, then fully upgrades",
-            .long,
-            arguments: Release.runnable.suffix(2))
-        func aMinute(with release: Release) async throws {
+            .long)
+        func aMinute() async throws {
             try await withReleasedCluster(release) { cluster in
                 let members = cluster.members
                 try await underLoad(cluster) { load in
@@ -50,7 +47,7 @@ extension ClusterTests {
                         try await replace(member, by: Binary.path, in: cluster, under: load)
                     }
                     _ = try await eventually("the level is raised") {
-                        try await level(accordingTo: members[0]) > release.featureLevel ? true : nil
+                        try await members[0].featureLevel() > release.featureLevel ? true : nil
                     }
                     print("\(await load.questions) verifications, \(await load.revoked.count) revocations")
                 }
@@ -98,26 +95,11 @@ extension ClusterTests {
             try await lead(first, of: cluster)
             try await expectSameAnswers(from: first, as: last, of: cluster)
             try await expectChanges(by: [first, last], in: cluster)
-            let early = try await makeClient(on: first)
-            if releasedLevel < 2 {
-                #expect(
-                    early.status == 409 && early.body.contains(last.name), "it names the old members: \(early.summary)")
-            } else {
-                #expect(early.status == 201, "\(early.summary)")
-            }
-            if releasedLevel < 3 {
-                #expect(try await !isBackupAudited(on: first), "released members would stop at that entry")
-                for (member, words) in [(first, last.name), (last, "does not support roles")] {
-                    let refused = try await member.operate(Self.roleCreation)
-                    #expect(refused.exitCode == 1 && refused.errorOutput.contains(words), "\(refused.transcript)")
-                    #expect(refused.errorOutput.contains("upgrade"), "\(refused.transcript)")
-                }
-            } else {
-                #expect(try await isBackupAudited(on: first))
-                for member in [first, last] {
-                    let created = try await member.operate("role", "create", "on-\(member.name)", "--allow", "audit")
-                    #expect(created.exitCode == 0, "\(created.transcript)")
-                }
+            #expect(try await makeClient(on: first).status == 201)
+            #expect(try await isBackupAudited(on: first))
+            for member in [first, last] {
+                let created = try await member.operate("role", "create", "on-\(member.name)", "--allow", "audit")
+                #expect(created.exitCode == 0, "\(created.transcript)")
             }
             try await takeSnapshot(last, under: load)
             try await replace(members[1], by: Binary.path, in: cluster, under: load)
@@ -126,7 +108,7 @@ extension ClusterTests {
             try await takeSnapshot(first, under: load)
             try await replace(last, by: Binary.path, in: cluster, under: load)
             for verifier in cluster.verifiers { try await replace(verifier, by: Binary.path, in: cluster, under: load) }
-            #expect(try await level(accordingTo: last) == releasedLevel, "one member holds it")
+            #expect(try await last.featureLevel() == releasedLevel, "one member holds it")
 
             // The member that holds the level is rolled back first, so that the level cannot rise meanwhile.
             let all = members + cluster.verifiers
@@ -134,17 +116,12 @@ extension ClusterTests {
 
             for member in all { try await replace(member, by: Binary.path, in: cluster, under: load) }
             _ = try await eventually("the level is raised") {
-                try await level(accordingTo: first) > releasedLevel ? true : nil
+                try await first.featureLevel() > releasedLevel ? true : nil
             }
             try await expectChanges(by: [first], in: cluster)
             #expect(try await makeClient(on: last).status == 201)
-            _ = try await eventually("a role is created") {
-                try await first.operate(Self.roleCreation).exitCode == 0 ? true : nil
-            }
-            _ = try await eventually("a backup is audited") { try await isBackupAudited(on: first) ? true : nil }
         }
 
-        /// Downloads a backup, whose audit entry needs feature level 3.
         private func isBackupAudited(on member: Member) async throws -> Bool {
             let saved = try await member.operate("snapshot", "save", "\(member.directory)/new.backup", "--force")
             #expect(saved.exitCode == 0, "\(saved.transcript)")
@@ -154,7 +131,6 @@ extension ClusterTests {
             }
         }
 
-        /// Creates an OAuth client, which needs feature level 2.
         private func makeClient(on member: Member) async throws -> Answer {
             try await member.callLocally(
                 "POST", "/1.0/clients", ["name": .string("on-\(member.name)"), "scopes": ["read"]])
@@ -193,10 +169,6 @@ extension ClusterTests {
                 return try await member.isReady() ? true : nil
             }
             await load.isBack(member)
-        }
-
-        private func level(accordingTo member: Member) async throws -> Int64 {
-            try await member.callLocally("GET", "/1.0/cluster/status").metadata["feature_level"]?.integerValue ?? 0
         }
 
         private func lead(_ member: Member, of cluster: ReleasedCluster) async throws {
@@ -277,8 +249,6 @@ extension ClusterTests {
                     "POST", "/1.0/certificates",
                     ["type": "client", "name": "x", "restricted": true, "certificate": .string(client.certificate)])
                 _ = try await change("PATCH", entry, ["name": "y"])
-                // The current binary requires proof of key possession and no later expiry. A released binary may check
-                // neither.
                 let renewed = try await CompanyClient.make(in: cluster, days: 20)
                 let renewal: JSON = [
                     "certificate": .string(renewed.certificate),

@@ -1,4 +1,5 @@
 import JOSE
+import TestTraits
 import Testing
 
 extension ClusterTests {
@@ -9,18 +10,20 @@ extension ClusterTests {
             "credence login": "It needs an identity provider, and a user who signs in there."
         ]
 
-        private let release: Release
         private let root: JSON
 
         init() throws {
-            release = try #require(Release.all.last)
-            root = try #require(try release.document("commands.json")["command"])
+            root = try #require(try Release.previous.document("commands.json")["command"])
         }
 
         @Test("every command of the previous release has a line in the script or an exemption, but not both")
         func coverage() throws {
-            let used = try ScriptStep.all(for: release).flatMap { commands(in: $0.line) }
-            let unused = Set(Self.commands(below: root)).subtracting(used)
+            let used = try ScriptStep.all().flatMap { commands(in: $0.line) }
+            let removed = try IntendedBreak.all().compactMap { $0.finding.wholeMatch(of: #/(.+) is gone/#)?.1 }
+            let kept = Self.commands(below: root).filter { command in
+                !removed.contains { "\(command) ".hasPrefix("\($0) ") }
+            }
+            let unused = Set(kept).subtracting(used)
             let missing = unused.subtracting(Self.exemptions.keys).sorted()
             let stale = Set(Self.exemptions.keys).subtracting(unused).sorted()
             #expect(missing == [], "Add a line for each of these commands to Tests/Released/script.txt.")

@@ -2,12 +2,6 @@ import FoundationEssentials
 
 /// Runs the steps of a script with one CLI, against the only member of a new cluster.
 struct ScriptRun {
-    enum Depth {
-        case singleRuns
-        /// Runs each change twice, and verifies all credentials after each run.
-        case repetitionsAndVerdicts
-    }
-
     /// What one run of a step printed, and what it did to the credentials.
     struct Effect {
         let command: Command
@@ -48,7 +42,8 @@ struct ScriptRun {
         self.cluster = cluster
     }
 
-    func outcomes(of steps: [ScriptStep], depth: Depth) async throws -> [Outcome] {
+    /// Runs each change twice, and verifies all credentials after each run.
+    func outcomes(of steps: [ScriptStep]) async throws -> [Outcome] {
         try await cluster.start(member, binary: server)
         try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: false)
         var credentials = CreatedCredentials(of: member)
@@ -56,7 +51,6 @@ struct ScriptRun {
         func effect(of step: ScriptStep, in directory: String, origin: String) async throws -> Effect {
             try Data().write(to: URL(filePath: createdFile))
             let command = try await run(step, in: directory)
-            guard depth == .repetitionsAndVerdicts else { return Effect(command: command, changedVerdicts: [:]) }
             credentials.addSecrets(in: Files.text(createdFile), origin: origin)
             try credentials.addCertificates(in: directory, origin: origin)
             let verdicts = step.isChange ? try await credentials.changedVerdicts() : [:]
@@ -66,7 +60,7 @@ struct ScriptRun {
         var outcomes: [Outcome] = []
         for step in steps {
             var outcome = Outcome(first: try await effect(of: step, in: directory, origin: "`\(step.line)`"))
-            if depth == .repetitionsAndVerdicts, step.isRepeated {
+            if step.isRepeated {
                 try await copyFiles()
                 outcome.second = try await effect(of: step, in: copy, origin: "the second run of `\(step.line)`")
             }

@@ -317,13 +317,14 @@ extension ClusterTests {
                 let one = try await issuer.token()
                 let other = try await issuer.token(["sub": "repo:org/app:environment:test"])
                 #expect(try await [Self.status(member, one), Self.status(member, other)] == [200, 200])
-                try await Self.operate(member, "token", "revoke", one)
+                try await Self.operate(member, "revoke", one)
                 #expect(try await [Self.status(member, one), Self.status(member, other)] == [401, 200])
-                try await Self.operate(member, "revoke", "subject", "github:repo:org/app:environment:test")
+                try await Self.operate(
+                    member, "revoke", "--kind", "owner", "--unseen", "github:repo:org/app:environment:test")
                 #expect(try await Self.status(member, other) == 401)
                 let third = try await issuer.token(["sub": "third"])
                 #expect(try await Self.status(member, third) == 200)
-                try await Self.operate(member, "revoke", "issuer", "github")
+                try await Self.operate(member, "revoke", "--kind", "issuer", "github")
                 #expect(try await Self.status(member, third) == 401)
             }
         }

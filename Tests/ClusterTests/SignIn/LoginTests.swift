@@ -89,7 +89,9 @@ extension ClusterTests {
         func revoked() async throws {
             try await withPerson { person, provider, member in
                 #expect(try await person.run("login").exitCode == 0)
-                #expect(try await member.operate("revoke", "subject", "corp:248289761001").exitCode == 0)
+                #expect(
+                    try await member.operate("revoke", "--kind", "owner", "--unseen", "corp:248289761001").exitCode == 0
+                )
                 let refused = try await eventually("he is refused") {
                     let command = try await person.run("cluster", "list")
                     return command.exitCode == 0 ? nil : command
@@ -141,7 +143,7 @@ extension ClusterTests {
                 #expect(try await person.run("login").exitCode == 0)
                 #expect(try await person.run("cluster", "list").exitCode == 0)
                 let token = try #require(try person.login["token"]?.stringValue)
-                #expect(try await member.operate("token", "revoke", token, "--wait", "everywhere").exitCode == 0)
+                #expect(try await member.operate("revoke", token, "--wait", "everywhere").exitCode == 0)
                 let refused = try await person.run("cluster", "list")
                 #expect(refused.exitCode == 1 && refused.errorOutput.contains("was revoked"), "\(refused.transcript)")
                 #expect(try person.login == .null)

@@ -1,6 +1,7 @@
 import ArgumentParser
 import FoundationEssentials
 import JOSE
+import TestTraits
 import Testing
 
 @testable import API
@@ -8,15 +9,15 @@ import Testing
 @testable import TrustStore
 @testable import credence
 
-/// Compares the current interfaces with those of each release in `Tests/Released/releases.json`.
-@Suite("Interfaces of the released versions")
+@Suite("Interfaces of the previous release")
 struct ReleasedInterfaceTests {
-    private static let releases: [String] = {
-        let commits = (try? fixture("releases.json"))?.arrayValue?.compactMap { $0["commit"]?.stringValue } ?? []
-        // Otherwise the tests would pass without running.
-        precondition(!commits.isEmpty, "Tests/Released/releases.json is missing or malformed")
-        return commits
-    }()
+    private let release: String
+    private let breaks: [IntendedBreak]
+
+    init() throws {
+        release = try #require(try Self.fixture("releases.json").arrayValue?.last?["commit"]?.stringValue)
+        breaks = try IntendedBreak.all()
+    }
 
     private static func fixture(_ path: String) throws -> JSON {
         let file = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../Released/\(path)")
@@ -34,22 +35,18 @@ struct ReleasedInterfaceTests {
     }()
 
     @Test(
-        "every released route, parameter, field, status and type still exists, and nothing new is required",
-        arguments: releases)
-    func interface(release: String) throws {
+        "every released route, parameter, field, status and type still exists, and nothing new is required")
+    func interface() throws {
         let lost = InterfaceComparison.lost(
             from: try Self.fixture("\(release)/openapi.json"), in: OpenAPIDocument.document)
-        #expect(lost == [])
+        #expect(breaks.mismatches(with: lost, in: .api) == [])
     }
 
     @Test(
-        "every released command, option, value and default still exists, and nothing new is required",
-        arguments: releases)
-    func commandLine(release: String) throws {
+        "every released command, option, value and default still exists, and nothing new is required")
+    func commandLine() throws {
         let lost = CommandComparison.lost(from: try Self.fixture("\(release)/commands.json"), in: Self.commands)
-        // The default is still ES256 unless `key default` has chosen another algorithm, where ES256 was a wrong result.
-        // `MisreadCommandTests` checks both.
-        #expect(lost.filter { $0 != "credence key rotate --algorithm has another default" } == [])
+        #expect(breaks.mismatches(with: lost, in: .cli) == [])
     }
 
     @Test("no command is ambiguous, and the check reports one that is")
@@ -64,7 +61,7 @@ struct ReleasedInterfaceTests {
         "a breaking change to the API is reported",
         arguments: [
             (#""/1.0/tokens/verify":"#, #""/1.0/tokens/check":"#, "POST /1.0/tokens/verify is gone"),
-            (#""audience":{"type":"array""#, #""audiences":{"type":"array""#, "POST /1.0/tokens audience is gone"),
+            (#""audience":{"#, #""audiences":{"#, "POST /1.0/tokens audience is gone"),
             (
                 #""required":["subject","scopes"]"#, #""required":["subject","scopes","name"]"#,
                 "POST /1.0/tokens name is required now"
@@ -72,14 +69,14 @@ struct ReleasedInterfaceTests {
             (#""429":"#, #""430":"#, "POST /1.0/tokens/verify answers no 429"),
             (
                 #""x-credence-scope":"admin or unix-socket""#, #""x-credence-scope":"admin""#,
-                "POST /1.0/tokens/explain needs another scope"
+                "POST /1.0/certificates/explain needs another scope"
             ),
             (#""x-credence-scope":"read""#, #""x-credence-scope":"write""#, "GET /1.0/keys needs another scope"),
             (#""error_code":"#, #""code":"#, "Envelope error_code is gone"),
             (#""name":"limit""#, #""name":"count""#, "GET /1.0/tokens parameter limit is gone"),
         ])
     func interfaceLoss(text: String, other: String, loss: String) throws {
-        let released = try Self.fixture("41cbdf6/openapi.json")
+        let released = try Self.fixture("\(release)/openapi.json")
         let changed = try JSON(parsing: released.encodedString.replacing(text, with: other))
         #expect(InterfaceComparison.lost(from: released, in: changed).contains(loss))
         #expect(InterfaceComparison.lost(from: released, in: released) == [])
@@ -111,14 +108,14 @@ struct ReleasedInterfaceTests {
             (#""defaultValue":"#, #""formerDefault":"#, "credence snapshot restore --listen has another default"),
         ])
     func commandLoss(text: String, other: String, loss: String) throws {
-        let released = try Self.fixture("41cbdf6/commands.json")
+        let released = try Self.fixture("\(release)/commands.json")
         let changed = try JSON(parsing: released.encodedString.replacing(text, with: other))
         #expect(CommandComparison.lost(from: released, in: changed).contains(loss))
         #expect(CommandComparison.lost(from: released, in: released) == [])
     }
 
-    @Test("every released option is read from a file and from the environment", arguments: releases)
-    func configuration(release: String) throws {
+    @Test("every released option is read from a file and from the environment")
+    func configuration() throws {
         let members = try #require(try Self.fixture("\(release)/configuration.json")["options"]?.objectValue).members
         let options = Dictionary(uniqueKeysWithValues: members.map { ($0.name, $0.value.stringValue ?? "") })
         let file = "/tmp/credence-test-\(UInt64.random(in: .min ... .max)).yaml"
@@ -137,15 +134,18 @@ struct ReleasedInterfaceTests {
     }
 
     @Test(
-        "exit codes, environment variables, and cluster settings and their defaults match each release",
-        arguments: releases)
-    func surroundings(release: String) throws {
+        "exit codes, environment variables, and cluster settings and their defaults are unchanged")
+    func surroundings() throws {
         let released = try Self.fixture("\(release)/configuration.json")
         #expect([ExitStatus.done, .refused, .usage, .unreachable, .tokenInvalid].map(\.rawValue) == [0, 1, 2, 3, 4])
         let variables = Set(Surroundings.variables.map(\.0))
-        for name in try #require(released["variables"]?.arrayValue) {
-            #expect(variables.contains(name.stringValue ?? ""))
+        let lostVariables = try #require(released["variables"]?.arrayValue).compactMap(\.stringValue)
+            .filter { !variables.contains($0) }
+        let changedSettings = try #require(released["setting_defaults"]?.objectValue).members.filter { setting in
+            ClusterSetting(rawValue: setting.name).map { ClusterSettings()[$0] } != setting.value
         }
+        let lost = lostVariables.map { "\($0) is gone" } + changedSettings.map { "\($0.name) has another default" }
+        #expect(breaks.mismatches(with: lost, in: .configuration) == [])
         for setting in try #require(released["setting_defaults"]?.objectValue).members {
             #expect(
                 ClusterSetting(rawValue: setting.name).map { ClusterSettings()[$0] } == setting.value, "\(setting.name)"

@@ -2,9 +2,6 @@ import JOSE
 
 /// Finds changes to responses that break a client of an older OpenAPI document. A response may gain fields and guarantees, but not lose any.
 struct ResultComparison {
-    /// 0.1.0 and 0.2.0 wrongly listed the JSON envelope as a successful response of these routes.
-    private static let routesWithoutJSON: Set<String> = ["GET /1.0/snapshot", "POST /1.0/snapshot", "GET /1.0/metrics"]
-
     let oldDocument: JSON
     let newDocument: JSON
 
@@ -13,11 +10,7 @@ struct ResultComparison {
             guard let now: JSON = new["responses"]?[response.name] else {
                 return ["\(route) answers no \(response.name)"]
             }
-            var bodies: [JSONObject.Member] = members(response.value["content"])
-            if response.name == "200", Self.routesWithoutJSON.contains(route) {
-                bodies.removeAll { $0.name == "application/json" }
-            }
-            return bodies.flatMap { body -> [String] in
+            return members(response.value["content"]).flatMap { body -> [String] in
                 guard let schema: JSON = now["content"]?[body.name]?["schema"] else {
                     return ["\(route) answers \(response.name) without the \(body.name) that it had"]
                 }

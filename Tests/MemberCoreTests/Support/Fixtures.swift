@@ -32,7 +32,9 @@ enum Fixtures {
     }
 
     /// Returns a state at the current feature level with the members `1...members`, followed by `changes`.
-    static func state(members: Int, then changes: [any Change] = []) -> TrustState {
+    static func state(members: Int, level: Int64 = TrustState.featureLevel, then changes: [any Change] = [])
+        -> TrustState
+    {
         func member(_ number: Int) -> NewMember {
             let peer = peer(number)
             return NewMember(
@@ -47,7 +49,7 @@ enum Fixtures {
                 caCertificate: [7],
                 sealedCAKey: [8], serverCertificate: [[9], [10]], sealedServerKey: [11], member: member(1),
                 signingKeys: [key]),
-            RaiseFeatureLevel(TrustState.featureLevel),
+            RaiseFeatureLevel(level),
         ]
         for number in 2..<members + 1 {
             let hash = [UInt8](repeating: UInt8(number), count: 32)
@@ -83,7 +85,7 @@ enum Fixtures {
         let context = MemberContext(
             setup(own), raft: raft, state: state(members: members, then: changes), appliedIndex: LogIndex(100),
             at: clocks())
-        for number in 1...members where number != own { context.connections[id(number)] = .bothWays }
+        for number in 1...members where number != own { context.connections.insert(id(number)) }
         return context
     }
 

@@ -35,9 +35,17 @@ final class TestCluster {
     private let members: ClosedRange<Int>
 
     /// Starts the members and runs until they have a leader and are up to date.
-    init(members count: Int = 3, diverging: Int? = nil, seed: UInt64 = 1) throws {
+    convenience init(members count: Int = 3, diverging: Int? = nil, seed: UInt64 = 1) throws {
+        try self.init(stopped: Fixtures.state(members: count), diverging: diverging, seed: seed)
+        run(for: .seconds(6))
+        try #require(members.allSatisfy(isFresh))
+        effects = [:]
+    }
+
+    /// The members start when the cluster first runs.
+    init(stopped state: TrustState, diverging: Int? = nil, seed: UInt64 = 1) throws {
+        let count = state.members.count
         members = 1...count
-        let state = Fixtures.state(members: count)
         var restored = RestoredState()
         restored.hardState = HardState(term: Term(1))
         restored.base = LogPosition(term: Term(1), index: state.lastCommandIndex)
@@ -57,14 +65,11 @@ final class TestCluster {
         for number in members {
             for peer in members where peer != number && min(peer, number) <= 3 {
                 queue += [
-                    (number, .connectionChanged(Fixtures.id(peer), .bothWays)),
+                    (number, .connectionChanged(Fixtures.id(peer), isOpen: true)),
                     (number, .peerGreeted(Fixtures.id(peer))),
                 ]
             }
         }
-        run(for: .seconds(6))
-        try #require(members.allSatisfy(isFresh))
-        effects = [:]
     }
 
     var clocks: ClockReading { Fixtures.clocks(after: elapsed) }
@@ -132,7 +137,7 @@ final class TestCluster {
         switch effect {
         case .send(let frame, let peer): deliver(frame, from: member, to: Int(peer.low))
         case .forward(_, let encoded, let peer): deliver(.proposal(encoded), from: member, to: Int(peer.low))
-        case .persist(let operation, _): queue.append((member, .storage(.persisted(upTo: operation.id))))
+        case .persist(let operation): queue.append((member, .storage(.persisted(upTo: operation.id))))
         case .later(let work): queue.append((member, .deferred(work)))
         case .scheduleTicks(let first, let period): timers[member] = Timer(firesAt: elapsed + first, period: period)
         case .answer(let call, let result):

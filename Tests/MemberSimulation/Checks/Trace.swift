@@ -26,10 +26,10 @@ final class Trace {
             note("\(process.machine.name) call \(id.rawValue): \(encoded.proposal.change)", at: process.cluster.now)
         case .call(let id, let call):
             note("\(process.machine.name) call \(id.rawValue): \(call)", at: process.cluster.now)
-        case .connectionChanged(let peer, let connection):
+        case .connectionChanged(let peer, let isOpen):
             let name = process.cluster.machines[peer.slot].name
             note(
-                "\(process.machine.name) is \(connection == nil ? "disconnected from" : "connected to") \(name)",
+                "\(process.machine.name) is \(isOpen ? "connected to" : "disconnected from") \(name)",
                 at: process.cluster.now)
         default: break
         }

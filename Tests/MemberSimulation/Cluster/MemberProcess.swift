@@ -183,7 +183,7 @@ final class MemberProcess {
         case .checkConnections(let lastReports): transport.closeUnresponsiveConnections(lastReports: lastReports)
         case .halt: transport.closeDialedConnections()
 
-        case .persist(let operation, _): storage.append(operation)
+        case .persist(let operation): storage.append(operation)
         case .load(let request): storage.load(request)
         case .snapshot(let work): storage.perform(work)
         case .saveLineage(let record): storage.save(record)

@@ -60,7 +60,7 @@ final class SimulatedTransport {
     private func reportConnection(to peer: Machine) {
         let isConnected = sendingSocket(to: peer.slot) != nil
         guard exchange(&isReportedConnected[peer.slot], with: isConnected) != isConnected else { return }
-        process.handle(.connectionChanged(peer.id, isConnected ? .bothWays : nil))
+        process.handle(.connectionChanged(peer.id, isOpen: isConnected))
     }
 
     // MARK: - Dialing
@@ -177,7 +177,7 @@ final class SimulatedTransport {
 
     private func greet(on socket: Socket) {
         guard !exchange(&socket.hasSentHello, with: true) else { return }
-        for frame in process.core.greeting(for: socket.peer.id, speaking: .bothWays) {
+        for frame in process.core.greeting(for: socket.peer.id) {
             cluster.network.send(.frame(frame), from: socket)
         }
     }

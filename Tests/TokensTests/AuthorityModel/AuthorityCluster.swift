@@ -13,10 +13,10 @@ struct AuthorityCluster {
 
     var now: Int64 { history.now }
 
-    init(now: Int64, featureLevel: Int64) throws {
+    init(now: Int64) throws {
         signingKey = try PrivateKey.generate(.p256)
         let key = try JWSSigningKey(.es256, secret: signingKey.pkcs8())
-        history = TrustHistory(now: now, signing: key, featureLevel: featureLevel)
+        history = TrustHistory(now: now, signing: key)
         view = history.view
     }
 
@@ -29,10 +29,9 @@ struct AuthorityCluster {
 
     /// Returns the ID in the result, or nil if the change is rejected.
     @discardableResult mutating func apply(_ change: any Change) -> String? {
-        precondition(change.isKnown(at: history.state.featureLevel), "an older member cannot apply \(change)")
         guard case .done(let result) = history.apply(change) else { return nil }
         var keys = view.keys
-        if history.state.authorities != view.state.authorities || !keys.authorities.hasRules(of: history.state) {
+        if history.state.authorities != view.state.authorities {
             keys.follow(authoritiesIn: history.state)
         }
         if change is NewCertificate { keys.follow(certificates: [result.id], in: history.state) }
@@ -51,10 +50,9 @@ struct AuthorityCluster {
         guard let record = view.state.authorities[certificate.fingerprint] else { return false }
         let removal = view.removal(ofAuthority: record.fingerprint, at: now)
         let gains = removal.successors + removal.freed + removal.overdueEntries
-        guard isForced || (gains.isEmpty && !removal.losesList && removal.liftedRejection == nil) else {
+        guard isForced || (gains.isEmpty && removal.liftedRejection == nil) else {
             return false
         }
-        if let transfer = removal.urlTransfer { apply(transfer) }
         for change in removal.commands(removing: record) { apply(change) }
         return true
     }
@@ -96,8 +94,7 @@ struct AuthorityCluster {
     }
 
     mutating func noteFetch(of certificate: Certificate, error: String?, deltaError: String? = nil) {
-        guard view.state.supports(.revocationListFetchFailures),
-            let record = view.state.authorities[certificate.fingerprint],
+        guard let record = view.state.authorities[certificate.fingerprint],
             let note = NoteRevocationListFetch(
                 error: error, deltaError: deltaError, fetching: record.listURL ?? "", of: record, by: "m1")
         else { return }

@@ -45,7 +45,6 @@ struct AuthorityHistory {
     private let signers: [ModelSigner]
     private let usesPartitions: Bool
     private let usesDeltas: Bool
-    private let upgradedLevel: Int64
     private let tools: [AuthorityOracle.Tool]
     private var published: [AuthorityOracle.List] = []
     private var random: SplitMix64
@@ -56,11 +55,9 @@ struct AuthorityHistory {
         usesDeltas = seed % 2 == 0
         tools = renewals == .otherTools ? AuthorityOracle.Tool.allCases + [.namingSerials] : [.plain]
         let hasNewKey = renewals == .newKey
-        // Level 6 has the verdicts of 0.6.0, which break the rules after the other renewals.
-        oracle = AuthorityOracle(isUpgraded: seed % 3 != 0 || renewals != .plain, now: Self.start)
+        oracle = AuthorityOracle(now: Self.start)
         if hasNewKey { oracle.namesakes = [2: 3, 3: 2] }
-        upgradedLevel = renewals == .plain && seed % 5 == 0 ? 7 : 8
-        cluster = try AuthorityCluster(now: Self.start, featureLevel: oracle.isUpgraded ? upgradedLevel : 6)
+        cluster = try AuthorityCluster(now: Self.start)
         var signers = try (0..<AuthorityOracle.authorityCount).map { try ModelSigner("ca\($0)", seed: seed) }
         if hasNewKey { signers[3].name = signers[2].name }
         self.signers = signers
@@ -93,8 +90,7 @@ struct AuthorityHistory {
         case (72..<78, let position?): togglePolicy(position)
         case (78..<80, let position?): return .plans(revokeAuthority(position))
         case (80..<82, _): return .plans(revokeClient())
-        case (82..<84, _): return .warnings(enter(pick(oracle.clients.indices)))
-        case (84..<88, _) where !oracle.isUpgraded: return upgrade()
+        case (82..<84, _): enter(pick(oracle.clients.indices))
         default: return passTime()
         }
         return .warnings(cluster.warnings(since: before))
@@ -229,7 +225,7 @@ struct AuthorityHistory {
 
     private mutating func remove(_ position: Int) {
         let facts = oracle.certificates[position]
-        let isForced = oracle.isUpgraded && chance(30)
+        let isForced = chance(30)
         guard cluster.remove(certificate(facts.serial), isForced: isForced) else { return }
         log.append("remove \(facts.name), forced: \(isForced)")
         for (index, client) in oracle.clients.enumerated() where client.hasEntry {
@@ -246,8 +242,6 @@ struct AuthorityHistory {
         {
             oracle.knowledge[other].outlivedNamesakeList = oracle.knowledge[other].lastList == nil
         }
-        // Members of earlier releases cannot retain the revocations of a CA that is no longer trusted.
-        if !oracle.isUpgraded { oracle.knowledge[facts.subject] = .init() }
         oracle.knowledge[facts.subject].lastList = nil
         oracle.knowledge[facts.subject].lastDelta = nil
         oracle.knowledge[facts.subject].hadURL = false
@@ -267,7 +261,7 @@ struct AuthorityHistory {
         let applied = plan == nil ? [] : file.filter { $0.base == nil || plan?.deltaRefusal == nil }
         log.append("import under \(facts.name): \(file), applied: \(applied.map(\.number))")
         let known = oracle.knowledge[facts.subject]
-        if let base = list.base, let stored = known.lastList?.number, oracle.isUpgraded,
+        if let base = list.base, let stored = known.lastList?.number,
             list.number > known.highestNumber
         {
             let fitsStored =
@@ -287,7 +281,7 @@ struct AuthorityHistory {
         cluster.apply(ChangeAuthority(fingerprint: certificate.fingerprint, listURL: "http://ca.example/\(log.count)"))
         oracle.knowledge[facts.subject].hadURL = true
         oracle.knowledge[facts.subject].awaitsList =
-            oracle.isUpgraded && oracle.knowledge[facts.subject].lastList == nil
+            oracle.knowledge[facts.subject].lastList == nil
         _ = publish(by: facts.subject)
         let hasFailed = try chance(50) || !importList(under: position, from: .storedURL)
         cluster.noteFetch(of: certificate, error: hasFailed ? "the server returned status 404" : nil)
@@ -295,20 +289,14 @@ struct AuthorityHistory {
     }
 
     /// An operator who trusts a certificate without its CA does not ask for that CA's revocations.
-    ///
-    /// Returns the notice that the API derives from the standing of a new entry. From level 7, none may be needed.
-    @discardableResult private mutating func enter(_ index: Int) -> [String] {
+    private mutating func enter(_ index: Int) {
         let client = oracle.clients[index]
-        guard !client.hasEntry, !oracle.trusted(client.issuer).isEmpty else { return [] }
+        guard !client.hasEntry, !oracle.trusted(client.issuer).isEmpty else { return }
         let certificate = certificate(client.serial)
         log.append("add an entry for \(client.name)")
         let entry = NewCertificate(
             fingerprint: certificate.fingerprint, certificate: certificate.der, type: .client, name: client.name)
         oracle.clients[index].hasEntry = cluster.apply(entry) != nil
-        guard !oracle.isUpgraded, let record = cluster.view.state.certificates[certificate.fingerprint],
-            cluster.view.standing(of: record, at: oracle.now).obstacle != nil
-        else { return [] }
-        return ["\"\(client.name)\" is rejected"]
     }
 
     private mutating func revokeAuthority(_ position: Int) -> [RevocationPlan] {
@@ -326,14 +314,6 @@ struct AuthorityHistory {
         log.append("revoke \(client.name)")
         oracle.clients[index].isRevokedByOperator = true
         return cluster.revoke(client.hasEntry ? client.name : certificate(client.serial).fingerprint)
-    }
-
-    /// An upgrade announces nothing, so it must reject no client.
-    private mutating func upgrade() -> Announcement {
-        log.append("upgrade")
-        cluster.apply(RaiseFeatureLevel(upgradedLevel))
-        oracle.isUpgraded = true
-        return .warnings([])
     }
 
     /// Advances just beyond the next time at which a CA certificate expires or a CRL is due.

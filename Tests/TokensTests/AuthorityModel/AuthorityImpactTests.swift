@@ -15,7 +15,7 @@ struct AuthorityImpactTests {
     init() throws {
         root = try ModelSigner("root")
         issuing = try ModelSigner("issuing")
-        cluster = try AuthorityCluster(now: Self.start, featureLevel: 7)
+        cluster = try AuthorityCluster(now: Self.start)
     }
 
     private func authority(_ subject: ModelSigner, serial: Int = 1) throws -> Certificate {

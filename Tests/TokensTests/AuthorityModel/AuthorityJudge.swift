@@ -241,7 +241,7 @@ struct AuthorityJudge {
                 "the delta CRL of \(facts.name) is misreported")
         }
         require(history.wasDeltaApplied != false, rule: 1, "a delta CRL that fits its base was not applied")
-        if let fetch = history.lastFetch, fetch.serial == facts.serial, oracle.isUpgraded {
+        if let fetch = history.lastFetch, fetch.serial == facts.serial {
             require(
                 status.problems.contains { $0.kind == .fetchFailed } == fetch.hasFailed, rule: 3,
                 "the fetch of \(facts.name) is misreported")

@@ -65,11 +65,11 @@ struct AuthorityOracle {
         /// The delta CRL that is newer than every other CRL.
         var lastDelta: List?
         var hadURL = false
-        /// A URL was set at feature level 7, and no CRL has arrived.
+        /// A URL was set, and no CRL has arrived.
         var awaitsList = false
         /// The serial numbers that must be rejected.
         var listed: Set<Int> = []
-        /// The serial numbers that may be rejected. Only a complete CRL at feature level 7 clears them.
+        /// The serial numbers that may be rejected. Only a complete CRL clears them.
         var suspected: Set<Int> = []
         var highestNumber = 0
         /// It was trusted without a CRL when a CA with its name, another key and a CRL was removed.
@@ -85,7 +85,6 @@ struct AuthorityOracle {
     /// What the CAs have decided, whether or not they have published it.
     var revoked: Set<Int> = []
     var onHold: Set<Int> = []
-    var isUpgraded: Bool
     var now: Int64
     /// Pairs of CAs with one name. The second is the first with a new key.
     var namesakes: [Int: Int] = [:]
@@ -141,7 +140,7 @@ struct AuthorityOracle {
             known.lastDelta = list.base == nil ? nil : list
             known.listed.subtract(serials(of: list.issuer, partition: list.partition))
             known.listed.formUnion(listed)
-            if isUpgraded, list.partition == nil { known.suspected = [] }
+            if list.partition == nil { known.suspected = [] }
         }
         known.suspected.formUnion(listed)
         if list.base == nil { known.lastList = list }
@@ -177,7 +176,7 @@ struct AuthorityOracle {
 
     /// Whether the client has a chain of valid, trusted CAs, of which either all or none have a CRL.
     func mustAccept(_ client: Client) -> Bool {
-        guard isUpgraded, isValid(client) else { return false }
+        guard isValid(client) else { return false }
         return soundChains(under: client.issuedUnder, below: []).contains { chain in
             let known = chain.map { knowledge[$0] }
             if known.allSatisfy({ $0.lastList == nil && !$0.hadURL }) { return true }

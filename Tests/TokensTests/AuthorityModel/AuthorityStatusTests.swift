@@ -21,7 +21,7 @@ struct AuthorityStatusTests {
         issuing = try ModelSigner("issuing")
         client = try issuing.issue(
             to: ModelSigner("laptop"), serial: 900, validity: start...start + 999 * Self.day, isAuthority: false)
-        cluster = try AuthorityCluster(now: start, featureLevel: 7)
+        cluster = try AuthorityCluster(now: start)
     }
 
     @discardableResult
@@ -88,17 +88,14 @@ struct AuthorityStatusTests {
         #expect(cluster.status(of: authority)?.standing == .blocked(.unknownCertificate))
     }
 
-    @Test("after a cross-signed rollover, the old root's overdue CRL rejects entries only below feature level 7")
+    @Test("after a cross-signed rollover, the old root's overdue CRL rejects no entry")
     mutating func rollover() throws {
-        cluster = try AuthorityCluster(now: start, featureLevel: 6)
         let old = try trust(root, by: root, days: 10)
         try trust(issuing, by: root, serial: 2, days: 10)
         try trust(issuing, by: issuing, serial: 3)
         try cluster.importList(root.list(number: 1, validity: start...start + 10 * Self.day), of: old)
         cluster.apply(
             NewCertificate(fingerprint: client.fingerprint, certificate: client.der, type: .client, name: "laptop"))
-        #expect(cluster.view.refusal(of: client, at: start + 11 * Self.day) == .crlOverdue)
-        cluster.apply(RaiseFeatureLevel(7))
         #expect(cluster.view.refusal(of: client, at: start + 11 * Self.day) == nil)
     }
 
@@ -139,19 +136,6 @@ struct AuthorityStatusTests {
         _ = cluster.revoke(old.fingerprint)
         cluster.remove(old)
         #expect(cluster.view.refusal(of: client, at: start) == .certificateRevoked)
-    }
-
-    @Test("below feature level 7, a removal gives the CRL URL to the other certificate")
-    mutating func removalWithURL() throws {
-        cluster = try AuthorityCluster(now: start, featureLevel: 6)
-        let old = try trust(root, by: root)
-        let new = try trust(root, by: root, serial: 2)
-        cluster.apply(ChangeAuthority(fingerprint: old.fingerprint, listURL: "http://ca.example/"))
-        try cluster.importList(root.list(number: 1, validity: start...start + Self.day), of: new)
-        #expect(cluster.view.removal(ofAuthority: new.fingerprint, at: start).losesList)
-        let isRemoved = cluster.remove(old)
-        #expect(isRemoved)
-        #expect(cluster.view.state.authorities[new.fingerprint]?.listURL == "http://ca.example/")
     }
 
     @Test("a cached path ends in the same second as one that is built again")

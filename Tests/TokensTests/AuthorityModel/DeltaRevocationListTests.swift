@@ -15,7 +15,7 @@ struct DeltaRevocationListTests {
         signer = try ModelSigner("office")
         authority = try signer.issue(
             to: signer, serial: 99, validity: start...start + 999 * Self.day, isAuthority: true)
-        cluster = try AuthorityCluster(now: start, featureLevel: 7)
+        cluster = try AuthorityCluster(now: start)
         cluster.trust(authority, as: "office")
     }
 
@@ -143,16 +143,5 @@ struct DeltaRevocationListTests {
     mutating func manyLocations() throws {
         let urls = ["http://h/" + String(repeating: "a", count: 1_024)] + (1...17).map { "http://h/\($0)" }
         #expect(try add(base(1, urls: urls))?.contents.deltaPoints == Array(urls[1...16]))
-    }
-
-    @Test("delta CRLs start at feature level 7")
-    mutating func mixedCluster() throws {
-        cluster = try AuthorityCluster(now: start, featureLevel: 6)
-        cluster.trust(authority, as: "office")
-        #expect(try add(base(1, [1]), delta(2, of: 1, [2]))?.deltaRefusal == .needsUpgrade && rejected() == [1])
-        cluster.apply(RaiseFeatureLevel(7))
-        #expect(try add(base(1, [1]))?.isNeeded == true && problem != nil)
-        try add(delta(2, of: 1, [2]))
-        #expect(try rejected() == [1, 2])
     }
 }

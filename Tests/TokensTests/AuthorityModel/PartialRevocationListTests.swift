@@ -17,7 +17,7 @@ struct PartialRevocationListTests {
         signer = try ModelSigner("office")
         authority = try signer.issue(
             to: signer, serial: 99, validity: start...start + 999 * Self.day, isAuthority: true)
-        cluster = try AuthorityCluster(now: start, featureLevel: 6)
+        cluster = try AuthorityCluster(now: start)
         // Under this policy, only a revocation rejects a client.
         cluster.trust(authority, as: "office", overdue: .warn)
     }
@@ -32,8 +32,6 @@ struct PartialRevocationListTests {
     ) throws -> RevocationListImport? {
         try cluster.importFile(lists, of: authority, from: source)
     }
-
-    private mutating func upgrade() { cluster.apply(RaiseFeatureLevel(7)) }
 
     private func rejected() throws -> [Int] {
         let view = try cluster.restartedView()
@@ -54,10 +52,7 @@ struct PartialRevocationListTests {
         let own = try list(2, partition: 1, [1])
         let other = try list(1, partition: 2, [2])
         try add(own)
-        let beforeUpgrade = try #require(try add(own, other))
-        #expect(beforeUpgrade.omitsPartition && !beforeUpgrade.isNeeded)
 
-        upgrade()
         try add(own, other)
         #expect(try status().problems == [.omittedPartition])
         #expect(try add(own, other)?.isNeeded == false)
@@ -70,7 +65,6 @@ struct PartialRevocationListTests {
 
     @Test("the partition in use is refreshed although another one is newer")
     mutating func olderPartition() throws {
-        upgrade()
         try add(list(1, partition: 1))
         try add(list(2, partition: 1, [1]), list(3, partition: 2, [2]))
         #expect(try rejected() == [1])
@@ -79,7 +73,6 @@ struct PartialRevocationListTests {
 
     @Test("a complete CRL is preferred to its partitions, unless it lacks one of their revocations")
     mutating func completeBesidePartitions() throws {
-        upgrade()
         let complete = try list(1, partition: nil, [2])
         try add(complete, list(2, partition: 1), list(3, partition: 2, [2]))
         #expect(try status().list?.contents.number == "1" && status().problems.isEmpty)
@@ -97,7 +90,6 @@ struct PartialRevocationListTests {
 
     @Test("an overdue or outdated complete CRL does not displace a newer partition")
     mutating func staleCompleteList() throws {
-        upgrade()
         cluster.history.now = start + 10
         try add(
             signer.list(number: 1, validity: start...start + 5),
@@ -123,9 +115,7 @@ struct PartialRevocationListTests {
         let expired = Set(10..<90)
         try add(list(1, partition: nil, expired.union([1, 2, 3])))
         let narrower = try list(2, partition: 1, expired.union([1]))
-        #expect(try add(narrower) == nil, "older members cannot retain a CRL")
 
-        upgrade()
         let before = cluster.view
         try add(narrower)
         #expect(cluster.warnings(since: before).contains { $0.contains("omits 2 revocations") })
@@ -140,7 +130,6 @@ struct PartialRevocationListTests {
 
     @Test("a narrower CRL can end a hold that it has listed, even without a distribution point")
     mutating func listedAgain() throws {
-        upgrade()
         try add(list(1, partition: nil, [3]))
         try add(list(2, partition: nil, [1, 2, 3]))
         let before = cluster.view
@@ -153,7 +142,6 @@ struct PartialRevocationListTests {
 
     @Test("a change of scope is reported for a week, through later refreshes")
     mutating func narrowingIsReported() throws {
-        upgrade()
         try add(list(1, partition: 1))
         #expect(try status().problems.isEmpty)
         for number in 2...3 {
@@ -176,7 +164,6 @@ struct PartialRevocationListTests {
         try add(earlier)
         #expect(try rejected() == [], "an import is the operator's choice")
 
-        upgrade()
         try add(earlier, list(2, partition: nil, [3], base: 1))
         try add(earlier, list(2, partition: nil, base: 1), from: .storedURL)
         #expect(try rejected() == [3])
@@ -193,7 +180,6 @@ struct PartialRevocationListTests {
             ("http://new.example/1.crl", 2, 0, false),
         ] as [(String, Int, Int64, Bool)])
     mutating func importOfMovedList(url: String, number: Int, secondsLater: Int64, isAccepted: Bool) throws {
-        upgrade()
         try add(list(2, partition: 1, [1]))
         cluster.history.now = start + secondsLater
         let before = cluster.view
@@ -205,7 +191,6 @@ struct PartialRevocationListTests {
 
     @Test("only the stored URL can switch to another partition, and the retained CRLs do not accumulate")
     mutating func movedList() throws {
-        upgrade()
         try add(list(1, partition: 1, [1]))
         #expect(try add(list(2, partition: 2, [2])) == nil)
         for number in 2...6 {
@@ -218,7 +203,6 @@ struct PartialRevocationListTests {
 
     @Test("an older partition releases nothing after its CA is added again")
     mutating func olderListAfterRemoval() throws {
-        upgrade()
         try add(list(2, partition: nil, [1]))
         cluster.remove(authority)
         cluster.trust(authority, as: "office", overdue: .warn)

@@ -33,7 +33,7 @@ struct RenewalByRevocationTests {
                 to: ModelSigner("client"), serial: serial, validity: Self.start...Self.start + Self.day,
                 isAuthority: false)
         }
-        var cluster = try AuthorityCluster(now: Self.start, featureLevel: TrustState.featureLevel)
+        var cluster = try AuthorityCluster(now: Self.start)
         cluster.trust(old, as: "old")
         if history != .withoutCRL {
             try cluster.importList(signer.list(number: 1, validity: validity, revoked: [11]), of: old)

@@ -74,9 +74,9 @@ struct RenewedAuthorityTests {
         #expect(notes.contains { $0.isNote && $0.text.contains("with the subject of CA \"new\" are now rejected") })
     }
 
-    @Test("from level 8, an entry that names a removed CA certificate waits for the CA's first CRL", arguments: [7, 8])
-    func entryOfRemovedCertificate(level: Int64) throws {
-        var pki = try TwoTiers(featureLevel: level)
+    @Test("an entry that names a removed CA certificate waits for the CA's first CRL")
+    func entryOfRemovedCertificate() throws {
+        var pki = try TwoTiers()
         var previous = pki.root
         previous.namedSerial = 9
         let client = try pki.client(7, of: previous)
@@ -85,7 +85,7 @@ struct RenewedAuthorityTests {
             NewCertificate(fingerprint: client.fingerprint, certificate: client.der, type: .client, name: "ann"))
         #expect(pki.cluster.view.refusal(of: client, at: pki.cluster.now) == nil)
         pki.cluster.apply(ChangeAuthority(fingerprint: pki.rootCertificate.fingerprint, listURL: "http://ca.example/1"))
-        #expect((pki.cluster.view.refusal(of: client, at: pki.cluster.now) == nil) == (level == 7))
+        #expect(pki.cluster.view.refusal(of: client, at: pki.cluster.now) != nil)
         try pki.cluster.importList(pki.root.list(number: 1, validity: later), of: pki.rootCertificate)
         #expect(pki.cluster.view.refusal(of: client, at: pki.cluster.now) == nil)
     }

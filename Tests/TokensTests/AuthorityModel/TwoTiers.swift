@@ -16,12 +16,12 @@ struct TwoTiers {
     let issuingCertificate: Certificate
     var cluster: AuthorityCluster
 
-    init(featureLevel: Int64 = 8) throws {
+    init() throws {
         root = try ModelSigner("root")
         issuing = try ModelSigner("issuing")
         rootCertificate = try root.issue(to: root, serial: 1, validity: Self.validity, isAuthority: true)
         issuingCertificate = try root.issue(to: issuing, serial: 2, validity: Self.validity, isAuthority: true)
-        cluster = try AuthorityCluster(now: Self.start, featureLevel: featureLevel)
+        cluster = try AuthorityCluster(now: Self.start)
     }
 
     /// The validity of a CRL that is signed this many seconds after the start.

@@ -104,26 +104,6 @@ struct UnusualRevocationListTests {
         #expect(try pki.refusal(of: -2) == nil)
     }
 
-    @Test("older members get none of these CRLs")
-    func mixedCluster() throws {
-        var old = try TwoTiers(featureLevel: 7)
-        old.cluster.trust(old.rootCertificate, as: "root")
-        let forAuthorities = try old.root.list(number: 1, validity: TwoTiers.validity, only: .authorities)
-        let forUsers = try old.root.list(number: 1, validity: TwoTiers.validity, only: .users)
-        let longDelta = try old.root.list(number: 2, validity: TwoTiers.validity, revoked: [-1], base: 1, only: .users)
-        var copy = old.cluster
-        #expect(
-            try copy.importFile([forUsers, longDelta], of: old.rootCertificate)?.omission == .unsupported(.longSerials))
-        #expect(try !old.cluster.importList(forAuthorities, of: old.rootCertificate))
-        #expect(
-            try !old.cluster.importList(
-                old.root.list(number: 1, validity: TwoTiers.validity, revoked: [-1]), of: old.rootCertificate))
-        #expect(try old.cluster.importFile([forUsers], of: old.rootCertificate, from: .restoredAuthority) == nil)
-        #expect(
-            try old.cluster.importFile([forUsers, forAuthorities], of: old.rootCertificate)?.contents.isForUsersOnly
-                == true)
-    }
-
     @Test("a restored CA continues with lower numbers, and its lost revocations last until it repeats them")
     mutating func restored() throws {
         #expect(try !importIssuing(2, after: 10, [7], from: .storedURL))

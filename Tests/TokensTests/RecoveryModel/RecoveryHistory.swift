@@ -40,7 +40,7 @@ struct RecoveryHistory {
     init(seed: UInt64) throws {
         random = SplitMix64(seed: seed)
         let start = WallClock.nowSeconds() - 3_600
-        cluster = try AuthorityCluster(now: start, featureLevel: seed % 4 == 0 ? 7 : TrustState.featureLevel)
+        cluster = try AuthorityCluster(now: start)
         for key in Oracle.keys {
             var token = RecordToken(
                 id: Self.hash(key).tokenID, name: "key\(key)", subject: "owner\(Oracle.owner(of: key))",

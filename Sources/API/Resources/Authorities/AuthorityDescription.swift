@@ -139,7 +139,7 @@ struct AuthorityLookup {
 
     func describe(_ record: AuthorityRecord, in view: TokenView) -> AuthorityDescription {
         let member: Member = exchange.member
-        let status = AuthorityStatus(of: record, in: view, at: member.time.roughSeconds, localFailures: member.revocationListFailures)
+        let status = AuthorityStatus(of: record, in: view, at: member.time.roughSeconds)
         return AuthorityDescription(
             status: status, certificate: view.certificate(ofAuthority: record.fingerprint), member: member.name, attempt: status.source.flatMap { member.revocationListAttempt(of: $0.fingerprint) })
     }

@@ -25,9 +25,7 @@ struct AuthorityRemover {
                 "cannot remove this CA: its CRL lists \(removal.revokedEntries.count) certificates that have their own trust store entries, and one removal can revoke at most "
                     + "\(Self.carriedRevocationsMax); remove those entries first (credence trust remove)")
         }
-        var changes: [any Change] = removal.commands(removing: authority).map(condition.applied)
-        if let transfer: ChangeAuthority = removal.urlTransfer { changes.insert(transfer, at: 0) }
-        try await exchange.propose(inOrder: changes)
+        try await exchange.propose(inOrder: removal.commands(removing: authority).map(condition.applied))
         return .sync(.object([:]))
     }
 
@@ -36,19 +34,12 @@ struct AuthorityRemover {
         throws(Problem)
     {
         let state: TrustState = view.state
-        let words = AuthorityWords(in: view, at: exchange.member.time.roughSeconds)
         func describeFirst(_ fingerprints: [String]) -> String? {
             guard let first = fingerprints.first, let record = state.authorities[first] else { return nil }
             return "\(record.name) (\(first.prefix(12)))"
                 + (fingerprints.count > 1 ? " (and \(fingerprints.count - 1) more)" : "")
         }
         let forceAdvice = "or force the removal with force=true (credence authority remove --force)"
-        if removal.losesList, let heir = removal.heir.flatMap({ state.authorities[$0] }) {
-            throw .conflict(
-                "until every member runs version 0.7.0, this CA's CRL cannot move to its other certificate, \(words.label(of: heir)). "
-                    + "First run \(words.command("import-crl", heir, "FILE")) (with apply, first add it without --prune), or finish the upgrade, \(forceAdvice)"
-            )
-        }
         if let cause: String = removal.liftedRejection {
             throw .conflict(
                 "this CA's clients are rejected, because \(cause). After the removal, the CA's other certificate would accept them. "

@@ -41,12 +41,6 @@ struct ChainRevocationLists {
         let files: [String] = body.crls ?? []
         let urls: Set<String> = Set((body.crlURLs ?? []) + [body.crlURL?.unlessEmpty].compactMap(\.self))
         guard !urls.contains("") else { throw body.problem(\.crlURLs, "must not contain an empty URL") }
-        let needsStaging: Bool = !additions.isEmpty && !(files.isEmpty && urls.isEmpty)
-        guard !needsStaging || planned.state.supports(.stagedRevocationLists) else {
-            throw Problem.conflict(
-                "CAs can be added together with their CRLs only after every member has been upgraded to version 0.8.0; until then, add each CA with its crl_url (credence authority add --crl-url)"
-            )
-        }
 
         let trusted: [Certificate] = planned.tokens.authorityCertificates.filter { !chain.contains($0) }
         for text in files {

@@ -46,8 +46,9 @@ struct CertificateUpdate {
             change.projects = change.projects ?? []
         }
         // An unchanged value is dropped where it would be refused. Elsewhere it is kept, because this view may be behind.
-        let maySetRenewable = exchange.caller.holds(.admin) && exchange.state.supports(.certificateRenewal)
-        if maySetRenewable || request.renewable != record.isRenewable { change.isRenewable = request.renewable }
+        if exchange.caller.holds(.admin) || request.renewable != record.isRenewable {
+            change.isRenewable = request.renewable
+        }
         // A caller that is not an administrator can only renew its own certificate.
         if !exchange.caller.holds(.admin) {
             try CertificateRenewal(exchange: exchange).checkSelfRenewal(
@@ -61,13 +62,8 @@ struct CertificateUpdate {
         }
         change.expectedVersion = version
         let isReplaced = replacement != nil && replacement?.fingerprint != record.fingerprint
-        var changes: [any Change] = []
-        if isReplaced {
-            try await keepRevoked(record)
-            // This revokes the old certificate if a trusted CA would otherwise still accept it.
-            changes = exchange.view.tokens.precaution(for: record, expecting: version)
-        }
-        try await exchange.propose(inOrder: changes + [change])
+        if isReplaced { try await keepRevoked(record) }
+        _ = try await exchange.propose(change)
         return answer(to: change, of: record, isReplaced: isReplaced)
     }
 

@@ -65,13 +65,10 @@ enum ClientEndpoints {
             let client = try named(exchange)
             let condition = try VersionCondition(exchange, version: client.version)
             var change = ChangeOAuthClient(id: client.id, name: body.name, scopes: body.scopes)
-            // Below this feature level no client has these lists, so an empty list has nothing to remove.
-            let hasLists = exchange.state.supports(.clientAudiences)
-            change.audiences = hasLists ? body.limits.audiences : body.limits.audiences?.unlessEmpty
-            change.exchangeFrom = hasLists ? body.limits.exchangeFrom : body.limits.exchangeFrom?.unlessEmpty
-            let hasFormats: Bool = exchange.state.supports(.clientTokenFormats)
-            change.claims = hasFormats ? body.format.clientClaims : body.format.clientClaims?.unlessEmpty
-            change.tokenType = hasFormats ? body.format.clientTokenType : body.format.clientTokenType?.unlessDefault
+            change.audiences = body.limits.audiences
+            change.exchangeFrom = body.limits.exchangeFrom
+            change.claims = body.format.clientClaims
+            change.tokenType = body.format.clientTokenType
             let replacesClaims: Bool = client.claims != nil && change.claims != nil && change.claims != client.claims
             if change != ChangeOAuthClient(id: client.id) {
                 _ = try await exchange.propose(condition.applied(to: change))
@@ -90,13 +87,10 @@ enum ClientEndpoints {
             let condition = try VersionCondition(exchange, version: client.version)
             let requestID: RequestID? = try exchange.requestID
             let now: Int64 = exchange.member.time.roughSeconds
-            try APIKeyEndpoints.requireRoom(
-                forOverlap: body.overlapSeconds, besides: previousSecrets(of: client, at: now).count, in: exchange.state
-            )
             var result: Body<OAuthClientSecretFields> = describe(
                 try await exchange.member.rotateSecret(
                     ofClient: client.id, overlapSeconds: body.overlapSeconds,
-                    expectedVersion: condition.expectedOfClient, by: exchange.actor,
+                    expectedVersion: condition.expected, by: exchange.actor,
                     requestID: requestID))
             result.rotation.previousSecrets = exchange.member.view.state.oauthClients[client.id].map {
                 previousSecrets(of: $0, at: now)

@@ -26,7 +26,8 @@ enum ClusterTimeEndpoint {
     ]
 
     private static let reading = EndpointDocument(
-        id: "getClusterTime", tag: .cluster, access: .read, role: .anyPermission, result: ClusterTimeFields.schema,
+        id: "getClusterTime", tag: .cluster, access: .read, role: .anyPermission,
+        availability: [.whileJoining, .whenStale, .onVerifierSocket], result: ClusterTimeFields.schema,
         summary: "Get the cluster's time, and when each member last reported the use of credentials")
 
     private static let document = EndpointDocument(

@@ -50,7 +50,7 @@ enum RehearsalEndpoint {
         }
         if request.revokeEverything {
             var revocation = Revoke(.everything(before: request.before), reason: nil, keepsAPIKeys: request.keepAPIKeys)
-            revocation.isReversible = before.state.supports(.reversibleRevocations)
+            revocation.isReversible = true
             _ = try rehearsal.apply(revocation, by: exchange.actor, at: now)
         }
         // Counting reads every stored token, so it is skipped if all steps are creations, which invalidate none.

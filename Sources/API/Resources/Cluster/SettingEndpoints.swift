@@ -78,7 +78,6 @@ enum SettingEndpoints {
 }
 
 extension TrustState {
-    /// The settings to compare when the log entry is applied. Nil below feature level 2, where members cannot compare
-    /// them.
-    var expectedSettings: ExpectedSettings? { supports(.expectedSettings) ? cluster.map(ExpectedSettings.init) : nil }
+    /// The settings to compare when the log entry is applied.
+    var expectedSettings: ExpectedSettings? { cluster.map(ExpectedSettings.init) }
 }

@@ -130,7 +130,6 @@ enum RoleEndpoints {
             })
     }
 
-    /// This is a route of its own, because an older member would ignore an unknown query parameter and make the change.
     private static func preview(_ request: Body<RolePreviewRequestFields>, _ exchange: Exchange) async throws
         -> Answer
     {

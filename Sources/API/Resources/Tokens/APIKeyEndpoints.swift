@@ -73,15 +73,6 @@ enum APIKeyEndpoints {
         }
     }
 
-    /// Rejects a rotation that would drop a replaced secret that is still valid. Below feature level 5, the log keeps
-    /// only one replaced secret.
-    static func requireRoom(forOverlap seconds: Int64, besides validCount: Int, in state: TrustState) throws(Problem) {
-        guard seconds > 0, validCount > 0, !state.supports(.severalPreviousSecrets) else { return }
-        throw .conflict(
-            "this rotation would end an earlier secret that is still valid; upgrade every member to 0.5.0, or rotate without an overlap"
-        )
-    }
-
     static func role(named name: String, in state: TrustState) throws(Problem) -> RoleRecord {
         guard let role: RoleRecord = state.role(named: name) else {
             throw .field("role", "names no role; see `credence role list`")
@@ -192,7 +183,6 @@ enum APIKeyEndpoints {
         let record: NamedTokenRecord = try key(received, in: view)
         let now: Int64 = received.member.time.roughSeconds
         try requireRotatable(view.standing(of: record, at: now))
-        try requireRoom(forOverlap: body.overlapSeconds, besides: record.previousSecrets(at: now).count, in: view.state)
         let secret = try APIKeySecret(prefix: body.prefix ?? record.apiKey?.prefix)
         let change: any Change = try received.conditional(
             secret.rotation(of: record.id, overlapSeconds: body.overlapSeconds), on: record)

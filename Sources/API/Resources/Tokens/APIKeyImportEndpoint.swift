@@ -23,18 +23,16 @@ enum APIKeyImportEndpoint {
             return try await respondToRetry(counts: earlier.compactMap { Int64($0) }, exchange)
         }
         let view: TokenView = try await exchange.latestView()
-        // The CLI before 0.7.0 sorts a file by hash, so the lines of one key can be in different requests.
-        let mayBeDivided: Bool = exchange.request.head.value(of: .userAgent) == "credence"
         var plan: ImportPlan = try await exchange.offLoop {
             try ImportPlan(
-                exchange.body(APIKeyImportFields.self), mayBeDivided: mayBeDivided, in: view.state,
+                exchange.body(APIKeyImportFields.self), in: view.state,
                 at: exchange.member.time.roughSeconds)
         }
         guard !plan.isDryRun else { return .sync(plan.result.json) }
         if plan.result.unappliedSecrets != nil {
             throw .conflict(
-                "nothing of this request was imported, because a secret cannot be applied (any option needs the CLI of 0.7.0 or "
-                    + "later; in the API, it is a field): \(plan.result.differences?.first ?? "")")
+                "nothing of this request was imported, because a secret cannot be applied (in the API, each option is a field): \(plan.result.differences?.first ?? "")"
+            )
         }
         do throws(Problem) {
             for part in ImportAPIKeys.parts(of: plan.new, roleID: plan.role?.id) {

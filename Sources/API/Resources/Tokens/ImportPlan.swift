@@ -20,9 +20,6 @@ struct ImportPlan: Sendable {
     let updates: Bool
     /// Whether the caller has confirmed that no export is newer.
     private let isLatest: Bool
-    /// Whether the caller divides the secrets of most keys among its requests. Any other caller divides them only at the
-    /// end of a batch.
-    private let mayBeDivided: Bool
     let wait: String
     private let state: TrustState
     private let now: Int64
@@ -49,12 +46,11 @@ struct ImportPlan: Sendable {
     /// The number of entries with each outcome, in the order of `ImportAPIKeys.Outcome`.
     private var counts = [Int](repeating: 0, count: ImportAPIKeys.Outcome.allCases.count)
 
-    init(_ body: Body<APIKeyImportFields>, mayBeDivided: Bool, in state: TrustState, at now: Int64) throws(Problem) {
+    init(_ body: Body<APIKeyImportFields>, in state: TrustState, at now: Int64) throws(Problem) {
         role = try body.role.map { (name) throws(Problem) in try APIKeyEndpoints.role(named: name, in: state) }
         isDryRun = body.dryRun
         updates = body.update || body.latest
         isLatest = body.latest
-        self.mayBeDivided = mayBeDivided
         differences = ImportDifferences(in: state)
         wait = body.wait ?? "everywhere"
         self.state = state
@@ -102,7 +98,7 @@ struct ImportPlan: Sendable {
         requestedIDs.insert(entries.id)
         for entry in all { requestedIDs.insert(entry.key.id) }
         guard var joined: Entry = entries.joined ?? entries.joinedWithoutCurrent else { return }
-        let hasAllSecrets: Bool = joined.key.isRotated && entries.current != nil && !mayBeDivided
+        let hasAllSecrets: Bool = joined.key.isRotated && entries.current != nil
         if hasAllSecrets, !mayContinue { joined.key = joined.key.complete }
         if joined.key.isRotated { differences.noteRotatedKey(of: joined.key.subject, at: now) }
         guard joined.key.isRotated, !canStoreAsOne(joined.key) else {
@@ -130,10 +126,9 @@ struct ImportPlan: Sendable {
         differences.note(edit)
     }
 
-    /// False for a key that an earlier version has stored as several, and while a member runs such a version.
+    /// False for a key that an earlier version has stored as several.
     private func canStoreAsOne(_ key: ImportAPIKeys.Key) -> Bool {
-        guard state.supports(.importedRotations) else { return false }
-        return key.secret.hashes.compactMap(state.apiKey(withHash:)).allSatisfy { $0.id == key.id }
+        key.secret.hashes.compactMap(state.apiKey(withHash:)).allSatisfy { $0.id == key.id }
     }
 
     private func outcome(of entry: Entry) -> ImportAPIKeys.Outcome {
@@ -182,7 +177,7 @@ struct ImportPlan: Sendable {
 
     /// Adds replaced secrets whose key has no current secret in the request.
     private mutating func addReplaced(_ replaced: [ImportAPIKeys.Key], to record: NamedTokenRecord) {
-        let expectsSecrets: Bool = mayBeDivided || record.apiKey?.awaitsCurrentSecret == true
+        let expectsSecrets: Bool = record.apiKey?.awaitsCurrentSecret == true
         var added: [ImportAPIKeys.Key] = []
         var losesOverlap: Bool = false
         var hasLateSecret: Bool = false
@@ -199,7 +194,6 @@ struct ImportPlan: Sendable {
         if !added.isEmpty { rotations.append(ImportKeyRotations.Rotation(of: record, adding: added)) }
         if hasLateSecret { differences.noteLateSecret(of: record) }
         guard losesOverlap else { return noteEndedOverlap(of: replaced, in: record) }
-        guard !mayBeDivided else { return differences.noteLostOverlap(of: record) }
         differences.noteUnappliedSecret(
             of: record,
             because: "the key was already imported without these replaced secrets, so they are rejected here "
@@ -287,7 +281,6 @@ struct ImportPlan: Sendable {
             if outlastsOverlap { edit.expiresAt = entry.key.expiresAt }
         } else {
             edit = APIKeyEntry.correction(of: record, to: entry.key, from: entry.json, at: now)
-            if mayBeDivided { edit.endsOverlap = nil }
         }
         // A nil field keeps its value, so a request without a role leaves the key in its current role.
         if role?.id != record.roleID { edit.roleID = role?.id }

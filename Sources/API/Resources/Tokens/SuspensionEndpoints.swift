@@ -64,7 +64,7 @@ enum SuspensionEndpoints {
         // Each role has its own hold on a subject, and so do the administrators.
         let isHeld: Bool = holds.contains { $0.roleID == acting.caller.actingRole?.id }
         var needsChange: Bool = isSuspended ? !isHeld : !holds.isEmpty
-        if isHeld, var repetition = change as? SuspendSubject, view.state.supports(.repeatedSuspensions) {
+        if isHeld, var repetition = change as? SuspendSubject {
             repetition.isRepetition = true
             change = repetition
             needsChange = true

@@ -137,9 +137,6 @@ struct CredentialFilter: Sendable {
         guard let day = UTCDay(text) else {
             throw .badRequest("query parameter unused_since must be a date in the format YYYY-MM-DD")
         }
-        guard state.supports(.useTracking) else {
-            throw .conflict("the cluster tracks the use of credentials only after every member runs 0.3.0 or later")
-        }
         guard state.tracksUse else {
             throw .conflict("the cluster does not track the use of credentials; set track_use=true to start tracking")
         }

@@ -41,8 +41,7 @@ extension RevocationComparison {
         var contents: RevocationListContents = list.contents
         let lost: [PackedSerials] = after.serials(lostBy: identity).subtracting(target.serials(lostBy: identity))
         if list.retainedFor == nil, !lost.isEmpty { contents.followsRestore = true }
-        contents.followsRestore = contents.followsRestore && target.supports(.restoredAuthorities)
-        let released: [PackedSerials] = grantsNothing ? [] : earlier.subtracting(after.serials(revokedBy: identity))
+        let released: [PackedSerials] = earlier.subtracting(after.serials(revokedBy: identity))
         return MissingRevocation(
             "the CRL of \(Self.name(of: holder)) \(count == 0 ? "was renewed" : effect)",
             .revocationList(

@@ -49,7 +49,7 @@ extension RevocationComparison {
         }
         // An overlap would also keep the earlier secrets.
         let overlap: Int64 =
-            lasting.count == 1 && !grantsNothing ? newEnds.remainingSeconds(of: keptKey.hash, now: now) : 0
+            lasting.count == 1 ? newEnds.remainingSeconds(of: keptKey.hash, now: now) : 0
         let rotation: [any Change]
         if let prefix = newKey.prefix, let lastFour = newKey.lastFour {
             rotation = [
@@ -150,7 +150,7 @@ extension RevocationComparison {
             return .changes([ChangeOAuthClient(id: kept.id, secret: secret)], trace: kept.trace)
         }
         let overlap: Int64 =
-            lasting.count == 1 && !grantsNothing ? SecretEnds(new).remainingSeconds(of: kept.secretHash, now: now) : 0
+            lasting.count == 1 ? SecretEnds(new).remainingSeconds(of: kept.secretHash, now: now) : 0
         let secret = ChangeOAuthClient.NewSecret(hash: new.secretHash, formerSeconds: overlap)
         return .changes([ChangeOAuthClient(id: kept.id, secret: secret)], trace: new.trace)
     }

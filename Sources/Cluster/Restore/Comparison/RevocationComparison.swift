@@ -17,8 +17,6 @@ struct RevocationComparison {
     var interim = InterimRecords()
     /// True if some entries between the two states are in no export, so that `interim` is incomplete.
     var hasGap: Bool = false
-    /// True for `--audit-export`. A rotation then has no overlap, and a CRL releases no certificate.
-    var grantsNothing: Bool = false
 
     /// In the order in which the remedies must be applied. A key is edited before it is revoked, and a CA gets its CRL and
     /// its revocation before it is removed.

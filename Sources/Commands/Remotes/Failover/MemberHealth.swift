@@ -20,18 +20,17 @@ struct MemberHealth: Sendable {
 
     /// Long enough for an election.
     private static let leaderWait: String = "2s"
-    /// From this level, every change honors `Idempotency-Key`.
-    private static let retryFeatureLevel: Int64 = 7
 
     let standing: Standing
-    /// Nil if the member does not know the caller, or runs a version before 0.8.0.
+    /// Nil if the member does not know the caller.
     let cluster: Body<ClusterSummaryFields>?
 
-    var honorsIdempotencyKey: Bool { cluster.map { $0.featureLevel >= Self.retryFeatureLevel } ?? false }
+    /// An idempotency key belongs to a caller.
+    var honorsIdempotencyKey: Bool { cluster != nil }
 
     /// - Parameter hasChoice: False for a remote with one member, which must not wait for a leader to be chosen.
     static func probe(authorization: String?, hasChoice: Bool) -> ClientRequest {
-        var fields: HTTPFields = [.userAgent: "credence-cli"]
+        var fields: HTTPFields = [.userAgent: "credence"]
         fields[.authorization] = authorization
         if let name = HTTPField.Name("Credence-Timeout") { fields[name] = leaderWait }
         return ClientRequest(method: .get, target: hasChoice ? "/1.0?consistency=linearizable" : "/1.0", fields: fields)

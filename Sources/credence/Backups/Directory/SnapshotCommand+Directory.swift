@@ -21,7 +21,6 @@ extension SnapshotCommand.Save {
         let backup: Backup = try await save(request, to: path)
         // A member that is partitioned can save the same outdated state every hour. That must not displace better backups.
         guard backup.isCurrent, let retention else { return }
-        // A member before 0.6.0 does not report its rebuilds.
         let membership = try? await connection.remote().get("/1.0/cluster/join", as: MembershipFields.self)
         let now: Int64 = WallClock.nowSeconds()
         var rebuiltAt: Int64? = membership?.rebuilds.flatMap(RebuildHistory.init(texts:))?.rebuiltAt

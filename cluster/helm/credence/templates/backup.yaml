@@ -4,7 +4,6 @@
 {{- $claim := required "backup.existingClaim is required" .Values.backup.existingClaim | quote -}}
 {{- $exports := ne (toString .Values.backup.auditExport) "false" -}}
 {{- $address := .Values.backup.address | default (printf "https://%s.%s.svc:443" $name .Release.Namespace) | quote -}}
-{{- $isPinned := not (empty .Values.image.tag) -}}
 apiVersion: batch/v1
 kind: CronJob
 metadata: { name: {{ $name }}-backup, labels: { app: {{ $name }} } }
@@ -32,14 +31,6 @@ spec:
           {{ if $exports }}initContainers{{ else }}containers{{ end }}:
           - name: backup
             {{- include "credence.containerSettings" . | nindent 12 }}
-            {{- if $isPinned }}
-            command:
-            - sh
-            - -ec
-            - |
-              {{- include "credence.pinnedBackup" . | nindent 14 }}
-            - backup
-            {{- end }}
             args:
             - snapshot
             - save
@@ -64,11 +55,7 @@ spec:
             args:
             - |
               prefix={{ $name }}-backup
-              export_log() { credence audit export /backups/ --prefix "$prefix" --ca=/etc/credence/backup/ca.crt; }
-              {{- if $isPinned }}
-              {{- include "credence.pinnedExport" . | nindent 14 }}
-              {{- end }}
-              if ! output=$(export_log 2>&1); then
+              if ! output=$(credence audit export /backups/ --prefix "$prefix" --ca=/etc/credence/backup/ca.crt 2>&1); then
                 echo "$output" >&2
                 {{- if ne (toString .Values.backup.auditExport) "true" }}
                 case "$output" in *"permission audit is not allowed"*)

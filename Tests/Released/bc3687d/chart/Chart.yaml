@@ -1,6 +1,0 @@
-apiVersion: v2
-name: credence
-description: A clustered store for issuing, verifying and revoking JWTs
-type: application
-version: 0.3.0
-appVersion: 0.3.0
