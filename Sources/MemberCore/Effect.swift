@@ -34,8 +34,8 @@ package indirect enum Effect: Sendable {
     case forward(RequestID, [UInt8], to: MemberID)
     case flush
     case setPeers(PeerSet)
-    /// Dials the peers that are due. Those in `preferred` never wait for others. Nil prefers all peers.
-    case dial(preferred: [MemberID]?)
+    /// Dials the peers that are due. Those in `preferred` never wait for others.
+    case dial(preferred: [MemberID])
     /// A peer may also be reachable at these addresses.
     case addAddresses([String], of: MemberID)
     /// The peer's key was seen at this address.

@@ -7,9 +7,6 @@ import TrustStore
 ///
 /// Only `MemberCore` updates it. It is a class so that passing it to an owner does not copy the state.
 final class MemberContext {
-    /// Below this feature level, there may be members of a version that expects a connection to every other member.
-    private static let sparseSince: Int64 = 2
-
     let setup: MemberSetup
     let id: MemberID
     var clocks: ClockReading
@@ -54,15 +51,9 @@ final class MemberContext {
 
     // MARK: - Roles
 
-    /// True if replicas connect only to voters, so that the cost of a replica does not grow with their number
+    /// A replica connects only to voters, so that its cost does not grow with the number of replicas
     /// (docs/consensus.md §7).
-    var isSparse: Bool { state.featureLevel >= Self.sparseSince }
-
-    /// True if this member connects only to voters.
-    var isReplica: Bool { isReplica(id) }
-
-    /// Returns true if the member connects only to voters.
-    func isReplica(_ member: MemberID) -> Bool { isSparse && !isVoter(member) }
+    var isReplica: Bool { !isVoter(id) }
 
     var otherVoters: [MemberID] { raft.configuration.voters.filter { $0 != id } }
 

@@ -5,13 +5,6 @@ import Testing
 extension ClusterTests {
     @Suite("Replicas")
     struct ReplicaTests {
-        private func awaitSparse(accordingTo member: Member) async throws {
-            _ = try await eventually("replicas keep to the voters") {
-                try await member.callLocally("GET", "/1.0/cluster/status").metadata["feature_level"]?.integerValue ?? 0
-                    >= 2 ? true : nil
-            }
-        }
-
         /// Pins these members to the replica role. Otherwise the leader chooses which of the five members vote.
         private func keepFromVoting(_ replicas: some Sequence<Member>, saidTo member: Member) async throws {
             for replica in replicas {
@@ -31,7 +24,6 @@ extension ClusterTests {
                 let members = await cluster.members
                 let admin = await cluster.adminToken
                 try await keepFromVoting(members[3...], saidTo: members[0])
-                try await awaitSparse(accordingTo: members[4])
                 _ = try await eventually("m5 hears three, and knows that all are there") {
                     let entries = try await entries(accordingTo: members[4])
                     let heard = entries["m5"]?["hears"] == ["m1", "m2", "m3"]
@@ -71,7 +63,6 @@ extension ClusterTests {
                 let members = await cluster.members
                 let admin = await cluster.adminToken
                 try await keepFromVoting(members[3...], saidTo: members[0])
-                try await awaitSparse(accordingTo: members[4])
                 let token = try await members[4].mint("steady", by: admin)
                 try await cluster.awaitVoters(3, accordingTo: members[0])
                 let leader = try await cluster.leader(accordingTo: members[4], of: members)
@@ -131,7 +122,6 @@ extension ClusterTests {
                 let away = members[3]
                 let stays = members[4]
                 try await keepFromVoting([away, stays], saidTo: members[0])
-                try await awaitSparse(accordingTo: away)
                 let token = try await stays.mint("alice", by: admin)
                 try await cluster.kill(away)
                 for (number, former) in members.prefix(3).enumerated() {

@@ -70,9 +70,8 @@ final class PeerTransport {
     // MARK: - Dialing
 
     /// Dials the peers that are due. Those in `preferred` do not wait for other dials to finish. Nil prefers all peers.
-    func dial(preferred: [MemberID]?) {
+    func dial(preferred: [MemberID]) {
         let now = MonotonicInstant.now()
-        guard let preferred else { return connections.dial(Array(connections.links.keys), now: now) }
         connections.dial(preferred, now: now)
         connections.dialUnconnected(except: preferred, now: now)
     }

@@ -127,7 +127,7 @@ struct Discovery {
             id: context.id, name: context.name(of: context.id), addresses: context.setup.own.addresses,
             publicKey: context.setup.own.publicKey)
         let useful = Set(context.otherVoters + [requester, context.raft.leader ?? requester])
-        let peers = context.isSparse ? useful.compactMap { Self.ownPeer($0, context) } : Self.ownPeers(context)
+        let peers = useful.compactMap { Self.ownPeer($0, context) }
         let sorted = peers.sorted { (rank($0.id), $0.id) < (rank($1.id), $1.id) }
         return PeerRoster(
             index: context.appliedIndex,

@@ -136,7 +136,7 @@ struct Integrity {
         lineageCounter: UInt64, from peer: MemberID, _ context: MemberContext, _ effects: inout Effects
     ) {
         let hasGrown = lineage.peerGrew(peer, to: lineageCounter)
-        if hasGrown, !context.isReplica(peer) { saveLineage(&effects) }
+        if hasGrown, context.isVoter(peer) { saveLineage(&effects) }
     }
 
     /// Marks the data directory as unusable. Otherwise, restarts would raise its counter above the one that the peers

@@ -34,7 +34,7 @@ struct PeerReports {
     mutating func takeDuePeers(_ context: MemberContext, _ effects: inout Effects) -> [MemberID] {
         if schedule.isConnectivityDue(now: context.now) {
             let connectivity = ownConnectivity(context)
-            for peer in context.isSparse ? context.otherVoters : context.connectedPeers {
+            for peer in context.otherVoters {
                 effects.send(.connectivity(connectivity), to: peer)
             }
         }
@@ -48,7 +48,7 @@ struct PeerReports {
     /// Returns the replicas that should receive a report together with these Raft messages. A write costs more than its
     /// contents, and a leader responds to each replica's freshness requests about as often as it reports.
     mutating func takePeers(toAccompany messages: [Message], _ context: MemberContext) -> [MemberID] {
-        guard context.raft.isLeader, context.isSparse else { return [] }
+        guard context.raft.isLeader else { return [] }
         return messages.compactMap { message in
             guard case .readIndexReply = message.body, !context.isVoter(message.to) else { return nil }
             return schedule.piggybacks(onResponseTo: message.to, now: context.now) ? message.to : nil

@@ -44,7 +44,7 @@ struct ReportSchedule {
         }
         // A replica does not need to know early what a voter has applied.
         let afterApplying = context.isReplica ? Self.replicaPeriodAfterApplying : Self.replicaPeriod
-        if context.isSparse, withReplicas.isDue(period: Self.replicaPeriod, afterApplying: afterApplying, context) {
+        if withReplicas.isDue(period: Self.replicaPeriod, afterApplying: afterApplying, context) {
             let frequent = Self.frequentPeers(context)
             due += context.connectedPeers.filter { piggybacked[$0] == nil && !frequent.contains($0) }
             piggybacked.removeAll(keepingCapacity: true)
@@ -69,7 +69,6 @@ struct ReportSchedule {
 
     /// Returns the peers that receive reports at the voters' rate.
     private static func frequentPeers(_ context: MemberContext) -> [MemberID] {
-        guard context.isSparse else { return context.connectedPeers }
-        return context.isReplica ? [] : context.otherVoters
+        context.isReplica ? [] : context.otherVoters
     }
 }

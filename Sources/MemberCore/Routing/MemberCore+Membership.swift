@@ -6,7 +6,7 @@ import TrustStore
 extension MemberCore {
     /// The members that a joining member receives as its bootstrap peers. It starts as a replica.
     package var peersForJoiner: Set<MemberID> {
-        Set(context.state.members.keys.filter { !context.isReplica($0) })
+        Set(context.state.members.keys.filter(context.isVoter))
     }
 
     func membershipChanged() {
@@ -34,5 +34,5 @@ extension MemberCore {
     }
 
     /// Voters are preferred, so that they never wait behind hundreds of replicas, which usually dial in anyway.
-    func dial() { effects.append(.dial(preferred: context.isSparse ? context.otherVoters : nil)) }
+    func dial() { effects.append(.dial(preferred: context.otherVoters)) }
 }

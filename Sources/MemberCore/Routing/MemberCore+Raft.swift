@@ -48,8 +48,8 @@ extension MemberCore {
             leadership.leaderChanged(to: leader, context, &effects)
             integrity.leaderChanged()
             effects.append(.later(.retry))
-        // In a sparse cluster, replicas connect only to voters, so a change of voters changes the peers.
-        case .configurationChanged: if context.isSparse { peersChanged() }
+        // Replicas connect only to voters, so a change of voters changes the peers.
+        case .configurationChanged: peersChanged()
         case .stopped(let alarm): halt("the Raft log is inconsistent (\(alarm)); stop this member and replace it")
         case .steppedDown, .configurationCommitted, .truncated, .peerNeedsSnapshot, .snapshotInstalled, .compacted,
             .recovered, .ignoredMessage:

@@ -21,7 +21,7 @@ extension MemberCore {
         let isLastAwaitedReport = propagation.reported(
             report.appliedIndex, by: peer, at: context.now, time: clusterTime(at: context.now))
         // Each update iterates over all members, so the reports of hundreds of replicas share one.
-        if isLastAwaitedReport || !context.isReplica(peer) { updatePropagation() }
+        if isLastAwaitedReport || context.isVoter(peer) { updatePropagation() }
         if let difference = integrity.compare(with: report, of: peer, context) { quarantine(difference) }
     }
 
@@ -57,7 +57,7 @@ extension MemberCore {
     func sendReport(to peers: [MemberID]) {
         guard !peers.isEmpty, context.lifecycle.isRunning else { return }
         // A replica gets the statement with the relayed reports, which it requests while a caller waits.
-        propagation.sendStaleMembers(to: peers.filter { !context.isReplica($0) }, reports.table, context, &effects)
+        propagation.sendStaleMembers(to: peers.filter { context.isVoter($0) }, reports.table, context, &effects)
         var report = ownReport()
         report.trouble = MemberTrouble(context, isRecovering: raft.isRecovering)
         for peer in peers { effects.send(.status(report), to: peer) }

@@ -91,11 +91,11 @@ final class SimulatedTransport {
         if link.nextDial != nil { link.nextDial = process.now }
     }
 
-    func dial(preferred: [MemberID]?) {
+    func dial(preferred: [MemberID]) {
         for case let link? in links {
             guard let due = link.nextDial, due <= process.now else { continue }
             let hasInbound = inbound[link.peer.id.slot]?.hasAcceptedHello == true
-            guard !hasInbound || preferred?.contains(link.peer.id) ?? true else { continue }
+            guard !hasInbound || preferred.contains(link.peer.id) else { continue }
             guard let address = link.addresses.next() else { continue }
             guard !link.addresses.isOnlyHint(address) || seeds.take(address, now: process.now) else { continue }
             link.nextDial = nil
