@@ -19416,6 +19416,9 @@ components:
         reached_through:
           type: string
           description: "The voter through which the responding member reaches this member. Present only while their direct link is broken."
+        unsupported:
+          type: boolean
+          description: "True if the responding member ignores this member because of its version or a held feature level. Absent otherwise."
       description: "The status of a member. Unknown values are null."
     MemberUseReport:
       type: object

@@ -6,6 +6,8 @@ extension Diagnosis {
     /// Checks one member's response to `GET /1.0/cluster/status`.
     package func cluster(_ status: JSON) -> [Finding] {
         let members = ListedMember.all(in: status)
+        // The other checks would take such members for offline, and advise a recovery or a removal.
+        if let finding: Finding = unsupportedVersions(members) { return [respondingMember(status), finding] }
         var findings = [leader(status), respondingMember(status)]
         if let finding = clusterTime(status) { findings.append(finding) }
         findings += [quorum(members), versions(members)]
@@ -62,6 +64,16 @@ extension Diagnosis {
         return Finding(
             check: "this member", outcome: .good,
             detail: "replicating normally, applied index \(Self.text(status["applied_index"]))")
+    }
+
+    private func unsupportedVersions(_ members: [ListedMember]) -> Finding? {
+        let names: [String] = members.filter(\.isUnsupported).map(\.label)
+        guard !names.isEmpty else { return nil }
+        return Finding(
+            check: "versions", outcome: .failure,
+            detail:
+                "these members run an unsupported version, or hold an old feature level: \(names.joined(separator: ", "))",
+            advice: "upgrade them to the version of this member", alarm: "two-versions")
     }
 
     private func versions(_ members: [ListedMember]) -> Finding {

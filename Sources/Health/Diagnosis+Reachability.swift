@@ -7,7 +7,7 @@ extension Diagnosis {
 
     /// Checks which other members each member can reach, as it has reported to the member that returned `status`.
     package func hearing(_ status: JSON) -> [Finding] {
-        let members = ListedMember.all(in: status)
+        let members = ListedMember.all(in: status).filter { !$0.isUnsupported }
         return members.compactMap { member in
             guard let name = member.name, let reachable = member.hears else { return nil }
             let expected = expectedPeers(of: member, among: members).compactMap(\.name)

@@ -38,7 +38,7 @@ struct ListedMember {
 
     var hasSlowDisk: Bool { json["trouble"] == "slow_disk" }
 
-    /// Below feature level 6, a stalled disk is reported only as slow.
+    var isUnsupported: Bool { json["unsupported"] == true }
     var hasStalledDisk: Bool { json["disk_stalled"] == true }
 
     /// Replicas that share a join token are named after their IDs, and are expected to come and go.

@@ -36,7 +36,7 @@ struct MemberChoiceTests {
                 search: MemberSearch(probe: { await self.probe($0, timeout: $1) }, timeout: .seconds(86_400)),
                 session: session, isStream: isStream, willUse: { _ in })
             let members = behaviors.indices.map { MemberEndpoint(address: "\($0)", preferred: .unix(path: "")) }
-            await failover.send(ClientRequest(method: method, target: target), to: members) { request, member in
+            try? await failover.send(ClientRequest(method: method, target: target), to: members) { request, member in
                 await self.exchange(request, Int(member.address) ?? 0)
             }
         }

@@ -46,7 +46,7 @@ struct EarlierLimitTests {
         #expect(log.state.namedTokens.count == 1)
     }
 
-    @Test("below level 5, a full table has no reserve for administrators' tokens", .slow)
+    @Test("at level 3, a full table has no reserve for administrators' tokens", .slow)
     func administratorReserve() {
         var log = cluster(atLevel: 3)
         storeTokens(StateLimits.earlierNamedTokensMax, in: &log)

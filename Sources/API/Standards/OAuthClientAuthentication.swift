@@ -77,7 +77,7 @@ struct OAuthClientAuthentication {
     }
 
     /// Authenticates the certificate of the connection by its trust store entry or by a trusted CA. In the second case, the
-    /// client's tokens carry the certificate, which members of the first version do not understand.
+    /// client's tokens carry the certificate.
     private func presentedClient() throws(RejectionReason) -> OAuthClient {
         guard let certificate = exchange.request.connection.clientCertificate else { throw .unknownCertificate }
         let sent = exchange.request.connection.intermediates

@@ -161,7 +161,8 @@ enum PublicEndpoints {
             throw .unavailable(
                 .memberStale,
                 "this member's state is at feature level \(exchange.state.featureLevel), and it serves from level \(TrustState.featureLevelMin); "
-                    + "the level rises once a majority of the voters run version \(CredenceVersion.text)")
+                    + "the level rises once a voter runs version \(CredenceVersion.text), and a majority of the voters supports that level"
+            )
         }
         let freshness = exchange.member.freshness(of: exchange.view)
         guard freshness.vouches else {

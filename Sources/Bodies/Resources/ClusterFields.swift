@@ -84,6 +84,10 @@ package struct MemberStatusFields: Fields {
         "reached_through", .string,
         "The voter through which the responding member reaches this member. Present only while their direct link is broken."
     )
+    package let unsupported = OptionalField(
+        "unsupported", .boolean,
+        "True if the responding member ignores this member because of its version or a held feature level. Absent otherwise."
+    )
 
     package init() {}
 }

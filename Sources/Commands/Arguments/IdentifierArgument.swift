@@ -1,5 +1,5 @@
 /// Ids in base64url: of tokens (22 characters, or 43 for those of nodes) and of keys (43). One in 64 starts with a hyphen, and
-/// would be taken for options: `token revoke -h…` would print the help, end with 0, and revoke nothing.
+/// would be taken for options: `revoke -h…` would print the help, end with 0, and revoke nothing.
 package enum IdentifierArgument {
     private static let lengths: Set = [22, 43]
 

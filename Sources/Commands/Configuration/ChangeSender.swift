@@ -67,7 +67,7 @@ struct ChangeSender {
 
     private func read(_ target: String) async throws(CommandFailure) -> TaggedResource {
         let request = ClientRequest(
-            method: .get, target: target + "?consistency=linearizable", fields: [.userAgent: "credence"], body: .none)
+            method: .get, target: target + "?consistency=linearizable", body: .none)
         let response: ClientResponse = try await remote.send(request)
         let resource: JSON = try remote.metadata(of: response)
         guard let tag = response.fields[.eTag] else {
@@ -77,7 +77,7 @@ struct ChangeSender {
     }
 
     private func write(_ request: ChangeRequest, ifMatch tag: String) async throws(CommandFailure) -> JSON {
-        var fields: HTTPFields = [.userAgent: "credence", .ifMatch: tag]
+        var fields: HTTPFields = [.ifMatch: tag]
         var content = ClientRequest.Body.none
         if let body = request.body {
             fields[.contentType] = "application/json"

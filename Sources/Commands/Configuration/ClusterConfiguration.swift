@@ -38,7 +38,6 @@ struct ClusterConfiguration: Sendable {
         var entry = ConfigurationEntry(kind, .object(object))
         entry.formerFingerprints = resource["former_fingerprints"]?.texts ?? []
         entry.storedRules = resource["rules"]?.arrayValue ?? []
-        entry.hasCurrentList = resource["crl"]?["stored_with"] == .string(entry.id)
         entry.unmanagedReason = unmanagedReason(of: entry, resource, now: now)
         return entry
     }

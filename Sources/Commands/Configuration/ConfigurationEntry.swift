@@ -25,8 +25,6 @@ struct ConfigurationEntry: Sendable {
     var formerFingerprints: [String] = []
     /// The rules of this issuer of the cluster, before they were put in canonical form.
     var storedRules: [JSON] = []
-    /// Whether the cluster stores the CA's current CRL with this certificate.
-    var hasCurrentList: Bool = false
 
     init(_ kind: ResourceKind, _ object: JSON) {
         self.kind = kind

@@ -32,7 +32,7 @@ struct ConfigurationPlan {
         }
         guard problems.isEmpty else { throw ConfigurationProblems(all: problems) }
         // A replacement exists before the resource that it replaces is removed.
-        let removed: [ConfigurationEntry] = AuthorityRemovalOrder.sorted(removals.reversed())
+        let removed: [ConfigurationEntry] = removals.reversed()
         for kind in ResourceKind.removalOrder {
             changes += removed.filter { $0.kind == kind }.map(PlannedChange.remove)
         }

@@ -74,7 +74,7 @@ enum PlanRehearsal {
     }
 
     private static func send(_ body: [UInt8], to remote: Remote) async throws(CommandFailure) -> ClientResponse {
-        let fields: HTTPFields = [.userAgent: "credence", .contentType: "application/json"]
+        let fields: HTTPFields = [.contentType: "application/json"]
         // The member may have to fetch the keys of many issuers.
         return try await remote.send(
             ClientRequest(method: .post, target: path, fields: fields, body: .bytes(body)),

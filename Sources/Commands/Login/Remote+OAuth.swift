@@ -19,7 +19,7 @@ extension Remote {
     func post(_ target: String, form: [(name: String, value: String)]) async throws(CommandFailure)
         -> ClientResponse
     {
-        let fields: HTTPFields = [.userAgent: "credence", .contentType: "application/x-www-form-urlencoded"]
+        let fields: HTTPFields = [.contentType: "application/x-www-form-urlencoded"]
         return try await send(
             ClientRequest(
                 method: .post, target: target, fields: fields, body: .bytes(Array(PercentEncoding.form(form).utf8))))

@@ -8,7 +8,7 @@ extension Remote {
     ///
     /// - Returns: its `result`.
     func rpc(_ method: String, _ params: JSON) async throws(CommandFailure) -> JSON {
-        let fields: HTTPFields = [.userAgent: "credence", .contentType: "application/json"]
+        let fields: HTTPFields = [.contentType: "application/json"]
         let call: JSON = ["jsonrpc": "2.0", "id": 1, "method": .string(method), "params": params]
         let response = try await send(ClientRequest(method: .post, target: "/rpc/v1", fields: fields, body: .bytes(call.encoded())))
         guard response.status == .ok else { throw refusal(response) }

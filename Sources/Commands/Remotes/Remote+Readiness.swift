@@ -15,7 +15,7 @@ extension Remote {
 
     /// Nil if the member is ready.
     func unreadiness(timeout: Duration = Self.timeout) async throws(CommandFailure) -> Unreadiness? {
-        let request = ClientRequest(method: .get, target: "/readyz", fields: [.userAgent: "credence"], body: .none)
+        let request = ClientRequest(method: .get, target: "/readyz", body: .none)
         let response: ClientResponse = try await send(request, timeout: timeout)
         guard response.status != .ok else { return nil }
         let json: JSON? = try? JSON(trusting: response.body)

@@ -41,7 +41,7 @@ extension Remote {
     )
         async throws(CommandFailure) -> ClientResponse
     {
-        try await requireSupportedMember(for: unauthorized, timeout: timeout)
+        if cluster == nil { try await probeSupport(of: unauthorized, timeout: timeout) }
         let request: ClientRequest = try await authorized(unauthorized)
         let loop: EventLoop = try Self.makeLoop()
         defer { loop.shutdown() }
@@ -56,8 +56,9 @@ extension Remote {
             let bearer: String? = token != nil || login != nil ? request.fields[.authorization] : nil
             var failover = Failover(
                 search: search(in: cluster, bearer: bearer, timeout: timeout, client), session: cluster.session,
-                isStream: isStream, willUse: { willUse($0, in: cluster, isChange: request.method != .get) })
-            await failover.send(request, to: members + cluster.learned, by: exchange)
+                isStream: isStream,
+                willUse: { (found) throws(CommandFailure) in try willUse(found, in: cluster, for: request) })
+            try await failover.send(request, to: members + cluster.learned, by: exchange)
             result = try self.result(of: failover, isChange: request.method != .get, in: cluster, timeout)
         } else {
             result = await firstReachable(request, by: exchange)
@@ -98,7 +99,10 @@ extension Remote {
             }, timeout: min(timeout, Self.probeTimeoutMax))
     }
 
-    private func willUse(_ found: MemberSearch.Found, in cluster: Cluster, isChange: Bool) {
+    private func willUse(_ found: MemberSearch.Found, in cluster: Cluster, for request: ClientRequest)
+        throws(CommandFailure)
+    {
+        try Self.requireSupport(of: request, by: found.health.server)
         let address: String = found.member.address
         let isTestCopy: Bool = found.health.standing == .testCopy
         if !isTestCopy, let summary = found.health.cluster { RemoteStore().learn(summary, about: cluster.entry) }
@@ -106,7 +110,7 @@ extension Remote {
             Terminal.error(
                 "WARNING: no member of the remote \(name) responds, so this command uses the test copy at \(address)")
         }
-        if isChange { announceChange(to: found.health.cluster, at: address) }
+        if request.method != .get { announceChange(to: found.health.cluster, at: address) }
     }
 
     /// The result of the last attempt. Throws if there was none, or if that result would hide an uncertain change.

@@ -101,7 +101,6 @@ package struct Remote: Sendable {
     /// Bytes as they are.
     func put(_ target: String, _ bytes: [UInt8], contentType: String) async throws(CommandFailure) -> JSON {
         var fields = HTTPFields()
-        fields[.userAgent] = "credence"
         fields[.contentType] = contentType
         return try metadata(of: try await send(ClientRequest(method: .put, target: target, fields: fields, body: .bytes(bytes)), timeout: Self.uploadTimeout))
     }
@@ -115,7 +114,6 @@ package struct Remote: Sendable {
         _ method: HTTPRequest.Method, _ target: String, body: JSONObject?, timeout: Duration = Self.timeout
     ) async throws(CommandFailure) -> JSON {
         var fields = HTTPFields()
-        fields[.userAgent] = "credence"
         var content = ClientRequest.Body.none
         if let body {
             fields[.contentType] = "application/json"
@@ -129,9 +127,10 @@ package struct Remote: Sendable {
     func authorized(_ request: ClientRequest) async throws(CommandFailure) -> ClientRequest {
         var bearer = token
         if bearer == nil, let login { bearer = try await self.bearer(of: login) }
-        guard let bearer else { return request }
         var request = request
-        request.fields[.authorization] = "Bearer \(bearer)"
+        // A member of 0.8.0 takes the value "credence" for an older CLI, and then imports keys differently.
+        request.fields[.userAgent] = "credence-cli"
+        if let bearer { request.fields[.authorization] = "Bearer \(bearer)" }
         return request
     }
 

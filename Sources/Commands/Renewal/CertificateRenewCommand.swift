@@ -159,6 +159,6 @@ struct CertificateRenewCommand: Verb {
         if isForced { body.force = true }
         return ClientRequest(
             method: .post, target: "/1.0/certificates/renew",
-            fields: [.userAgent: "credence", .contentType: "application/json"], body: .bytes(body.json.encoded()))
+            fields: [.contentType: "application/json"], body: .bytes(body.json.encoded()))
     }
 }

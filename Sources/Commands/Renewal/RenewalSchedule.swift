@@ -83,7 +83,7 @@ struct RenewalSchedule {
 
     private static func ask(_ remote: Remote) async throws(CommandFailure) -> ClientResponse {
         let request = ClientRequest(
-            method: .get, target: "/1.0/certificates/renew", fields: [.userAgent: "credence"], body: .none)
+            method: .get, target: "/1.0/certificates/renew", body: .none)
         return try await remote.send(request, timeout: timeout)
     }
 

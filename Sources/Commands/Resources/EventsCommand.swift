@@ -64,7 +64,7 @@ struct EventFollower {
 
     private func follow(_ reader: Reader) async throws(CommandFailure) {
         reader.reconnected()
-        var fields: HTTPFields = [.userAgent: "credence", .accept: "text/event-stream"]
+        var fields: HTTPFields = [.accept: "text/event-stream"]
         if let id = reader.lastEventID { fields[HTTPField.Name("Last-Event-ID")!] = id }
         let first = after.map { "&after=\($0)" } ?? ""
         let request = ClientRequest(method: .get, target: "/1.0/events?type=\(types)\(first)", fields: fields)

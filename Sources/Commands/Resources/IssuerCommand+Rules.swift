@@ -63,11 +63,6 @@ extension IssuerCommand {
                 let rule = try await connection.remote().post(IssuerCommand.target(issuer) + "/rules", body.object)
                     .decoded(as: CreatedIssuerRuleFields.self)
                 await UnknownRoleWarning.print(for: body.scopes, try connection.remote())
-                if rule[\.version] == 1 {
-                    Terminal.error(
-                        "the cluster is below feature level 3, so this rule does not match claim names that contain a slash, or single words of scope and scp; if it must, add it again after the upgrade"
-                    )
-                }
                 Terminal.out(connection.format.text(of: rule.json) ?? Table.printable(rule.name))
             }
 

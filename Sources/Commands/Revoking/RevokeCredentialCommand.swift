@@ -56,7 +56,7 @@ struct RevokeCredentialCommand: Verb {
         guard wait == nil || wait == "everywhere" else {
             throw .usage("this command always waits for every member; omit --wait")
         }
-        // Bytes that are not valid UTF-8 arrive as U+FFFD. Only a stored credential shows that this was intended.
+        // Bytes that are not valid UTF-8 arrive as U+FFFD. Without --unseen, a stored match shows that this was intended.
         guard !unseen || !text.unicodeScalars.contains("\u{FFFD}") else {
             throw .refused("the name is not valid UTF-8, so nothing was revoked; set the terminal or script to UTF-8")
         }

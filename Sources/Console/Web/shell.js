@@ -22,7 +22,7 @@ function option(name, value) {
 }
 
 /**
- * `cli('revoke subject', { reason }, name)`.
+ * `cli('subject suspend', { reason }, name)`.
  *
  * @param {string} subcommand a literal, never user input
  * @param {object} options true is a flag, an array repeats the option, and null, false or '' leaves it out

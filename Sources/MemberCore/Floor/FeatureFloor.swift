@@ -11,7 +11,7 @@ struct FeatureFloor {
     private static let requestID: RequestID = RequestID(high: 0, low: UInt64(TrustState.featureLevelMin))
 
     /// The peers whose last hello was dismissed. They dial again every second, but are logged only once.
-    private var dismissed: Set<MemberID> = []
+    private(set) var dismissed: Set<MemberID> = []
     private var raises: Throttle = Throttle(.milliseconds(500))
 
     /// Returns nil if the peer supports the floor.

@@ -2,7 +2,7 @@ import JOSE
 package import Raft
 package import TrustStore
 
-/// The messages with which voters and replicas copy audit log entries. Members before feature level 6 do not know them.
+/// The messages with which voters and replicas copy audit log entries.
 package enum AuditMessage: Equatable, Sendable {
     /// The sender has every applied entry except these.
     case gaps(AuditGaps)

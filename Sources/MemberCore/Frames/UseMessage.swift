@@ -1,7 +1,7 @@
 package import Raft
 package import TrustStore
 
-/// What members tell each other about the use of credentials. Members before feature level 3 do not understand it.
+/// What members tell each other about the use of credentials.
 package enum UseMessage: Equatable, Sendable {
     /// To the leader: credentials that were used on one day. An empty report shows that the sender is still reporting.
     case report(NoteUse)

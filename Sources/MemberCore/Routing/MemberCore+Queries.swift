@@ -31,7 +31,8 @@ extension MemberCore {
     package func status(judged: JudgedTotals, at clocks: ClockReading) -> ClusterStatus {
         StatusBuilder(
             context: context, raft: raft.status, reports: reports.table, clock: timekeeper.clock,
-            freshness: freshness(at: clocks), judged: judged, useReportedAt: uses.reportedAt
+            freshness: freshness(at: clocks), judged: judged, useReportedAt: uses.reportedAt,
+            unsupported: floor.dismissed
         ).build()
     }
 

@@ -61,4 +61,6 @@ package struct MemberStatus: Equatable, Sendable {
     package var trouble: MemberTrouble?
     /// The name of the voter in between, if this member reaches it only on a detour.
     package var reachedThrough: String?
+    /// Whether this member ignores it, because it does not support the lowest feature level that serves.
+    package var isUnsupported: Bool = false
 }

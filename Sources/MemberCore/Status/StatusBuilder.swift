@@ -14,6 +14,8 @@ struct StatusBuilder {
     let judged: JudgedTotals
     /// When each member last reported its uses of credentials to a leader, in Unix seconds.
     let useReportedAt: [MemberID: Int64]
+    /// The members that were dismissed for their version.
+    let unsupported: Set<MemberID>
 
     func build() -> ClusterStatus {
         let transfers = raft.peers.filter { $0.snapshot != nil }
@@ -62,7 +64,8 @@ struct StatusBuilder {
             lastContactMilliseconds: received.map { (context.now - $0.at).wholeMilliseconds },
             hears: connectivity.map { names($0.hears) }, judged: isOnline ? connectivity?.judged : nil,
             useReportedAt: useReportedAt[member.id], trouble: isOnline ? received?.report.trouble : nil,
-            reachedThrough: reports.detour(to: member.id, context).map(context.name(of:)))
+            reachedThrough: reports.detour(to: member.id, context).map(context.name(of:)),
+            isUnsupported: unsupported.contains(member.id))
     }
 
     private func role(of member: MemberRecord) -> MemberStatus.Role {

@@ -44,7 +44,7 @@ package struct AccessRevocation: Sendable {
 
     /// - Parameters:
     ///   - since: descendants that the holder issued before this second stay valid.
-    ///   - groupID: a random ID for the changes. A plan that only reports what still works needs none.
+    ///   - groupID: a random ID for the changes. Only a plan that is never applied may keep the default.
     package init(
         of holder: Match, extent: Extent, since: Int64 = 0, reason: String? = nil, roles: [RoleRecord]? = nil,
         groupID: String = "plan"

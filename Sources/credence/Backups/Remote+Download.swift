@@ -8,8 +8,6 @@ extension Remote {
 
     /// The content of a successful answer, as it comes.
     func download(_ request: ClientRequest, into download: BackupDownload) async throws(CommandFailure) {
-        var request = request
-        request.fields[.userAgent] = "credence"
         let response: ClientResponse
         do throws(CommandFailure) {
             response = try await stream(request, silenceMax: Self.downloadSilenceMax) { download.receive($0) }

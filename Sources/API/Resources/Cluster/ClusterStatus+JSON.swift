@@ -61,6 +61,7 @@ extension MemberStatus {
             $0.trouble = trouble?.name
             if trouble == .stalledDisk { $0.diskStalled = true }
             $0.reachedThrough = reachedThrough
+            if isUnsupported { $0.unsupported = true }
         }
     }
 }

@@ -62,8 +62,6 @@ struct MissingRevocation {
         }
     }
 
-    var needsDecision: Bool { if case .manual = remedy { true } else { false } }
-
     var text: String { origin.map { "\(fact) at \(RFC3339.text($0.time)) by \($0.author)" } ?? fact }
 
     /// False if an earlier restore may only have repeated it.

@@ -19,13 +19,15 @@ struct Failover {
     /// Whether the caller has already used a part of a response that breaks off.
     let isStream: Bool
     /// Called with each member before it gets the request.
-    let willUse: (MemberSearch.Found) -> Void
+    let willUse: (MemberSearch.Found) throws(CommandFailure) -> Void
 
     private(set) var attempts: [Attempt] = []
     /// The errors of the addresses that did not respond to a probe.
     private(set) var failures: [String: HTTPClientError] = [:]
 
-    mutating func send(_ request: ClientRequest, to members: [MemberEndpoint], by exchange: @escaping Exchange) async {
+    mutating func send(_ request: ClientRequest, to members: [MemberEndpoint], by exchange: @escaping Exchange)
+        async throws(CommandFailure)
+    {
         let key: String = Hex.encode(SecureRandom.bytes(Self.keyBytesCount))
         var remaining: [MemberEndpoint] = session.ordered(members)
         var step: RetryRule.Step = .tryAnyMember
@@ -39,7 +41,7 @@ struct Failover {
             let isRepeatable: Bool = request.method == .get || needsKey
             let sent: ClientRequest = prepared(request, for: found.member, key: needsKey ? key : nil)
 
-            willUse(found)
+            try willUse(found)
             let watched: [MemberEndpoint] = isRepeatable && !isStream ? remaining : []
             let result: MemberResult = await attempt(sent, at: found.member, unlessSilentFor: watched, by: exchange)
             attempts.append(Attempt(address: found.member.address, result: result))

@@ -22,15 +22,17 @@ struct MemberHealth: Sendable {
     private static let leaderWait: String = "2s"
 
     let standing: Standing
+    let server: Body<ServerFields>?
+
     /// Nil if the member does not know the caller.
-    let cluster: Body<ClusterSummaryFields>?
+    var cluster: Body<ClusterSummaryFields>? { server?.cluster }
 
     /// An idempotency key belongs to a caller.
     var honorsIdempotencyKey: Bool { cluster != nil }
 
     /// - Parameter hasChoice: False for a remote with one member, which must not wait for a leader to be chosen.
     static func probe(authorization: String?, hasChoice: Bool) -> ClientRequest {
-        var fields: HTTPFields = [.userAgent: "credence"]
+        var fields: HTTPFields = [:]
         fields[.authorization] = authorization
         if let name = HTTPField.Name("Credence-Timeout") { fields[name] = leaderWait }
         return ClientRequest(method: .get, target: hasChoice ? "/1.0?consistency=linearizable" : "/1.0", fields: fields)
@@ -38,12 +40,10 @@ struct MemberHealth: Sendable {
 
     /// - Parameter expectsOriginal: True if the remote is known not to be a test copy.
     init(_ response: ClientResponse, hasCredential: Bool, expectsOriginal: Bool) {
-        let metadata: JSON? = (try? JSON(response: response.body))?["metadata"]
-        let server: Body<ServerFields>? = metadata.flatMap { try? Body(response: $0) }
-        cluster = server?.cluster
+        server = response.server
         if response.status != .ok || server == nil {
             standing = .lagging(ageMilliseconds: response.number(in: "Credence-Age") ?? .max)
-        } else if expectsOriginal, cluster?.testCopy == true {
+        } else if expectsOriginal, server?.cluster?.testCopy == true {
             standing = .testCopy
         } else {
             standing = server?.auth == "trusted" || !hasCredential ? .healthy : .rejecting
@@ -52,6 +52,11 @@ struct MemberHealth: Sendable {
 }
 
 extension ClientResponse {
+    /// For a response to `GET /1.0`.
+    var server: Body<ServerFields>? {
+        (try? JSON(response: body))?["metadata"].flatMap { try? Body(response: $0) }
+    }
+
     func header(_ name: String) -> String? { HTTPField.Name(name).flatMap { fields[$0] } }
 
     func number(in name: String) -> Int? { header(name).flatMap { Int($0) } }
