@@ -30,6 +30,7 @@ CONNECTIONS = 64
 READ_BURSTS = 100
 WRITE_BURSTS = 12
 GRANT = {"scopes": ["orders:read"], "audience": "api.example"}
+PROJECT_QUERY = "?project=plant"
 
 
 class Profiler:
@@ -195,7 +196,7 @@ def main() -> None:
     profiler.measure_idle_rate()
     operations = [
         ("verify a token", lambda _: leader.verify(leader.token), READ_BURSTS),
-        ("verify a client-signed token", lambda _: leader.verify(credentials.client_token, query=""), READ_BURSTS),
+        ("verify a client-signed token", lambda _: leader.verify(credentials.client_token, PROJECT_QUERY), READ_BURSTS),
         ("verify a key", lambda _: leader.verify(leader.key), READ_BURSTS),
         ("issue a token", leader.issue, WRITE_BURSTS),
         ("revoke a token", leader.revoke, WRITE_BURSTS),

@@ -9,7 +9,7 @@ start_counted_cluster() { # side cluster profile-directory
     local name names=("$2"{1,2,3})
     grow_cluster "$1" "$2" 3
     ask_member "${2}1" trust issue --name bench --out "$work/$2-client" --restricted --projects plant >/dev/null 2>&1
-    ask_member "${2}1" trust add-certificate "$work/laptop.crt" --restricted >/dev/null
+    ask_member "${2}1" trust add-certificate "$work/laptop.crt" --restricted --projects plant >/dev/null
     ask_member "${2}1" authority add "$work/office.crt" --restricted --projects plant >/dev/null
     import_list "${2}1" 0
     stop_servers

@@ -57,7 +57,7 @@ def main():
 
 def accepted_token(leader, sockets):
     """A new token that every member accepts, and the request that verifies it."""
-    token = ask(leader, "/1.0/tokens", {"subject": "bench", "scopes": ["read"], "expires_in": 600})["token"]
+    token = ask(leader, "/1.0/tokens", {"subject": "bench", "scopes": ["orders:read"], "expires_in": 600})["token"]
     request = f"GET /auth/verify HTTP/1.1\r\nHost: member\r\nAuthorization: Bearer {token}\r\n\r\n".encode()
     if rejecting(sockets, request):
         sys.exit("a member rejects a valid token")

@@ -160,7 +160,7 @@ record_office_certificate() { # side
 }
 
 record_loopback_token() { # side
-    present "$1-certificate" /auth/verify "$tokens" 1
+    present "$1-certificate" "/auth/verify?audience=$audience" "$tokens" 1
     record "cached token over plain HTTP: CPU µs per request" "$1" "$load_cpu"
 }
 

@@ -224,7 +224,7 @@ class Chains(Scenario):
             return json.loads(self.run_on_follower(noun, "show", name, "--format", "json").stdout)["restricted"]
 
         self.authority("add", self.issuing.file, "--name", "plain", "--project", "orders")
-        self.authority("add", self.root.file, "--name", "open", "--project", "orders", "--no-restricted")
+        self.authority("add", self.root.file, "--name", "open", "--admin")
         self.credence("trust", "add-certificate", self.phone.certificate, "--project", "orders")
         self.credence("trust", "issue", "--name", "till", "--out", self.directory / "till", "--project", "orders")
         self.credence("trust", "add", "kiosk", "--project", "orders")
@@ -233,7 +233,8 @@ class Chains(Scenario):
         [token] = json.loads(self.run_on_follower("trust", "list-tokens", "--format", "json").stdout)
         self.assertTrue(token["metadata"]["request"]["restricted"])
         self.assertEqual(self.warnings, [])
-        self.assertIn("no effect", self.authority("add", self.root.file, "--project", "orders", "--if-not-exists"))
+        said = self.authority("add", self.root.file, "--project", "orders", "--if-not-exists", exit_code=1)
+        self.assertIn("administrator", said)
 
     def test_an_entry_below_an_untrusted_intermediate_gets_a_warning(self) -> None:
         self.trust(self.root.file, "--crl", self.root_crl)
