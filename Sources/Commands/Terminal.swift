@@ -185,7 +185,7 @@ package enum Terminal {
 
     package static var isInputTerminal: Bool { isatty(STDIN_FILENO) == 1 }
 
-    static var isOutputTerminal: Bool { isatty(STDOUT_FILENO) == 1 }
+    package static var isOutputTerminal: Bool { isatty(STDOUT_FILENO) == 1 }
 
     package static var isErrorTerminal: Bool { isatty(STDERR_FILENO) == 1 }
 

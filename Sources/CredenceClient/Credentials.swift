@@ -24,8 +24,8 @@ extension CredenceClient {
         ///   - id: The ID that `credence client create` printed.
         ///   - secret: The client's secret.
         ///   - scopes: The scopes to request. The default is all of the client's scopes.
-        ///   - audiences: The audiences to request. If the cluster has the setting `api_audience=required`, pass its
-        ///     issuer URL.
+        ///   - audiences: The audiences to request. The default is the client's first audience. If that is not the
+        ///     cluster, pass `["@cluster"]`.
         public static func client(
             id: String, secret: String, scopes: [String] = [], audiences: [String] = []
         ) -> Credentials {

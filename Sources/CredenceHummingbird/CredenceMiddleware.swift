@@ -33,7 +33,7 @@
         ///
         /// - Parameters:
         ///   - client: The client that verifies the tokens.
-        ///   - audience: The audience of your service. Pass nil to accept tokens that were issued for any service.
+        ///   - audience: The audience of your service. Nil rejects every token for a service, and `"**"` accepts any audience.
         ///   - scopes: The scopes that a token must have.
         ///   - claims: The names of the claims that your handlers need.
         public init(_ client: CredenceClient, audience: String?, scopes: [String] = [], claims: [String] = []) {

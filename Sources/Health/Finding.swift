@@ -78,7 +78,6 @@ package enum StateCheck {
     package static let backup: String = "backup"
     package static let memory: String = "memory"
     package static let clusterList: String = "entries of the cluster's CRL"
-    package static let administrators: String = "administrators"
     package static let testCopy: String = "test copy"
     package static let keptChanges: String = "kept changes"
     package static let diskSpace: String = "disk space"

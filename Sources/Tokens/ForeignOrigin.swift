@@ -8,14 +8,18 @@ package struct ForeignOrigin: Sendable {
     let key: IssuerKeyName
     /// Whether the token has an audience that is configured for the issuer.
     let isMeant: Bool
+    /// Whether the issuer's client ID is one of the token's audiences.
+    let isForSignIn: Bool
     /// Nil if no rule of the issuer matches. The token then grants nothing.
     package let grant: IssuerGrant?
 
-    init(_ claims: JWTClaims, of record: IssuerRecord, signedBy key: IssuerKeyName) {
+    init(_ claims: JWTClaims, of record: IssuerRecord, signedBy key: IssuerKeyName, requiringOwners: Bool) {
         issuer = record.name
         self.key = key
-        isMeant = record.accepts(audiences: record.audiences(of: claims))
-        grant = record.grant(for: claims.object)
+        let audiences: [String] = record.audiences(of: claims) ?? []
+        isMeant = record.accepts(audiences: audiences)
+        isForSignIn = audiences.contains { record.clientID?.hasSameBytes(as: $0) == true }
+        grant = record.grant(for: claims.object, requiringOwners: requiringOwners)
     }
 
     /// Prefixes the subject with the issuer's name, because subjects are unique only within one issuer.

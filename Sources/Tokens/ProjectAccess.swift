@@ -34,6 +34,16 @@ extension TokenView {
         guard let admitted = try? token.authorityClient?.record(in: self, at: now) else { return .only(token.projects) }
         return ProjectAccess(admitted)
     }
+
+    /// Whether the token only proves a restricted certificate, so that a service must require one of its projects. That
+    /// is not so if the cluster has issued it for a service, which a role or an exchanging client has then named.
+    func isOnlyForProjects(_ token: VerifiedToken, at now: Int64) -> Bool {
+        guard !token.certificates.isEmpty, state.supports(.namedAccess) else { return false }
+        guard token.method != .certificate else { return projectAccess(of: token, at: now) != .all }
+        guard (token.audiences ?? []).allSatisfy(isOwnAudience) else { return false }
+        let isOfAuthorityClient: Bool = token.authorityClient != nil && token.belongsToCertificate
+        return restrictedMaker(of: token) != nil || (isOfAuthorityClient && projectAccess(of: token, at: now) != .all)
+    }
 }
 
 extension VerifiedToken {

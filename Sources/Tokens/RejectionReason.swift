@@ -22,6 +22,8 @@ package enum RejectionReason: String, Error, Sendable, CaseIterable {
     case keyDisabled = "key_disabled"
     /// It was issued through a role that has been removed, or that no longer allows it.
     case roleChanged = "role_changed"
+    /// It has a fixed claim that its OAuth client no longer has.
+    case clientChanged = "client_changed"
     case issuerMismatch = "issuer_mismatch"
     case audienceMismatch = "audience_mismatch"
     case insufficientScope = "insufficient_scope"
@@ -46,7 +48,7 @@ extension RejectionReason {
         case .subjectSuspended, .keyDisabled: true
         case .unknownKey, .keyRetired, .algorithmMismatch, .badSignature, .missingClaim, .unknownCertificate, .unknownClient,
             .certificateExpired, .certificateRevoked, .crlOverdue, .tokenRevoked, .subjectRevoked, .issuerMismatch,
-            .audienceMismatch, .insufficientScope, .projectMismatch, .noRuleMet, .certificateBindingMismatch, .roleChanged:
+            .audienceMismatch, .insufficientScope, .projectMismatch, .noRuleMet, .certificateBindingMismatch, .roleChanged, .clientChanged:
             false
         }
     }
@@ -57,7 +59,7 @@ extension RejectionReason {
     /// Whether another time could lead to another verdict.
     package var dependsOnTime: Bool {
         switch self {
-        case .malformed, .unsupportedAlgorithm, .algorithmMismatch, .badSignature, .missingClaim, .issuerMismatch, .tokenRevoked, .secretRequired, .roleChanged: false
+        case .malformed, .unsupportedAlgorithm, .algorithmMismatch, .badSignature, .missingClaim, .issuerMismatch, .tokenRevoked, .secretRequired, .roleChanged, .clientChanged: false
         case .subjectSuspended, .keyDisabled: true
         case .unknownKey, .keyRetired, .expired, .notYetValid, .unknownCertificate, .unknownClient, .certificateExpired, .certificateRevoked, .crlOverdue,
             .subjectRevoked, .audienceMismatch, .insufficientScope, .projectMismatch, .noRuleMet, .certificateBindingMismatch, .memberStale, .clockUnsure:

@@ -50,12 +50,12 @@ struct TokenIdentity {
             subject = VerifiedToken.importedSubject(keyID: id)
             if claims.allow == nil { faults.append(.missing(["Allow"])) }
             scopes = VerifiedToken.scopes(of: claims, &faults)
-        case .issuer(let record, let key, let id):
+        case .issuer(let record, let key, let id, let requiresOwners):
             method = .issuer
             keyID = id ?? key.text
             keyVersion = record.version
             unknownKeyID = id
-            foreign = ForeignOrigin(copy claims, of: record, signedBy: key)
+            foreign = ForeignOrigin(copy claims, of: record, signedBy: key, requiringOwners: requiresOwners)
             readIssuerClaims(claims, of: record, &faults)
         }
     }

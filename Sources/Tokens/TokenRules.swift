@@ -32,11 +32,14 @@ enum TokenRules {
             listener.hear(.revocation, revocation(token, mayBeRevoked: mayBeRevoked, in: view, at: now) ?? hold(on: token, in: view)),
             listener.hear(.role, role(token, in: view)),
             listener.hear(.binding, isBindingMet(token.binding, by: expectation) ? nil : .bindingNotMet),
-            listener.hear(.audience, isMeant(token, for: expectation.audience, in: view) ? nil : .audienceNotMeant),
-            listener.hear(.scope, scope(token, in: view, expecting: expectation)),
-            let project: String = expectation.project
+            listener.hear(.audience, view.isMeant(token, for: expectation.audience) ? nil : .audienceNotMeant),
+            listener.hear(.scope, scope(token, in: view, expecting: expectation))
         else { return }
-        _ = listener.hear(.project, view.projectAccess(of: token, at: now).includes(project) ? nil : .projectNotGranted)
+        if let project: String = expectation.project {
+            _ = listener.hear(.project, view.projectAccess(of: token, at: now).includes(project) ? nil : .projectNotGranted)
+        } else if expectation.audience.isOfService, view.isOnlyForProjects(token, at: now) {
+            _ = listener.hear(.project, .projectNotGranted)
+        }
     }
 
     /// Who issued it, the client that got it, and the tokens that it was made from.
@@ -191,31 +194,5 @@ enum TokenRules {
         case .certificate(let thumbprint): !expectation.isBindingAsked || expectation.clientCertificateThumbprint == thumbprint
         case .unsatisfiable: false
         }
-    }
-
-    /// A client that signs a token for the cluster may know it by the address that it calls, and not by its issuer's name; a trusted
-    /// issuer knows it by one of the audiences that were agreed on, which all its tokens must name.
-    static func isMeant(_ token: VerifiedToken, for audience: Expectation.Audience, in view: TokenView) -> Bool {
-        if let foreign = token.foreign, !foreign.isMeant { return false }
-        let audiences = token.audiences
-        func names(_ wanted: String) -> Bool {
-            audiences?.contains { $0.hasSameBytes(as: wanted) } ?? false
-        }
-        return switch audience {
-        case .unasked: true
-        case .named(let wanted): names(wanted)
-        case .namedIfAny(let wanted):
-            switch token.method {
-            case .issuer: true
-            case .certificate: isMeant(audiences, for: wanted, in: view) || audiences?.contains(where: view.isOwnAddress) ?? false
-            // An API key never opens the cluster's own API, even if that is its audience.
-            case .cluster, .imported: !token.isAPIKey && isMeant(audiences, for: wanted, in: view)
-            }
-        }
-    }
-
-    private static func isMeant(_ audiences: [String]?, for wanted: String, in view: TokenView) -> Bool {
-        guard let audiences else { return true }
-        return audiences.contains { $0.hasSameBytes(as: wanted) || isIssued(by: view.state.cluster, $0) }
     }
 }

@@ -42,7 +42,8 @@ package enum TokenVerifier {
         var first = FirstFault()
         TokenRules.judge(verified, in: view, at: clock, expecting: expectation, telling: &first)
         if let reason = first.reason { return .rejected(reason, verified) }
-        return .accepted(verified)
+        guard verified.foreign != nil, expectation.audience == .api else { return .accepted(verified) }
+        return .accepted(VerifiedToken(verified, scopes: view.apiScopes(ofExternal: verified) ?? ScopeSet([])))
     }
 
     /// Cheapest first: a stranger's garbage costs no public-key operation unless it names a live key.

@@ -56,6 +56,8 @@ package final class VerifiedToken: Sendable {
     package let client: String?
     /// The IDs of the OAuth clients that obtained this token or one of its parents.
     let secretClients: [String]
+    /// The fixed claims that an OAuth client had when it obtained this token for itself.
+    let clientClaims: [JSONObject.Member]
     /// The certificate of `client`, if a trusted CA admitted it without a trust store entry.
     let authorityClient: AuthorityClient?
     /// The name under which a revocation of the token's subject is stored.
@@ -131,6 +133,8 @@ package final class VerifiedToken: Sendable {
         var clients: [String] = identity.lineage.clients
         if let client = identity.client { clients.append(client) }
         secretClients = clients.filter(OAuthClientID.isValid)
+        let isOwnGrant: Bool = !secretClients.isEmpty && identity.lineage.tokenIDs.isEmpty
+        clientClaims = isOwnGrant ? claims.object.members.filter { !MintRequest.reservedClaims.contains($0.name) } : []
         cachedRevocationName = RevocationTarget.name(ofSubject: subject)
         let issuerName = identity.foreign?.issuer ?? identity.lineage.issuer
         issuerRevocationName = issuerName.map(RevocationTarget.name(ofIssuer:))
@@ -180,6 +184,7 @@ package final class VerifiedToken: Sendable {
         client = nil
         authorityClient = nil
         secretClients = []
+        clientClaims = []
         issuerRevocationName = nil
         sessionRevocationName = nil
         strangeKeyID = nil
@@ -190,6 +195,39 @@ package final class VerifiedToken: Sendable {
         if let day: UTCDay = previous == nil ? record.lastUsedOn : previous?.lastUsedOn {
             recordedDay.store(day.daysSince1970, ordering: .relaxed)
         }
+    }
+
+    /// The same token with fewer scopes.
+    init(_ other: VerifiedToken, scopes: ScopeSet) {
+        self.scopes = scopes
+        method = other.method
+        keyID = other.keyID
+        keyVersion = other.keyVersion
+        issuer = other.issuer
+        subject = other.subject
+        revocationKey = other.revocationKey
+        audiences = other.audiences
+        expiresAt = other.expiresAt
+        notBeforeAt = other.notBeforeAt
+        issuedAt = other.issuedAt
+        signedClaims = other.signedClaims
+        binding = other.binding
+        lineage = other.lineage
+        trace = other.trace
+        roles = other.roles
+        foreign = other.foreign
+        client = other.client
+        secretClients = other.secretClients
+        clientClaims = other.clientClaims
+        authorityClient = other.authorityClient
+        cachedRevocationName = other.cachedRevocationName
+        issuerRevocationName = other.issuerRevocationName
+        sessionRevocationName = other.sessionRevocationName
+        certificates = other.certificates
+        certificateRevocationNames = other.certificateRevocationNames
+        strangeKeyID = other.strangeKeyID
+        certificateValidity = other.certificateValidity
+        apiKey = other.apiKey
     }
 
     /// A malformed trace is a fault.

@@ -91,7 +91,9 @@ enum AccessEndpoints {
     }
 
     private static func list(_ exchange: Exchange) async throws(Problem) -> Answer {
-        if exchange.query.isGiven("administrators", as: "true") { return try await listAdministrators(exchange) }
+        if exchange.query.isGiven("administrators", as: "true") || exchange.query.isGiven("audience") {
+            return try await listByAccess(exchange)
+        }
         guard let holder = try exchange.query.value("of"), !holder.isEmpty else {
             throw .badRequest("query parameter of is required: \(AccessRevocationRequestFields.ownerForms)")
         }
@@ -113,14 +115,16 @@ enum AccessEndpoints {
         }
     }
 
-    private static func listAdministrators(_ exchange: Exchange) async throws(Problem) -> Answer {
-        guard !exchange.query.isGiven("of"), !exchange.query.isGiven("since") else {
-            throw .badRequest("query parameter administrators cannot be combined with of or since")
+    /// Lists the administrators, or everything that reaches one audience.
+    private static func listByAccess(_ exchange: Exchange) async throws(Problem) -> Answer {
+        guard ["administrators", "audience", "of", "since"].count(where: exchange.query.isGiven) == 1 else {
+            throw .badRequest("query parameters administrators and audience cannot be combined with any other")
         }
+        let audience: String? = try exchange.query.value("audience")
         let view: TokenView = exchange.view.tokens
         let now: Int64 = exchange.member.time.roughSeconds
         return try await exchange.lookUp {
-            let items: [AccessItem] = view.administrators(at: now)
+            let items: [AccessItem] = audience.map { view.items(reaching: $0, at: now) } ?? view.administrators(at: now)
             var access = Body<OwnerAccessFields>()
             access.of = ""
             access.items = AccessReport.list(items, in: view.state)
@@ -149,6 +153,11 @@ enum AccessEndpoints {
                 name: "administrators",
                 summary:
                     "Set to true, instead of giving an owner, to list everything that grants cluster administration."),
+            EndpointDocument.Parameter(
+                name: "audience",
+                summary:
+                    "Instead of an owner: list everything that has or can get a token for this audience, including the administrators."
+            ),
             EndpointDocument.Parameter(
                 name: "since", schema: .integer,
                 summary: "Unix seconds. Omits descendants that the owner issued before this time."),

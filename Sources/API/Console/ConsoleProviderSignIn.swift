@@ -127,7 +127,7 @@ private struct ProviderSignInFlow {
         var later: Exchange = exchange.with(view: exchange.member.view)
         var expectation = Expectation(
             clientCertificateThumbprint: exchange.request.connection.clientCertificate?.fingerprint)
-        if let issuer = exchange.state.cluster?.issuer { expectation.audience = .namedIfAny(issuer) }
+        expectation.audience = .api
         func verdict() -> Verdict {
             exchange.member.authenticate(
                 Array(idToken.utf8).span, in: later.view, expecting: expectation,

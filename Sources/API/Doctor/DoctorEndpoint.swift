@@ -57,13 +57,10 @@ enum DoctorEndpoint {
         let view = exchange.view.tokens
         let now = exchange.member.time.roughSeconds
         // Without certificates there is no long scan, so the check can stay on the request loop.
-        guard !view.state.certificates.isEmpty || !view.state.issuedCertificates.isEmpty else {
-            return AdministratorFindings.all(in: view, at: now)
-        }
+        guard !view.state.certificates.isEmpty || !view.state.issuedCertificates.isEmpty else { return [] }
         do throws(Problem) {
             return try await exchange.offLoop {
-                RenewalFindings.all(in: view, at: now) + AdministratorFindings.all(in: view, at: now)
-                    + StateFindings.clusterList(in: view.state, at: now)
+                RenewalFindings.all(in: view, at: now) + StateFindings.clusterList(in: view.state, at: now)
             }
         } catch {
             return [

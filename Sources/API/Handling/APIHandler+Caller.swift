@@ -76,6 +76,10 @@ extension Caller {
             throw .notAuthorized(.wrongSecret, message: "not authorized: invalid client id or secret")
         case .untrusted(let reason?):
             var problem = Problem.notAuthorized(.invalidToken(hint: reason.isDisclosable ? reason.rawValue : nil))
+            if reason == .audienceMismatch {
+                problem.message +=
+                    ": the token is not for this API, which needs the cluster's issuer URL as the audience, or a node's secret that was imported with --admin"
+            }
             problem.detail = reason.rawValue
             throw problem
         case .certificate(let record, _) where record.isRestricted:

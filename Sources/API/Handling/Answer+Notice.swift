@@ -14,12 +14,11 @@ extension Answer {
         return with(.notice, earlier.map { "\($0) \(notice)" } ?? notice)
     }
 
-    /// Adds a notice if the trust store entry with this fingerprint is an administrator, or is blocked.
-    func notingAccess(ofCertificate fingerprint: String, _ exchange: Exchange) -> Answer {
+    /// Adds a notice if the trust store entry with this fingerprint is blocked.
+    func notingRejection(ofCertificate fingerprint: String, _ exchange: Exchange) -> Answer {
         let entry: TrustedCertificateRecord? = exchange.newestView.state.certificates[fingerprint]
         let standing = entry.map { exchange.newestView.tokens.standing(of: $0, at: exchange.member.time.roughSeconds) }
-        return noting(Notice.administratorCertificate, if: entry?.access == .administrator)
-            .noting(Notice.rejectedCertificate, if: standing?.obstacle != nil)
+        return noting(Notice.rejectedCertificate, if: standing?.obstacle != nil)
     }
 
     /// Adds a notice that explains what the removal of an unexpired certificate of the cluster CA means for other software.
@@ -30,17 +29,6 @@ extension Answer {
         if let delay: String = ClusterListDelay.warning(in: state, at: now) { return noting(delay) }
         return noting(Notice.removedIssuedCertificate)
     }
-
-    /// Adds a notice if the clients of the CA with this fingerprint are administrators.
-    func notingAccess(ofAuthority fingerprint: String, _ exchange: Exchange) -> Answer {
-        let authority: AuthorityRecord? = exchange.newestView.state.authorities[fingerprint]
-        return noting(Notice.administratorAuthority, if: authority?.access == .administrator)
-    }
-}
-
-extension [String] {
-    /// For a list of scopes.
-    var grantsAdministration: Bool { contains(ScopeSet.administration) }
 }
 
 extension HTTPField.Name {

@@ -46,7 +46,7 @@ extension CredentialChecker {
     /// Under `/1.0`, a rejected token leaves the certificate in effect, as in Incus. Elsewhere, the rejection is final.
     private func caller(with token: [UInt8], of request: IncomingRequest, to endpoint: borrowing Endpoint) -> Caller {
         var expectation = Expectation(clientCertificateThumbprint: request.connection.clientCertificate?.fingerprint)
-        expectation.audience = view.apiAudience
+        expectation.audience = .api
 
         switch verdict(on: token, expecting: expectation) {
         // A token that a client signed with its certificate's key authenticates the caller as that certificate.
@@ -59,6 +59,10 @@ extension CredentialChecker {
             guard view.lacksRequiredAPIAudience(accepted) else { return .token(accepted) }
             if endpoint.isUnderAPI, let fallback = certificateCaller(of: request, to: endpoint) { return fallback }
             return .untrusted(refused: .audienceMismatch)
+        // A node's clients send its token with every call. It is valid, and grants what an anonymous caller has.
+        case .rejected(.audienceMismatch, let node?)
+        where endpoint.tokenPlacement == .rpc && view.verifyingKeyID(of: node) != nil:
+            return .untrusted(refused: nil)
         case .rejected(let reason, _):
             // A page that signed in with the token must not continue with whatever certificate the browser has.
             let isFromBrowser: Bool = request.head.range(of: .secFetchSite) != nil

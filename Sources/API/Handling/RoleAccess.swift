@@ -19,6 +19,12 @@ struct RoleAccess {
         let author: String = exchange.caller.id
         return try await acting(permission) { (role, state) throws(CommandRefusal) in
             for change in changes { try role.check(change, in: state, at: now, by: author) }
+            let view: TokenView = exchange.member.view.tokens
+            guard !changes.contains(where: { view.endsAdministrator($0, at: now) }) else {
+                throw role.refusal(
+                    "this would revoke or suspend a cluster administrator, which requires the admin scope; to revoke a leaked admin token, pass the token itself"
+                )
+            }
             for change in changes { try RoleQuota.check(change, of: role.id, in: state, at: now) }
         }
     }

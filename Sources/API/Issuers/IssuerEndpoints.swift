@@ -34,7 +34,7 @@ enum IssuerEndpoints {
         },
         .post(path, creation, reading: NewIssuerFields.self) { (exchange, body) async throws(Problem) in
             let name = body.name.lowercased()
-            let settings = try IssuerSettingsBody(body.settings, audiences: body.audiences)
+            let settings = try IssuerSettingsBody(body.settings, audiences: body.audiences.map(exchange.state.stored))
             guard settings.allAudiences()?.isEmpty == false else {
                 throw body.problem(
                     \.audiences,
@@ -49,12 +49,12 @@ enum IssuerEndpoints {
             return .created(storedIssuer(name, exchange), location: "\(path)/\(name)")
         },
         .patch(path + "/{name}", change, reading: IssuerChangeFields.self) { (exchange, body) async throws in
-            let settings = try IssuerSettingsBody(body.settings, audiences: body.audiences)
+            let settings = try IssuerSettingsBody(body.settings, audiences: body.audiences.map(exchange.state.stored))
             let rules = try IssuerRule.all(in: body)
             let issuer = try named(exchange)
             let condition = try VersionCondition(exchange, version: issuer.version)
             var change = try await IssuerUpdate(exchange: exchange).change(of: issuer, to: settings)
-            change.rules = rules
+            change.rules = try rules?.map { try $0.checked(for: issuer, in: exchange.state) }
             _ = try await exchange.propose(condition.applied(to: change))
             return .sync(storedIssuer(issuer.name, exchange))
         },
@@ -73,8 +73,9 @@ enum IssuerEndpoints {
         },
         .post(path + "/{name}/rules", addition, reading: NewIssuerRuleFields.self) {
             (exchange, body) async throws(Problem) in
-            let new = try IssuerRule(body).asNew
+            let requested = try IssuerRule(body).asNew
             let issuer = try named(exchange)
+            let new = try requested.checked(for: issuer, in: exchange.state)
             let condition = try VersionCondition(exchange, version: issuer.version)
             let rule = try await exchange.propose(condition.applied(to: AddIssuerRule(new, to: issuer.name))).result.id
             return Answer.created(
@@ -82,13 +83,11 @@ enum IssuerEndpoints {
                     $0.name = rule
                     $0.version = new.version
                 }.json,
-                location: "\(path)/\(issuer.name)/rules/\(rule)"
-            )
-            .noting(Notice.administratorRule, if: new.scopes.grantsAdministration && new.projects.isEmpty)
+                location: "\(path)/\(issuer.name)/rules/\(rule)")
         },
         .postPlain(path + "/{name}/test", IssuerRuleTest.document, reading: IssuerTestRequestFields.self) {
             (exchange, body) throws in
-            .sync(try IssuerRuleTest(body).result(for: try named(exchange), in: exchange.state).json)
+            .sync(try IssuerRuleTest(body).result(for: try named(exchange), in: exchange.view.tokens).json)
         },
         .delete(path + "/{name}/rules/{rule}", ruleRemoval) { (exchange) async throws(Problem) in
             let issuer = try named(exchange)

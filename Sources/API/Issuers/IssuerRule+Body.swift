@@ -14,6 +14,25 @@ extension IssuerRule {
         audiences = body.audiences.unlessEmpty
     }
 
+    /// The rule to store. Throws if it is new or changed, and leaves out what limits its access.
+    func checked(for issuer: IssuerRecord, in state: TrustState) throws(Problem) -> IssuerRule {
+        var rule: IssuerRule = self
+        rule.audiences = audiences.map(state.stored)
+        guard !issuer.rules.contains(rule) else { return rule }
+
+        let label: String = name.isEmpty ? "the rule" : "the rule \(name)"
+        if audiences == nil, Audiences.areRequired(forScopes: scopes) {
+            throw .field("audiences", "of \(label) \(Audiences.requirement)")
+        }
+        if let shared: SharedIssuer = .named(issuer.issuer), !shared.isOwnerNamed(by: rule) {
+            throw .field(
+                "match",
+                "of \(label) must name an owner without a wildcard, such as \(shared.example), because anyone can get a token from this issuer"
+            )
+        }
+        return rule
+    }
+
     /// Nil unless the value is a string, or an array of one or more strings.
     private static func patterns(in value: JSON) -> [String]? {
         guard let elements = value.arrayValue else { return value.stringValue.map { [$0] } }

@@ -1,5 +1,6 @@
 import Bodies
 import JOSE
+import Tokens
 import TrustStore
 
 /// Compares a sample token with an issuer's rules. The signature and the times are not checked, and nothing is stored.
@@ -27,17 +28,18 @@ struct IssuerRuleTest {
         draft = try body.rule.map { (rule) throws(Problem) in try IssuerRule(rule) }
     }
 
-    func result(for stored: IssuerRecord, in state: TrustState) throws -> Body<IssuerTestResultFields> {
+    func result(for stored: IssuerRecord, in view: TokenView) throws -> Body<IssuerTestResultFields> {
         var issuer: IssuerRecord = stored
-        if var rule: IssuerRule = draft?.asNew {
-            try AddIssuerRule(rule, to: issuer.name).check()
+        if let draft {
+            try AddIssuerRule(draft.asNew, to: issuer.name).check()
+            var rule: IssuerRule = try draft.asNew.checked(for: issuer, in: view.state)
             rule.name = Self.draftName
             issuer.rules.append(rule)
         }
-        let grant: IssuerGrant? = issuer.grant(for: claims.object)
+        let grant: IssuerGrant? = issuer.grant(for: claims.object, requiringOwners: view.state.supports(.namedAccess))
         return Body {
             $0.issuerMatches = claims.issuer?.hasSameBytes(as: issuer.issuer) ?? false
-            $0.audienceMatches = issuer.accepts(audiences: issuer.audiences(of: claims))
+            $0.audienceMatches = view.accepts(audiences: issuer.audiences(of: claims), from: issuer)
             $0.subject = issuer.subject(of: claims).map { "\(issuer.name):\($0)" }
             $0.rules = issuer.rules.map(result)
             $0.scopes = grant?.scopes ?? []

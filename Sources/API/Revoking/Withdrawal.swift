@@ -28,7 +28,7 @@ enum Withdrawal {
             return answer
         }
         let current: String = view.state.certificateEntry(everNamed: fingerprint)?.fingerprint ?? fingerprint
-        return answer.notingAccess(ofCertificate: current, exchange).notingAccess(ofAuthority: fingerprint, exchange)
+        return answer.notingRejection(ofCertificate: current, exchange)
     }
 
     private static func warnings(after undone: RevocationDescription, in view: TokenView, at now: Int64) -> [String] {

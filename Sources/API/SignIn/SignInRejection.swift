@@ -40,6 +40,8 @@ struct SignInRejection {
                 "the ID token has expired: \(failedCheck()). If it was just issued, check the clocks of the provider and the cluster"
             case (.subjectRevoked, _?), (.tokenRevoked, _?):
                 "the sign-in was revoked; wait a minute, sign out at the identity provider, and sign in again"
+            case (.audienceMismatch, let token?) where view.tokens.hasAudienceOfItsIssuer(token):
+                "the ID token cannot be used for the cluster, because \(view.tokens.apiRejection(of: token) ?? reason.rawValue)"
             case (.audienceMismatch, _?):
                 "the ID token does not have an audience (aud) that the issuer \(issuer.name) accepts"
             case (_, _?): "the ID token was rejected: \(reason.rawValue)"

@@ -18,7 +18,7 @@ enum ForwardAuth {
 
     /// What a request requires of the token, and which claims it wants returned.
     struct Question: Sendable {
-        var expectation = Expectation()
+        var expectation = Expectation.ofService()
         var claims: RequestedClaims?
         var places = CredentialPlaces()
     }
@@ -62,7 +62,7 @@ enum ForwardAuth {
             throw .badRequest("to require a project, send the header Credence-Project, and use the path prefix /auth/envoy-project")
         }
         return Question(
-            expectation: Expectation(scope: try value(.credenceScope), audience: try value(.credenceAudience), project: project),
+            expectation: .ofService(scope: try value(.credenceScope), audience: try value(.credenceAudience), project: project),
             claims: try RequestedClaims(try value(.credenceClaims)), places: try CredentialPlaces(try value(.credenceFrom)))
     }
 
@@ -172,7 +172,8 @@ extension APIHandler {
         case .insufficientScope:
             problem = .notAuthorized(.insufficientScope(needed: expectation.scope ?? ""), message: reason.rawValue)
         case .audienceMismatch, .projectMismatch:
-            problem = .notAuthorized(.forbidden(why: reason.rawValue), message: reason.rawValue)
+            let message: String = expectation.omission(causing: reason).map { "\(reason.rawValue): \($0)" } ?? reason.rawValue
+            problem = .notAuthorized(.forbidden(why: reason.rawValue), message: message)
         default:
             problem = .notAuthorized(
                 .invalidToken(hint: reason.isDisclosable ? reason.rawValue : nil), message: reason.disclosed)

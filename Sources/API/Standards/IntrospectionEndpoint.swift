@@ -74,6 +74,13 @@ struct IntrospectionEndpoint {
 
     /// A role that lists audiences can introspect only the tokens that have one of them (RFC 7662 §2.2).
     private func isVisible(_ token: VerifiedToken) -> Bool {
+        // The read scope of a client that is only for services does not reach the tokens of other services.
+        if case .client(let client) = exchange.caller, exchange.caller.holds(.read), !exchange.caller.holds(.admin),
+            exchange.state.supports(.namedAccess), let limit = AudienceLimit(listed: client.audiences, in: exchange.state)
+        {
+            let view: TokenView = exchange.view.tokens
+            return limit.allows([], in: view) || (token.audiences ?? []).contains { limit.allows([$0], in: view) }
+        }
         // No roles limit a caller with the read scope.
         guard let roles: [RoleRecord] = RoleAccess(exchange: exchange).limitingRoles(.introspect) else { return true }
         return roles.contains { role in

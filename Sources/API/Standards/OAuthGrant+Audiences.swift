@@ -40,8 +40,12 @@ extension OAuthGrant {
             }
         }
         if let limit { try require(audiences, within: limit, of: "the client") }
-        if let origin = view.limitingCertificate(of: token)?.limit, origin.isOfRole {
-            try require(audiences, within: origin, of: "the role behind subject_token")
+        if let origin = view.limitingCertificate(of: token)?.limit {
+            if origin.isOfRole { try require(audiences, within: origin, of: "the role behind subject_token") }
+            // The certificate's owner may sign a JWT for any service, but the cluster does not vouch for that audience.
+            if token.method == .certificate {
+                try require(token.audiences ?? [], within: origin, of: "the exchange of a restricted certificate's JWT")
+            }
         }
         return audiences
     }
@@ -64,7 +68,8 @@ extension OAuthGrant {
         guard let scopes = view.scopes(ofExternal: token, for: audiences) else {
             throw OAuthError(
                 .invalidTarget,
-                "no issuer rule that matches subject_token allows this audience; name an audience of such a rule")
+                "no issuer rule that matches subject_token allows this audience; name an audience of such a rule. For the cluster, subject_token must itself have the cluster's issuer URL or the issuer's client ID as its audience"
+            )
         }
         return scopes
     }

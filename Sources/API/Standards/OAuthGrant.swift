@@ -19,6 +19,9 @@ struct OAuthGrant {
         case .clientCredentials: mint = try credentials(request, client)
         case .exchange(let token): mint = try narrowed(token, request, client)
         }
+        guard !mint.audiences.contains(ConsoleSession.audience) else {
+            throw OAuthError(.invalidTarget, "this audience is reserved for console sessions")
+        }
         mint.type = request.tokenType ?? client.defaultTokenType
         // The client's default changes only the header, so its tokens keep the audience that an access token gets.
         if request.tokenType == nil, mint.type == .jwt, mint.audiences.isEmpty, let cluster = exchange.state.cluster {
@@ -78,7 +81,7 @@ struct OAuthGrant {
                     : "the client may request only these scopes: \(permitted.text)")
         }
         var mint = MintRequest(subject: client.id, scopes: scopes)
-        mint.audiences = try audiences(requested: request.audiences, by: client)
+        mint.audiences = try audiences(requested: exchange.state.resolved(audiences: request.audiences), by: client)
         if let secondsMax = client.limit(in: exchange.state)?.secondsMax {
             mint.lifetimeSeconds = min(secondsMax, exchange.state.settings.tokenSecondsDefault)
         }
@@ -104,7 +107,9 @@ struct OAuthGrant {
         _ text: String, _ request: OAuthTokenRequest, _ client: OAuthClient
     ) throws(OAuthError) -> MintRequest {
         let token = try exchangeableToken(text)
-        let requested: [String] = RootURL.respelled(request.audiences) { allows($0, to: client, exchanging: token) }
+        let requested: [String] = RootURL.respelled(exchange.state.resolved(audiences: request.audiences)) {
+            allows($0, to: client, exchanging: token)
+        }
         let audiences = try audiences(requested: requested, by: client, exchanging: token)
         let scopes = try grantedScopes(
             requested: request.scopes, by: client, available: scopes(of: token, for: audiences))

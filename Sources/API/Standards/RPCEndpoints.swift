@@ -40,8 +40,7 @@ enum RPCEndpoints {
                 .with(.wwwAuthenticate, BearerChallenge.invalidToken(hint: hint).text)
         }
         try request.exchange.requireJSONContentType()
-        let response: Answer = try await answer(to: request.exchange.request.body, request).map { .json($0) } ?? Answer(status: .noContent, body: .plain([], contentType: ""))
-        return request.notice.text.map { response.noting($0) } ?? response
+        return try await answer(to: request.exchange.request.body, request).map { .json($0) } ?? Answer(status: .noContent, body: .plain([], contentType: ""))
     }
 
     /// To a call or a batch of them, one after the other in their order: a token made by one may be what the next one asks about.

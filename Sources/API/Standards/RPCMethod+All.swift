@@ -41,7 +41,6 @@ extension RPCMethod {
         } catch {
             throw RPCFailure(error)
         }
-        if wanted.permissions.grantsAdministration { request.notice.text = Notice.administratorToken }
         return .string(Base64.encode(Array(token.utf8)))
     }
 
@@ -113,7 +112,7 @@ extension RPCRequest {
     fileprivate func permissions(of token: String) throws(RPCFailure) -> JSON {
         do throws(Problem) { try exchange.limitStrangers() } catch { throw .request(error) }
         let verdict = exchange.member.verify(
-            Array(token.utf8).span, in: exchange.view, expecting: Expectation(), cache: exchange.workspace.value.signatures)
+            Array(token.utf8).span, in: exchange.view, expecting: .ofService(), cache: exchange.workspace.value.signatures)
         switch verdict {
         case .accepted(let verified):
             // A node's programs look for the very word, and do not know that `admin` may read.
@@ -121,6 +120,8 @@ extension RPCRequest {
             return .strings(included + verified.scopes.names.filter { !NodeTokenRequest.permissions.contains($0) })
         case .rejected(let reason, _) where reason.isOfMember:
             throw .request(Problem(ofMember: reason))
+        case .rejected(let reason, _) where Expectation.ofService().omission(causing: reason) != nil:
+            throw .call(.failed("JWT Verification failed: \(reason.rawValue): this call cannot require an audience or a project; use /auth/verify"))
         case .rejected(let reason, _):
             let told = exchange.caller.holds(.read) ? reason.rawValue : reason.disclosed
             throw .call(.failed("JWT Verification failed: \(told)"))

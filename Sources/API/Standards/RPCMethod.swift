@@ -44,15 +44,4 @@ enum RPCVersion: String, Sendable, CaseIterable {
 struct RPCRequest: Sendable {
     let exchange: Exchange
     let version: RPCVersion
-    let notice: RPCNotice = RPCNotice()
-}
-
-/// Carries a `Notice` from a call to the HTTP response.
-final class RPCNotice: Sendable {
-    private let stored: Mutex<String?> = Mutex(nil)
-
-    var text: String? {
-        get { stored.withLock { $0 } }
-        set { stored.withLock { $0 = newValue } }
-    }
 }

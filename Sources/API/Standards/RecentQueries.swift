@@ -13,7 +13,7 @@ struct RecentQueries {
             self.bytes = bytes
             parameters = try QueryParameters(head)
             try parameters.requireOnly(ForwardAuth.parameters)
-            let expectation = Expectation(
+            let expectation = Expectation.ofService(
                 scope: try parameters.value("scope"), audience: try parameters.value("audience"),
                 project: try parameters.value("project"))
             question = ForwardAuth.Question(

@@ -21,9 +21,9 @@ enum TokenReviewEndpoint {
         unknownMembers: .ignored, statuses: [200, 429, 503])
 
     private static func answer(_ exchange: Exchange, _ review: Body<TokenReviewRequestFields>) throws(Problem) -> Answer {
-        var expectation = Expectation()
-        // Kubernetes' own audience is not known here; a token for another service is not for it.
-        if review.spec.audiences.isEmpty, let issuer = exchange.state.cluster?.issuer { expectation.audience = .namedIfAny(issuer) }
+        var expectation = Expectation.ofService(audience: review.spec.audiences.isEmpty ? nil : Audiences.any)
+        // Version 0.8.0 rejects a token for another service here too, but by the rule of the API.
+        if expectation.audience == .unnamed, !exchange.state.supports(.namedAccess) { expectation.audience = .api }
         let verdict = exchange.member.verify(
             Array(review.spec.token.utf8).span, in: exchange.view, expecting: expectation, cache: exchange.workspace.value.signatures)
         switch verdict {

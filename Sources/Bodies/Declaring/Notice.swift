@@ -3,17 +3,6 @@
 package enum Notice {
     package static let headerName: String = "Credence-Notice"
 
-    package static let administratorCertificate: String =
-        "This certificate is unrestricted, so its client is a cluster administrator."
-    package static let administratorEnrollment: String =
-        "This token is unrestricted, so the client that redeems it becomes a cluster administrator."
-    package static let administratorAuthority: String =
-        "This CA is unrestricted, so every client with a certificate from it is a cluster administrator."
-    package static let administratorToken: String = "Anyone who has this token is a cluster administrator."
-    package static let administratorClient: String =
-        "This client has the admin scope, so anyone who has its secret is a cluster administrator."
-    package static let administratorRule: String =
-        "This rule grants the admin scope, so anyone with a matching token is a cluster administrator."
     package static let administratorKey: String =
         "Anyone who has this key, or an admin token that it signed, is a cluster administrator."
     package static let administratorMember: String =
@@ -35,11 +24,6 @@ package enum Notice {
 
     package static func fetchedList(entries: Int64) -> String {
         "The CRL was fetched from its URL. It lists \(entries) \(entries == 1 ? "certificate" : "certificates")."
-    }
-
-    /// Has no final period, because `apply` adds one to each of its warnings.
-    package static func previousClaims(ofClient id: String) -> String {
-        "The client's existing tokens keep their previous claims until they expire. To revoke them, run `credence revoke --kind owner --unseen \(id)`"
     }
 
     /// Proxies limit the size of a response's headers.

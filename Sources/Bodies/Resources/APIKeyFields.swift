@@ -87,7 +87,7 @@ package struct APIKeyImportFields: Fields {
         absent: false)
     package let latest = Field(
         "latest", .boolean,
-        "Like update, and confirms that the entries come from the latest export. Their secrets then permanently replace the imported ones, even if nothing shows that they are newer.",
+        "Like update, and confirms that the entries come from the latest export. They can then give a key more access, and their secrets permanently replace the imported ones.",
         absent: false)
     package let role = OptionalField("role", .text, "The role that gets the keys. They must be within its limits.")
     package let dryRun = Field("dry_run", .boolean, "Count the outcomes and change nothing.", absent: false)

@@ -73,7 +73,7 @@ package struct CertificateEntryFields: Fields {
         "type", .string,
         "client (the default), or metrics for a certificate that may only read metrics. Cannot be changed later.")
     package let restricted = OptionalField(
-        "restricted", .boolean, "If true, the certificate has no administrative access.")
+        "restricted", .boolean, "False makes the client a cluster administrator. A new entry is restricted by default.")
     package let projects = OptionalField("projects", .projects, "Projects that a restricted certificate may use.")
     package let description = OptionalField("description", .string, "Free-form description.")
     package let certificate = OptionalField(
@@ -132,7 +132,7 @@ package struct IssueRequestFields: Fields {
         absent: false
     )
     package let restricted = OptionalField(
-        "restricted", .boolean, "If true, the certificate has no administrative access.")
+        "restricted", .boolean, "False makes the client a cluster administrator. A new entry is restricted by default.")
     package let projects = OptionalField("projects", .projects, "Projects that a restricted certificate may use.")
     package let description = OptionalField("description", .string, "Free-form description.")
 

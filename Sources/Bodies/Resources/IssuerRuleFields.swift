@@ -11,7 +11,7 @@ package struct IssuerRuleFields: Fields {
     /// Selects how the conditions are read. Version 2 also finds claim names that contain slashes, and compares `scope`
     /// and `scp` word by word.
     package let version = Field("version", .integer, absent: 1)
-    package let audiences = OptionalField("audiences", .strings, "If empty, the setting client_audiences decides.")
+    package let audiences = OptionalField("audiences", .strings, "Patterns for the audiences of an exchange.")
 
     package init() {}
 }
@@ -30,7 +30,7 @@ package struct NewIssuerRuleFields: Fields {
     package let projects = Field("projects", .projects, "Projects to which matching tokens are restricted.", absent: [])
     package let audiences = Field(
         "audiences", .patterns,
-        "Patterns for the audiences for which a matching token can be exchanged. If empty, the setting client_audiences decides.",
+        "Patterns for the audiences for which a matching token can be exchanged, or @cluster for the API. Required with the scopes read, write and sign.",
         absent: [])
 
     package init() {}

@@ -25,6 +25,8 @@ package struct KeyFields: Fields {
     package let name = NullableField("name", .string, mayBeOmitted: true)
     package let createdBy = OptionalField("created_by", .string)
     package let propagation = Included<ChangeEffectFields>()
+    package let admin = OptionalField(
+        "admin", .boolean, "For an imported secret: whether its tokens can call the cluster's API.")
 
     package init() {}
 }
@@ -76,6 +78,10 @@ package struct KeyImportFields: Fields {
         "activate_in", .duration,
         "For jwk and pem: minimum delay in seconds before the key starts signing, as for a new key.")
     package let name = OptionalField("name", .text, "For a node's secret: a display name that identifies the node.")
+    package let admin = OptionalField(
+        "admin", .boolean,
+        "For a node's secret: whether its tokens can also call and administer the cluster's API. Default: false, or the stored value."
+    )
 
     package init() {}
 }

@@ -15,7 +15,7 @@ package struct OAuthClientFields: Fields {
         "former_secret_until", .time, "The time until which a previous secret is valid.")
     package let previousSecrets = OptionalField("previous_secrets", .objects(PreviousSecretFields.self))
     package let use = Included<ClientUseFields>()
-    package let audiences = OptionalField("audiences", .strings, "If empty, the setting client_audiences decides.")
+    package let audiences = OptionalField("audiences", .strings, "Patterns for the audiences of its tokens.")
     package let exchangeFrom = OptionalField("exchange_from", .strings)
     package let format = Included<ClientTokenFormatFields>()
     package let propagation = Included<ChangeEffectFields>()
@@ -50,7 +50,7 @@ package struct OAuthClientChangeFields: Fields {
 package struct ClientAudienceFields: Fields {
     package let audiences = OptionalField(
         "audiences", .patterns,
-        "Patterns for the audiences of the client's tokens, as for roles. If empty, the setting client_audiences decides."
+        "Patterns for the audiences of the client's tokens, as for roles, or @cluster. Required unless the client has the admin scope or a role, which imply @cluster."
     )
     package let exchangeFrom = OptionalField(
         "exchange_from", .patterns,

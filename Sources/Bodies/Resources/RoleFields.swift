@@ -60,7 +60,7 @@ package struct StoredRoleFields: Fields {
     package static let summary: String = "A role that was just created or updated."
 
     package let role = Included<RoleFields>()
-    package let warnings = Field("warnings", .strings, "Known administrators whom the role's holders can revoke.")
+    package let warnings = Field("warnings", .strings, "Currently always empty.")
     package let effect = Included<RoleEffectFields>()
     package let propagation = Included<ChangeEffectFields>()
 
@@ -104,7 +104,7 @@ package struct RolePreviewFields: Fields {
     package static let summary: String = "What updating or deleting a role would do."
 
     package let effect = Included<RoleEffectFields>()
-    package let warnings = Field("warnings", .strings, "Known administrators whom the role's holders could revoke.")
+    package let warnings = Field("warnings", .strings, "Currently always empty.")
     package let certificates = Field(
         "certificates", .objects(RoleCertificateFields.self),
         "For a removal, the role's certificates, which stay trusted.")

@@ -84,9 +84,12 @@ package struct TokenCheckFields: Fields {
     package static let projectSummary: String =
         "Required project. The token must have it, or come from an unrestricted certificate."
 
+    /// The `User-Agent` of the CLI, whose checks only inspect a token.
+    package static let inspectingAgent: String = "credence-cli"
+
     package let token = Field("token", .string(max: RequestLimits.tokenBytesMax), "The token to check.")
     package let scope = OptionalField("scope", .string(min: 1), "Required scopes, separated by spaces.")
-    package let audience = OptionalField("audience", .string(min: 1), "Required audience (aud).")
+    package let audience = OptionalField("audience", .string(min: 1), "Required audience (aud), or ** for any. Without it, verification rejects a token for a service.")
     package let project = OptionalField("project", .string(min: 1), Self.projectSummary)
 
     package init() {}

@@ -10,12 +10,18 @@ package import TrustStore
 
 /// Keys of other programs, and tokens as those make them.
 extension Member {
-    /// Seals a secret and replicates it. One that is here already is answered with its record, and nothing changes.
+    /// Seals a secret and replicates it. One that is here already is answered with its record.
+    ///
+    /// - Parameter administers: Nil keeps the value of a stored secret. A new secret then only verifies.
     package func importKey(
-        _ secret: SecretBytes, from origin: ImportedKeyOrigin, name: String?, by actor: TrustStore.Actor,
+        _ secret: SecretBytes, from origin: ImportedKeyOrigin, name: String?, administers: Bool? = nil, by actor: TrustStore.Actor,
         requestID: RequestID? = nil, timeout: Duration = defaultTimeout
     ) async throws(ProposeError) -> ImportedKeyRecord {
-        let key = try seal(secret, from: origin, name: name)
+        var key = try seal(secret, from: origin, name: name)
+        let isNew: Bool = view.state.importedKeys[key.id] == nil
+        key.administers = administers ?? (isNew ? false : nil)
+        // Below that level, every imported secret administers the cluster.
+        if administers == true, !view.state.supports(.namedAccess) { key.administers = nil }
         let committed = try await propose(key, by: actor, requestID: requestID, timeout: timeout)
         guard let record = view.state.importedKeys[committed.result.id] else {
             throw .keyUnavailable("the key was deleted during this request")

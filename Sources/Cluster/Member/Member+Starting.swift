@@ -10,6 +10,8 @@ package struct StartedMember: Sendable {
     /// The first administrator's token: only when this start founded the cluster, and never stored
     /// here; nil when it was written to a file instead.
     package let adminToken: String?
+    /// The file to which this start has written the first admin token instead.
+    package let adminTokenPath: String?
     package let isFounder: Bool
     package let isJoiner: Bool
 }

@@ -36,6 +36,9 @@ package struct MemberOptions: Sendable {
     package var passphrase: SecretBytes?
     /// Where to write the first admin token, when founding.
     package var saveToken: String?
+    /// Without `saveToken`, whether the caller gets the first admin token. Otherwise, it is saved in the data directory.
+    package var returnsAdminToken: Bool = true
+    package static let adminTokenFileName: String = "admin.token"
     /// False bootstraps a cluster without an initial admin token.
     package var issuesAdminToken = true
     package var timing: MemberTiming

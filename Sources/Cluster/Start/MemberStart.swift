@@ -20,6 +20,7 @@ struct MemberStart {
     static let recalledBytesMax = 1 << 20
     static let probeTimeout: Duration = .seconds(2)
     private var adminToken: String?
+    private var adminTokenPath: String?
     private var isFounder = false
     private var isJoiner = false
     /// The key with which a verifier follows a successor. Its previous key has signed it.
@@ -146,10 +147,12 @@ struct MemberStart {
     /// To the file if one was asked for, before the cluster exists: a file without a cluster is
     /// replaced by the next try, a cluster without its first token would need the local socket.
     private mutating func hand(over token: String) throws(StartError) {
-        guard let path = options.saveToken else {
+        guard options.saveToken != nil || !options.returnsAdminToken else {
             adminToken = token
             return
         }
+        let path: String = options.saveToken ?? "\(options.dataDirectory)/\(MemberOptions.adminTokenFileName)"
+        adminTokenPath = path
         do {
             try PrivateFile.write(Array((token + "\n").utf8), to: path)
         } catch {
@@ -245,7 +248,7 @@ struct MemberStart {
         }
         let member = try await Member(driver: driver, storage: storage, directory: directory)
         if let successor = directory.successor { await member.supersede(by: successor) }
-        return StartedMember(member: member, adminToken: adminToken, isFounder: isFounder, isJoiner: isJoiner)
+        return StartedMember(member: member, adminToken: adminToken, adminTokenPath: adminTokenPath, isFounder: isFounder, isJoiner: isJoiner)
     }
 
     private func makeDriver(

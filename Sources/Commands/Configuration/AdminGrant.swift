@@ -19,15 +19,9 @@ enum AdminGrant {
         case .roles, .certificates: return false
         // With `refuse`, the clients of a CA are rejected while its CRL is overdue. Any other policy admits them.
         case .authorities: return old.values["crl_overdue"] == "refuse" && new.values["crl_overdue"] != "refuse"
-        case .clients: return allowsMoreAudiences(from: old.texts("audiences"), to: new.texts("audiences"))
+        case .clients: return !Set(new.texts("audiences")).isSubset(of: old.texts("audiences"))
         case .issuers: return issuerAdmitsMore(changing: old, to: new)
         }
-    }
-
-    /// A client without a list of audiences is not limited by one.
-    private static func allowsMoreAudiences(from old: [String], to new: [String]) -> Bool {
-        guard !old.isEmpty else { return false }
-        return new.isEmpty || !Set(new).isSubset(of: old)
     }
 
     private static func issuerAdmitsMore(changing old: ConfigurationEntry, to new: ConfigurationEntry) -> Bool {

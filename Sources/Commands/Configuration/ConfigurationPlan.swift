@@ -121,11 +121,6 @@ struct ConfigurationPlan {
         }
         var matched: Set<Int> = Set(matches.compactMap(\.self))
         for (entry, position) in zip(wanted, matches) {
-            if entry.values["restricted"] == false, !entry.texts("projects").isEmpty {
-                notices.append(
-                    "\(entry.label) grants administrator access, because projects has no effect without restricted: true"
-                )
-            }
             if let position {
                 planUpdate(of: existing[position], to: entry)
             } else if let successor = successors[entry.id] {
@@ -230,7 +225,7 @@ struct ConfigurationPlan {
         if let reason = old.unmanagedReason {
             return notices.append("\(old.label) is skipped, because it \(reason.rawValue)")
         }
-        var new: ConfigurationEntry = entry
+        var new: ConfigurationEntry = entry.keepingOmittedGrants(of: old)
         if new.kind == .clients { new.values["client_id"] = .string(old.id) }
         if new.kind == .issuers { new.values["rules"] = .array(rules(of: old, updatedBy: entry)) }
         guard new.values != old.values else { return }
@@ -241,10 +236,6 @@ struct ConfigurationPlan {
         }
         if cluster.caller.isLost(changing: old, to: new) {
             report(new.line, "this change to \(old.label) would remove \(Self.ownAccess)")
-        }
-        let hasClaims: Bool = old.values["claims"]?.objectValue?.isEmpty == false
-        if hasClaims, new.values["claims"] != old.values["claims"] {
-            notices.append("the claims of \(old.label) change. \(Notice.previousClaims(ofClient: old.id))")
         }
         changes.append(.update(old: old, new: new))
     }
@@ -305,6 +296,17 @@ struct ConfigurationPlan {
 }
 
 extension ConfigurationEntry {
+    /// Exports before version 0.9.0 omit these fields for an administrator and for a client without a list of audiences.
+    fileprivate func keepingOmittedGrants(of old: ConfigurationEntry) -> ConfigurationEntry {
+        var copy: ConfigurationEntry = self
+        if fieldLines["restricted"] == nil { copy.values["restricted"] = old.values["restricted"] }
+        let wasImplied: Bool = [[Audiences.any], [Audiences.cluster]].contains(old.texts("audiences"))
+        if kind == .clients, fieldLines["audiences"] == nil, wasImplied {
+            copy.values["audiences"] = old.values["audiences"]
+        }
+        return copy
+    }
+
     /// The cluster assigns the ID of a new client.
     fileprivate var withoutClientID: ConfigurationEntry {
         var fields: JSONObject = values

@@ -80,6 +80,8 @@ struct ConfigurationReader {
         for setting in pairs(section, "settings", names: ClusterSetting.allCases.map(\.rawValue)) {
             let name = setting.name
             let node = setting.value
+            // Every export of an earlier version has this setting.
+            guard name != ClusterSetting.clientAudiences.rawValue else { continue }
             guard !node.isBlank else {
                 report(node, "\(name) has no value; set it, or remove the line to keep the current value")
                 continue

@@ -22,7 +22,8 @@ enum ConfigurationText {
 
     static func withoutDefaults(_ values: JSONObject, _ fields: [ResourceField]) -> JSON {
         var shown = JSONObject()
-        for field in fields where values[field.name] != field.defaultValue {
+        // A file that omits `restricted` leaves an existing entry as it is.
+        for field in fields where values[field.name] != field.defaultValue || field.name == "restricted" {
             if field.type == .rules, let rules = values[field.name]?.arrayValue?.compactMap(\.objectValue) {
                 shown[field.name] = .array(rules.map { withoutDefaults($0, ResourceKind.ruleFields) })
             } else {

@@ -68,7 +68,7 @@ enum ResourceKind: String, CaseIterable, Sendable {
     private static let accessFields: [ResourceField] = [
         .required("name", .text), .optional("description", .text),
         .optional("type", .choice(["client", "metrics"]), default: "client").immutable.permissiveByDefault,
-        .optional("restricted", .boolean).permissiveByDefault, .optional("projects", .texts),
+        .optional("restricted", .boolean, default: true).permissiveByDefault, .optional("projects", .texts),
     ]
 
     /// The fields of an issuer rule.

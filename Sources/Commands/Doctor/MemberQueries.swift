@@ -52,8 +52,11 @@ struct MemberQueries: Sendable {
     }
 
     private static func createToken(as caller: Remote) async throws(CommandFailure) -> String {
+        // Members of version 0.8.0 do not know the short spelling of this audience.
+        let issuer: String = try await caller.get(ConfigCommand.path)["issuer"]?.stringValue ?? ""
         let request = Body<NewTokenFields> {
             $0.subject = "doctor"
+            $0.audience = [issuer]
             $0.scopes = ["read"]
             $0.expiresIn = tokenSeconds
         }

@@ -30,7 +30,7 @@ struct APIKeyImportCommand: Verb {
     var update: Bool = false
     @Flag(
         help:
-            "Like --update, and confirm that the file is the latest export. Its secrets then permanently replace the imported ones, even if nothing shows that they are newer."
+            "Like --update, and confirm that the file is the latest export. It can then give a key more access, and its secrets permanently replace the imported ones."
     )
     var latest: Bool = false
     @Flag(help: "Show how the first rows were read and what would happen, and change nothing.") var dryRun: Bool = false
@@ -68,18 +68,24 @@ struct APIKeyImportCommand: Verb {
         warnAboutLikelyMistakes(in: keys)
         // The member may reject a later batch because of what it stores, so all batches are rehearsed first.
         let needsRehearsal: Bool = updates || role != nil || keys.hasRotatedKeys
-        if needsRehearsal, !dryRun { try requireAllSecrets(in: try await send(keys, isDryRun: true, to: remote).total) }
+        if needsRehearsal, !dryRun { try requireApplicable(try await send(keys, isDryRun: true, to: remote).total) }
         let result: ImportResult = try await send(keys, isDryRun: dryRun, to: remote)
         try report(result, of: keys)
-        try requireAllSecrets(in: result.total)
+        try requireApplicable(result.total)
     }
 
-    private func requireAllSecrets(in counts: Counts) throws(CommandFailure) {
-        guard let count: Int64 = counts.unappliedSecrets else { return }
-        let lines: [String] = (counts.differences ?? []).prefix(Int(count)).map { "\n  " + Table.printable($0) }
-        throw .refused(
-            "nothing was imported, because the secrets of \(PlanText.counted(count, "key")) cannot be applied:"
-                + lines.joined())
+    private func requireApplicable(_ counts: Counts) throws(CommandFailure) {
+        func refusal(_ cause: String, count: Int64) -> CommandFailure {
+            let lines: [String] = (counts.differences ?? []).prefix(Int(count)).map { "\n  " + Table.printable($0) }
+            return .refused("nothing was imported, because \(cause):" + lines.joined())
+        }
+        if let count: Int64 = counts.unappliedSecrets {
+            throw refusal("the secrets of \(PlanText.counted(count, "key")) cannot be applied", count: count)
+        }
+        guard update, !latest, let count: Int64 = counts.gainingAccess else { return }
+        throw refusal(
+            "\(PlanText.counted(count, "key")) would gain access that an edit may have removed (if the file is current, pass --latest)",
+            count: count)
     }
 
     private func keyLifetimeSecondsMax(at remote: Remote) async throws(CommandFailure) -> Int64 {
@@ -142,13 +148,7 @@ struct APIKeyImportCommand: Verb {
         }
         if let count = counts.different, counts.unappliedSecrets == nil {
             Terminal.error(
-                "WARNING: \(count) of the stored keys differ from the file, and were left unchanged. Pass --update to correct them."
-            )
-        }
-        if let count = counts.gainingAccess {
-            let verb: String = updates && !dryRun ? "gained access" : "would gain access with --update"
-            Terminal.error(
-                "WARNING: \(PlanText.counted(count, "key")) \(verb). An old file reverts later edits, and a new subject escapes a suspension."
+                "WARNING: \(count) of the stored keys differ from the file, and were left unchanged. Pass \(counts.gainingAccess == nil ? "--update" : "--latest") to correct them."
             )
         }
         if !possiblyReplaced.isEmpty {

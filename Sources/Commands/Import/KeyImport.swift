@@ -33,6 +33,8 @@ extension KeyCommand {
         @Option(help: "Signing algorithm, if the key does not specify one (jwk and pem only). RSA keys need one.") var algorithm: String?
         @Option(help: "For pem, the key ID (kid) in the key's tokens (default: the RFC 7638 thumbprint). For jwk, the key to select from a set.") var kid: String?
         @Option(help: "Minimum delay before the key starts signing, in seconds or with a unit (jwk and pem only).") var activateIn: String?
+        @Flag(inversion: .prefixedNo, help: "Let the tokens of a node's secret call and administer the cluster. By default, members only verify them for services. Import the secret again to change this.")
+        var admin: Bool?
         @Argument(help: "File or directory to import from, or - for standard input.") var path: String
         @OptionGroup var existing: IfNotExists
         @OptionGroup var connection: ConnectionOptions
@@ -57,6 +59,7 @@ extension KeyCommand {
         func body() throws(CommandFailure) -> Body<KeyImportFields> {
             var body = Body<KeyImportFields> { $0.kind = kind.rawValue }
             body.name = name
+            body.admin = admin
             body.algorithm = algorithm
             if kind != .jwk { body.kid = kid }
             if let activateIn { body.activateIn = try Lifetime.seconds(activateIn, option: "--activate-in") }

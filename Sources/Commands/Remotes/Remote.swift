@@ -129,7 +129,7 @@ package struct Remote: Sendable {
         if bearer == nil, let login { bearer = try await self.bearer(of: login) }
         var request = request
         // A member of 0.8.0 takes the value "credence" for an older CLI, and then imports keys differently.
-        request.fields[.userAgent] = "credence-cli"
+        request.fields[.userAgent] = TokenCheckFields.inspectingAgent
         if let bearer { request.fields[.authorization] = "Bearer \(bearer)" }
         return request
     }

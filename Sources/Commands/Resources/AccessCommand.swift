@@ -6,21 +6,22 @@ import JOSE
 
 struct AccessCommand: Noun {
     static let configuration = CommandConfiguration(
-        commandName: "access", abstract: "List the administrators, or all credentials of one person or service.",
+        commandName: "access", abstract: "List the administrators, the callers of a service, or all credentials of one owner.",
         subcommands: [List.self])
 }
 
 extension AccessCommand {
     struct List: Verb {
         static let configuration = CommandConfiguration(
-            abstract: "List the administrators, or an owner's stored credentials and those that the owner issued.",
+            abstract: "List the administrators, the callers of a service, or the stored credentials of one owner.",
             discussion: """
-                Without an owner, the command lists every credential, CA and issuer that grants cluster administration.
+                Without an owner, the command lists every credential, CA and issuer that grants cluster administration. With an owner, it also lists the credentials that the owner issued.
 
                 Unnamed tokens without the admin scope are not stored, so they do not appear here. `credence revoke` revokes them too.
 
-                Example:
+                Examples:
                   credence access list customer/42
+                  credence access list --audience api.example
                 """)
         @Argument(
             help: "A token subject, the name or fingerprint of a certificate, or the name or id of an OAuth client.",
@@ -28,6 +29,8 @@ extension AccessCommand {
         var holder: String?
         @Option(help: "Omit what the owner issued before this time: a timestamp, a date, or a duration such as 2d.")
         var since: String?
+        @Option(help: "List every stored credential, client, rule and role that can reach the service with this audience.")
+        var audience: String?
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
@@ -46,6 +49,11 @@ extension AccessCommand {
         }
 
         private func read() async throws(CommandFailure) -> Body<OwnerAccessFields> {
+            if let audience {
+                guard holder == nil, since == nil else { throw .usage("--audience cannot be combined with an owner or --since") }
+                return try await connection.remote().get(
+                    "/1.0/access?audience=\(PercentEncoding.encode(audience))", as: OwnerAccessFields.self)
+            }
             if let holder {
                 let start: Int64? = try await Moment.since(since, at: connection)
                 return try await Access.of(holder, since: start, connection.remote())

@@ -33,7 +33,6 @@ struct NodeTokenOptions: ParsableArguments {
         guard let bytes = result.stringValue.flatMap(Base64.decode) else {
             throw .unreachable("the response from \(remote.name) is not a Credence response; check the address and port")
         }
-        if perm == ScopeSet.administration { Terminal.error("NOTE: \(Notice.administratorToken)") }
         return String(decoding: bytes, as: UTF8.self)
     }
 }

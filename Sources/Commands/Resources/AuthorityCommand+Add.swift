@@ -45,7 +45,7 @@ extension AuthorityCommand {
             let body: Body<NewAuthorityFields> = try body(for: chain)
             let exists: Bool = try await existing.skips("an entry for this CA", connection.format) {
                 () async throws(CommandFailure) in
-                conditions.checking(existing: try await existingEntry(of: chain, at: remote))
+                try conditions.checking(existing: await existingEntry(of: chain, at: remote))
             }
             if exists { return }
 
@@ -97,7 +97,7 @@ extension AuthorityCommand {
             body.certificate = chain.map(\.pem).joined()
             body.name = name
             body.description = description
-            body.restricted = conditions.restrictionOfNewItem
+            body.restricted = try conditions.restrictionOfNewItem(ofType: type)
             body.projects = conditions.projectNames
             body.crlOverdue = crlOverdue
             body.crlURL = source.crlUrl

@@ -65,14 +65,13 @@ extension AuthorityCommand {
             body.crlOverdue = crlOverdue
             (body.crlURL, body.crlRefreshSeconds) = (source.crlUrl, try source.refreshSeconds())
             body.crlCA = try source.crlCA.map(FileArgument.certificateBundle)
-            (body.restricted, body.projects) = (conditions.restricted, conditions.projectNames)
+            (body.restricted, body.projects) = (try conditions.restriction(), conditions.projectNames)
             guard !body.object.isEmpty else {
                 throw .usage(
-                    "nothing to change; pass --name, --description, --restricted, --no-restricted, --project, --crl-overdue, --crl-url, --crl-ca or --crl-refresh")
+                    "nothing to change; pass --name, --description, --restricted, --admin, --project, --crl-overdue, --crl-url, --crl-ca or --crl-refresh")
             }
             let remote = try connection.remote()
             let target = try await AuthorityArgument.target(fingerprint, remote)
-            if conditions.projects != nil { conditions.warnIfUnrestricted(isRestricted: try await remote.get(target, as: AuthorityFields.self).restricted) }
             change.report(try await remote.call(.patch, change.target(target), body: body.object, timeout: Remote.uploadTimeout))
         }
     }

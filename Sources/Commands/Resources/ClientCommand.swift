@@ -24,18 +24,6 @@ struct ClientCommand: Noun {
         Terminal.out("client_id=\(grant.clientID)\nclient_secret=\(grant.clientSecret)")
     }
 
-    /// On a terminal, explains which audiences a client without a list of audiences can get tokens for.
-    fileprivate static func warnOfAnyAudience(if hasNoList: Bool, _ connection: ConnectionOptions) async {
-        guard hasNoList, Terminal.isErrorTerminal else { return }
-        let settings = try? await connection.remote().get(ConfigCommand.path)
-        let setting = settings?[ClusterSetting.clientAudiences.rawValue]
-        Terminal.error(
-            setting == .string(ClusterSettings.audienceRequired)
-                ? "This client gets tokens only for the cluster itself. Pass --audience to name the services that it calls."
-                : "This client can get a token for any audience, and a service that checks only the audience accepts it. Pass --audience to limit it."
-        )
-    }
-
     /// Splits the values of a repeatable option at commas and spaces.
     static func names(_ scopes: [String]) -> [String] {
         scopes.flatMap { $0.split(whereSeparator: { $0 == "," || $0 == " " }).map(String.init) }
@@ -46,7 +34,7 @@ struct ClientCommand: Noun {
 struct ClientAudienceOptions: ParsableArguments {
     @Option(
         help:
-            "Audience that this client's tokens may have, or a pattern as for roles. The first one is the default. Can be repeated."
+            "Audience that this client's tokens may have: a service, a pattern as for roles, or @cluster for Credence's own API. The first one is the default. Can be repeated."
     )
     var audience: [String] = []
     @Option(
@@ -114,7 +102,7 @@ extension ClientCommand {
         func perform() async throws(CommandFailure) {
             // The list is nil if the option was omitted, and empty after `--audience ''`.
             guard limits.body.audiences != [] else {
-                throw .usage("--audience is empty; name an audience, or omit the option to allow any")
+                throw .usage("--audience is empty; name the services that the client calls")
             }
             let exists = try await existing.skips("a client named \(name)", connection.format) {
                 () async throws(CommandFailure) in
@@ -130,7 +118,6 @@ extension ClientCommand {
             }
             try ClientCommand.show(await connection.remote().post(ClientCommand.path, body.object), connection)
             await UnknownRoleWarning.print(for: ClientCommand.names(scopes), try connection.remote())
-            await ClientCommand.warnOfAnyAudience(if: limits.audience.isEmpty, connection)
         }
     }
 
@@ -170,7 +157,7 @@ extension ClientCommand {
         static let configuration = CommandConfiguration(
             abstract: "Change a client's name, scopes, audiences or claims.",
             discussion:
-                "Each option replaces the current value. --audience '' removes the list, and --claims '{}' removes the claims. Existing tokens with a scope or an audience that the client no longer has are rejected."
+                "Each option replaces the current value. --claims '{}' removes the claims. Existing tokens with a scope, a claim or an audience that the client no longer has are rejected."
         )
         @Argument(help: ClientArgument.help, completion: Completion.names("clients")) var id: String
         @Option(help: "New name.") var name: String?
@@ -195,7 +182,6 @@ extension ClientCommand {
             let remote: Remote = try connection.remote()
             try await remote.confirm(.patch, ClientArgument.target(id, remote), body.object)
             await UnknownRoleWarning.print(for: ClientCommand.names(scopes), remote)
-            await ClientCommand.warnOfAnyAudience(if: body.limits.audiences == [], connection)
         }
     }
 

@@ -10,8 +10,8 @@ struct ConfigCommand: Noun {
     static let path = "/1.0/cluster/settings"
 
     static func setting(_ name: String) throws(CommandFailure) -> ClusterSetting {
-        guard let setting = ClusterSetting(rawValue: name) else {
-            let known = ClusterSetting.allCases.map(\.rawValue).joined(separator: ", ")
+        guard let setting = ClusterSetting.current.first(where: { $0.rawValue == name }) else {
+            let known = ClusterSetting.current.map(\.rawValue).joined(separator: ", ")
             throw .usage("unknown setting \"\(name)\"; the settings are \(known)")
         }
         return setting
@@ -30,7 +30,7 @@ extension ConfigCommand {
             case .table, .csv: break
             }
             let usual = ClusterSettings()
-            let rows = ClusterSetting.allCases.map { setting in
+            let rows = ClusterSetting.current.map { setting in
                 JSON.object([
                     "name": .string(setting.rawValue), "value": values[setting.rawValue] ?? .null,
                     "default": usual[setting], "summary": .string(setting.summary),

@@ -15,11 +15,8 @@ struct RoleCommand: Noun {
 
     static func target(_ name: String) -> String { "\(path)/\(PercentEncoding.encode(name))" }
 
-    /// Prints the warnings about a role that was created or changed.
+    /// Prints the result for a role that was created or changed.
     fileprivate static func report(_ role: JSON, _ format: OutputFormat) throws(CommandFailure) {
-        for warning in try role.decoded(as: StoredRoleFields.self).warnings {
-            Terminal.error("WARNING: \(Table.printable(warning))")
-        }
         if let text: String = format.text(of: role) { return Terminal.out(text) }
         if let text: String = effectText(try role.decoded(as: StoredRoleFields.self).effect, isDryRun: false) {
             Terminal.error(text)
@@ -34,7 +31,6 @@ struct RoleCommand: Noun {
     {
         let preview: Body<RolePreviewFields> = try await connection.remote()
             .post(target(name) + "/preview", request.object).decoded(as: RolePreviewFields.self)
-        for warning in preview.warnings { Terminal.error("WARNING: \(Table.printable(warning))") }
         if let text: String = connection.format.text(of: preview.json) { return Terminal.out(text) }
         if let text: String = effectText(preview.effect, isDryRun: true) { Terminal.error(text) }
         show(remaining: preview.certificates, connection.format)

@@ -1,4 +1,5 @@
 import Notation
+import TrustStore
 
 /// Keeps a JWT from `token sign --remote` out of the other clusters that trust the same client certificate.
 struct TokenBinding: Equatable {
@@ -14,21 +15,18 @@ struct TokenBinding: Equatable {
     /// - Parameters:
     ///   - requested: The values of `--audience`.
     ///   - others: The remotes of other clusters that use the same certificate.
-    init(requested: [String], for remote: Peer, others: [Peer]) {
-        guard requested.isEmpty else {
+    init(requested: [String], for remote: Peer, others: [Peer]) throws(CommandFailure) {
+        guard requested.isEmpty || requested.contains(Audiences.cluster) else {
             audiences = requested
             warning = Self.warning(about: others, "because they trust the same certificate")
             return
         }
         guard let issuer: String = remote.known?.issuer else {
-            audiences = []
-            warning =
-                "WARNING: the token is valid in every cluster that trusts this certificate, because the remote does not "
-                + "know its cluster's issuer URL. Pass that URL as --audience. To learn it from a member, "
-                + "run `credence whoami --remote \(ShellWord.quoted(remote.name))`."
-            return
+            throw .usage(
+                "the remote does not know its cluster's issuer URL; pass that URL as --audience, or first "
+                    + "run `credence whoami --remote \(ShellWord.quoted(remote.name))`")
         }
-        audiences = [issuer]
+        audiences = [issuer] + requested.filter { $0 != Audiences.cluster }
         // A cluster also takes the address of any member for its own audience.
         let accepting: [Peer] = others.filter { other in
             guard let known: KnownCluster = other.known else { return false }

@@ -42,7 +42,7 @@ extension TokenCommand {
             name: [.customLong("scope"), .customLong("scopes")],
             help: "Scopes to grant, such as orders:read. Separate with commas or repeat the option. Only a JWT can have the built-in scopes read, write, sign and admin.")
         var scopes: [String] = []
-        @Option(help: "Audience (aud) of the token: the service that should accept it. Can be repeated.") var audience: [String] = []
+        @Option(help: "Audience (aud) of the token: the service that should accept it, or @cluster for Credence's own API. Required with the scopes read, write and sign. Can be repeated.") var audience: [String] = []
         @Option(name: [.long, .customLong("ttl")], help: "Token lifetime, in seconds or with a unit (30m, 12h, 7d).") var expiresIn: String?
         @Option(help: "When the API key expires, instead of --expires-in: a timestamp, a date (includes the whole day), or never.") var expiresAt: String?
         @Option(help: "When the token becomes valid (nbf): a timestamp, a date, or a duration from now.") var notBefore: String?
@@ -68,11 +68,6 @@ extension TokenCommand {
             let token = try await remote.post("/1.0/tokens", body.object).decoded(as: IssuedTokenFields.self)
             token.rotation.effect.warnUnlessEverywhere("new key")
             let granted = body.scopes
-            if Terminal.isErrorTerminal, AudienceNotice.applies(scopes: granted, audience: audience),
-                (try? await remote.get(ConfigCommand.path))?["api_audience"] != "required"
-            {
-                Terminal.error(AudienceNotice.text)
-            }
             if !apiKey, let warning = ScopeMistake.warning(of: scopes) { Terminal.error(warning) }
             await UnknownRoleWarning.print(for: granted, remote)
             if let text = connection.format.text(of: token.json.withoutEffect) { return Terminal.out(text) }

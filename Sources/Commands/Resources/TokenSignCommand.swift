@@ -4,6 +4,7 @@ import EventLoop
 import JOSE
 import Notation
 import TLS
+import TrustStore
 
 /// `credence token sign`. It contacts no member.
 struct TokenSignCommand: Verb {
@@ -32,7 +33,7 @@ struct TokenSignCommand: Verb {
     var remote: String?
     @Option(
         help:
-            "Audience (aud) of the token: the service that should accept it. Can be repeated. Without an audience, the token is valid for Credence's own API."
+            "Audience (aud) of the token: the service that should accept it. Can be repeated. Required with --cert; for Credence's own API, pass its issuer URL."
     )
     var audience: [String] = []
     @Option(help: "Token lifetime, in seconds or with a unit (30s, 10m, 1h).") var expiresIn: String = "5m"
@@ -47,6 +48,11 @@ struct TokenSignCommand: Verb {
         }
         guard !audience.contains("") else { throw .usage("--audience must not be empty") }
         let (identity, binding) = try signer()
+        guard binding != nil || !(audience.isEmpty || audience.contains(Audiences.cluster)) else {
+            throw .usage(
+                "--cert needs an --audience: the service that should accept the token, or the URL from `credence config get issuer`"
+            )
+        }
         let certificate: Certificate = identity.chain[0]
         guard now <= certificate.notAfterAt else {
             throw .refused(
@@ -59,7 +65,7 @@ struct TokenSignCommand: Verb {
             "jti": .string(Base64URL.encode(SecureRandom.bytes(Self.idBytesCount))),
         ]
         let audiences: [String] = binding?.audiences ?? audience
-        if !audiences.isEmpty { claims["aud"] = audiences.count == 1 ? .string(audiences[0]) : .strings(audiences) }
+        claims["aud"] = audiences.count == 1 ? .string(audiences[0]) : .strings(audiences)
         let token: String = try Self.token(with: claims, signedBy: identity.key)
         if let warning: String = binding?.warning { Terminal.error(warning) }
         if token.utf8.count > JWSCompact.bytesMax {
@@ -104,7 +110,7 @@ struct TokenSignCommand: Verb {
             else { continue }
             others.append(TokenBinding.Peer(name: other.name, known: known))
         }
-        return (identity, TokenBinding(requested: audience, for: own, others: others))
+        return (identity, try TokenBinding(requested: audience, for: own, others: others))
     }
 
     /// The command contacts no member, so a named remote outranks the settings that select an address.

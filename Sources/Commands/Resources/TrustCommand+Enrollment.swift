@@ -28,11 +28,12 @@ extension TrustCommand {
 
         func perform() async throws(CommandFailure) {
             try checkNameIsNotAFile()
+            let isRestricted: Bool = try conditions.restrictionOfNewItem()
             let exists = try await existing.skips("a certificate or enrollment token for \(name)", connection.format) {
                 () async throws(CommandFailure) in
                 let resources = try ExistingResources(remote: connection.remote())
                 if let certificate = try await resources.certificate(named: name) {
-                    return conditions.checking(existing: certificate)
+                    return try conditions.checking(existing: certificate)
                 }
                 return try await resources.unusedToken(for: name) { $0.request?.name }
             }
@@ -42,7 +43,7 @@ extension TrustCommand {
                 $0.entry.type = "client"
                 $0.token = true
             }
-            body.entry.restricted = conditions.restrictionOfNewItem
+            body.entry.restricted = isRestricted
             body.entry.projects = conditions.projectNames
             let metadata = try await connection.remote().post("/1.0/certificates", body.object).decoded(
                 as: OperationFields.self

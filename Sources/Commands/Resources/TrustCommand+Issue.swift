@@ -38,10 +38,11 @@ extension TrustCommand {
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
+            _ = try conditions.restrictionOfNewItem()
             let remote = try connection.remote()
             let exists = try await existing.skips("a certificate named \(name)", connection.format) {
                 () async throws(CommandFailure) in
-                conditions.checking(existing: try await ExistingResources(remote: remote).certificate(named: name))
+                try conditions.checking(existing: await ExistingResources(remote: remote).certificate(named: name))
             }
             if exists { return }
             guard let csr else { return try await issueWithKey(remote) }
@@ -69,7 +70,7 @@ extension TrustCommand {
 
             try write(issued, to: files.certificatePath)
             if let text = connection.format.text(of: issued.json) { return Terminal.out(text) }
-            let access = conditions.restrictionOfNewItem == true ? "is restricted" : "is a cluster administrator"
+            let access = try conditions.restrictionOfNewItem() ? "is restricted" : "is a cluster administrator"
             Terminal.error(
                 "wrote \(files.keyPath) and \(files.certificatePath); this client \(access). To test the certificate, run:"
             )
@@ -88,7 +89,7 @@ extension TrustCommand {
             if let expiresIn { body.expiresIn = try Lifetime.seconds(expiresIn, option: "--expires-in") }
             if renewable { body.renewable = true }
             body.description = description
-            body.restricted = conditions.restrictionOfNewItem
+            body.restricted = try conditions.restrictionOfNewItem()
             body.projects = conditions.projectNames
             return try await remote.post("/1.0/certificates/issue", body.object).decoded(
                 as: IssuedCertificateFields.self)

@@ -98,12 +98,12 @@ extension TrustCommand {
             body.entry.certificate = chain.first?.pem
             body.entry.name = name
             body.entry.description = description
-            body.entry.restricted = conditions.restrictionOfNewItem
+            body.entry.restricted = try conditions.restrictionOfNewItem(ofType: type)
             body.entry.projects = conditions.projectNames
             let exists = try await existing.skips("an entry for this certificate", connection.format) {
                 () async throws(CommandFailure) in
                 let resources = ExistingResources(remote: remote)
-                return conditions.checking(
+                return try conditions.checking(
                     existing: try await resources.entry(in: "certificates", pem: body.entry.certificate))
             }
             if exists { return }
@@ -193,19 +193,15 @@ extension TrustCommand {
                 $0.renewable = renewable
             }
             if let certificate { body.entry.certificate = try FileArgument.client(certificate) }
-            body.entry.restricted = conditions.restricted
+            body.entry.restricted = try conditions.restriction()
             body.entry.projects = conditions.projectNames
             guard !body.object.isEmpty else {
                 throw .usage(
-                    "nothing to change; pass --name, --description, --restricted, --no-restricted, --project, --renewable, --no-renewable or --certificate"
+                    "nothing to change; pass --name, --description, --restricted, --admin, --project, --renewable, --no-renewable or --certificate"
                 )
             }
             let remote = try connection.remote()
             let target = try await TrustCommand.target(fingerprint, remote)
-            if conditions.projects != nil {
-                conditions.warnIfUnrestricted(
-                    isRestricted: try await remote.get(target, as: CertificateFields.self).restricted)
-            }
             try await remote.confirm(.patch, target, body.object)
             let previous = String(target.split(separator: "/").last ?? "")
             let current: String = TrustCommand.fingerprint(ofPEM: body.entry.certificate) ?? previous

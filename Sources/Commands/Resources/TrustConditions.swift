@@ -5,10 +5,9 @@ import JOSE
 struct TrustConditions: ParsableArguments {
     @Flag(
         inversion: .prefixedNo,
-        help:
-            "A restricted client has no administrative access and can use only the projects in --project. An unrestricted client is a cluster administrator."
-    )
+        help: "A restricted client can use only the projects in --project. --no-restricted is the same as --admin.")
     var restricted: Bool?
+    @Flag(help: "Make the client a cluster administrator, which can use every project.") var admin: Bool = false
     @Option(
         help:
             "Project that a restricted client can use. When adding, it implies --restricted. Separate with commas or repeat the option. An empty value means none."
@@ -17,33 +16,34 @@ struct TrustConditions: ParsableArguments {
     /// Unlike `--project`, it keeps only its last value.
     @Option(name: .customLong("projects"), help: .hidden) var projectList: String?
 
-    /// The values of both options, joined with commas. Nil if neither option was passed.
-    var projects: String? {
+    /// The values of both options. Nil if neither was passed.
+    var projectNames: [String]? {
         let all: [String] = project + [projectList].compactMap(\.self)
-        return all.isEmpty ? nil : all.joined(separator: ",")
+        return all.isEmpty ? nil : all.flatMap { $0.split(separator: ",").map(String.init) }
     }
 
-    var projectNames: [String]? { projects?.split(separator: ",").map(String.init) }
-
-    /// The restriction of a new certificate, enrollment token or CA. A user who names a project wants no administrator.
-    var restrictionOfNewItem: Bool? {
-        if let restricted { return restricted }
-        return projectNames?.isEmpty == false ? true : nil
+    /// Nil if no option sets it.
+    func restriction() throws(CommandFailure) -> Bool? {
+        guard admin else { return restricted }
+        guard restricted != true else { throw .usage("pass either --admin or --restricted") }
+        return false
     }
 
-    /// For an item that `--if-not-exists` has found, and leaves as it is. Returns that item.
-    func checking(existing item: JSON?) -> JSON? {
-        if let isRestricted: Bool = item?["restricted"]?.boolValue { warnIfUnrestricted(isRestricted: isRestricted) }
-        return item
+    /// The restriction of a new certificate, enrollment token or CA. A metrics certificate needs no choice.
+    func restrictionOfNewItem(ofType type: String = "client") throws(CommandFailure) -> Bool {
+        if let isRestricted: Bool = try restriction() { return isRestricted }
+        guard projectNames?.isEmpty == false || type != "client" else {
+            throw .usage(
+                "choose the client's access: --project NAME, --restricted for no project, or --admin for a cluster administrator"
+            )
+        }
+        return true
     }
 
-    /// As in Incus, projects have no effect on an unrestricted client. A user who names projects probably expects a
-    /// restriction.
-    ///
-    /// - Parameter isRestricted: whether the existing entry is restricted.
-    func warnIfUnrestricted(isRestricted: Bool) {
-        guard projects?.isEmpty == false, restricted == nil, !isRestricted else { return }
-        Terminal.error(
-            "WARNING: --project has no effect without --restricted; an unrestricted client is a cluster administrator")
+    /// Returns the item that `--if-not-exists` has found, unless it is an administrator against the options.
+    func checking(existing item: JSON?) throws(CommandFailure) -> JSON? {
+        let isAdministrator: Bool = item?["restricted"] == false && item?["type"] == "client"
+        guard isAdministrator, try restrictionOfNewItem() else { return item }
+        throw .refused("the entry already exists as a cluster administrator; edit it with --restricted, or pass --admin")
     }
 }

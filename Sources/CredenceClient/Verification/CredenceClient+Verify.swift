@@ -10,7 +10,7 @@ extension CredenceClient {
     ///
     /// - Parameters:
     ///   - token: The token, without the `Bearer` prefix.
-    ///   - audience: The audience of your service. Pass nil to accept tokens that were issued for any service.
+    ///   - audience: The audience of your service. Nil rejects every token for a service, and `"**"` accepts any audience.
     ///   - scopes: The scopes that the token must have.
     ///   - claims: The names of up to 31 claims to return in ``Caller/claims``.
     /// - Throws: ``CredenceError`` with the code ``CredenceError/Code/unavailable`` if no member can decide. The token

@@ -33,6 +33,10 @@ package struct AccessItem: Sendable, Equatable {
 extension [AccessItem] {
     /// The number of credentials, including those that are not listed.
     package var total: Int64 { reduce(0) { $0 + Int64($1.count) } }
+
+    var sortedByKindAndName: [AccessItem] {
+        sorted { ($0.kind.rawValue, $0.name, $0.id) < ($1.kind.rawValue, $1.name, $1.id) }
+    }
 }
 
 extension TokenView {

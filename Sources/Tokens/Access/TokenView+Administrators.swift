@@ -9,9 +9,7 @@ extension TokenView {
         let stored: [StoredItem] =
             CertificateItems(in: self, at: now).items(Set(entries)) + state.administratorTokens.map(item(of:))
             + accessItems.filter(grantsAdministration)
-        return stored.map { judged($0, at: now) }.filter(\.standing.isCurrent).sorted {
-            ($0.kind.rawValue, $0.name, $0.id) < ($1.kind.rawValue, $1.name, $1.id)
-        }
+        return stored.map { judged($0, at: now) }.filter(\.standing.isCurrent).sortedByKindAndName
     }
 
     private func grantsAdministration(_ item: StoredItem) -> Bool {
@@ -19,14 +17,9 @@ extension TokenView {
         case .authority: state.authorities[item.id]?.access == .administrator
         case .addToken: state.addTokens[item.id]?.isRestricted == false
         case .oauthClient: item.scopes?.contains(ScopeSet.administration) == true
-        // Scopes that a rule grants for some projects do not apply to the cluster.
-        case .issuer:
-            state.issuers[item.id]?.rules.contains {
-                $0.scopes.contains(ScopeSet.administration) && $0.projects.isEmpty
-            }
-                == true
+        case .issuer: state.issuers[item.id].map { issuer in issuer.rules.contains { administers($0, of: issuer) } } == true
         // Its holder can sign a token with any scope.
-        case .importedKey: true
+        case .importedKey: state.importedKeys[item.id]?.administers == true
         // The new member receives the cluster's keys.
         case .joinToken: state.joinTokens[item.id]?.admission.isForVerifiers == false
         case .certificate, .token, .member, .role: false

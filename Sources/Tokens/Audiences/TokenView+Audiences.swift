@@ -16,6 +16,8 @@ extension TokenView {
     /// The limit of a certificate that the token exceeds, or nil if it exceeds none.
     func exceededLimit(of token: VerifiedToken) -> AudienceLimit? {
         guard let (fingerprint, limit) = limitingCertificate(of: token) else { return nil }
+        // Its projects confine such a token, so the certificate's owner may address it to any service.
+        if token.method == .certificate, !limit.isOfRole, state.supports(.namedAccess) { return nil }
         let audiences: [String] = limit.isOfRole ? token.audiences ?? [] : token.audiences(obtainedBy: fingerprint)
         guard limit.allows(audiences, in: self) else { return limit }
         // A token that the certificate signed is valid only as long as the certificate, which has the same limit.
@@ -31,6 +33,8 @@ extension TokenView {
     package func scopes(ofExternal token: VerifiedToken, for audiences: [String]) -> ScopeSet? {
         var scopes: ScopeSet = token.scopes
         for audience in audiences.isEmpty ? [state.cluster?.issuer ?? ""] : audiences {
+            // A service could otherwise use the tokens that it receives to call the API.
+            if state.supports(.namedAccess), isOwnAudience(audience), !isForCluster(token) { return nil }
             // A rule without a limit allows every audience.
             let allowing: [IssuerRule] = matchingRules(of: token).filter {
                 AudienceLimit(listed: $0.audiences, in: state)?.allows([audience], in: self) ?? true
@@ -41,13 +45,20 @@ extension TokenView {
         return scopes
     }
 
+    /// The scopes that an external token has at the API. Nil if the API rejects its audience.
+    func apiScopes(ofExternal token: VerifiedToken) -> ScopeSet? {
+        // The check of the scopes reports a token that matches no rule.
+        guard state.supports(.namedAccess), token.foreign?.grant != nil else { return token.scopes }
+        return scopes(ofExternal: token, for: [])
+    }
+
     /// The audiences for an exchange of an external token that names none. An empty list means the cluster.
     package func defaultAudiences(ofExternal token: VerifiedToken) -> [String] {
         guard scopes(ofExternal: token, for: []) == nil else { return [] }
         let defaults: [String] = matchingRules(of: token).compactMap {
             AudienceLimit(listed: $0.audiences, in: state)?.defaultAudience(in: state)
         }
-        return Array(defaults.prefix(1))
+        return Array(defaults.filter { scopes(ofExternal: token, for: [$0]) != nil }.prefix(1))
     }
 
     private func matchingRules(of token: VerifiedToken) -> [IssuerRule] {

@@ -80,7 +80,7 @@ extension ExplainerWalk {
         case .certificate(let record, _, _):
             let rights = record.isRestricted ? "restricted" : "unrestricted"
             pass(.key, "sub identifies certificate \(QuotedText.quoted(record.name)) (\(rights)), whose key signs with \(algorithm.rawValue)")
-        case .issuer(let record, _, _):
+        case .issuer(let record, _, _, _):
             let age = record.fetchedAt.map { ", fetched at \(Self.instant($0))" } ?? ""
             pass(.key, "kid \(Self.shown(jws.header.keyID)) is a key of the issuer \(record.name) for \(algorithm.rawValue)\(age)")
         case .imported(let keyID, _):

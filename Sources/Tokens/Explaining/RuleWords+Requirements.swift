@@ -24,7 +24,7 @@ extension RuleWords {
     mutating func tellAudience(_ fault: TokenFault?) {
         let names = ExplainerWalk.list(token.audiences)
         // A token of an external issuer must have one of the audiences that are configured for that issuer.
-        if let foreign = token.foreign, !foreign.isMeant {
+        if let foreign = token.foreign, !view.hasAudienceOfItsIssuer(token) {
             let wanted = ExplainerWalk.list(view.state.issuers[foreign.issuer]?.audiences)
             let hasNoAudience: Bool = token.audiences?.isEmpty ?? true
             return walk.fail(
@@ -36,15 +36,39 @@ extension RuleWords {
         }
         switch walk.expectation.audience {
         case .unasked:
-            // A caller that requires something asks about a service.
-            let isAboutService: Bool = walk.expectation.scope != nil || walk.expectation.project != nil
-            let hint: String? = isAboutService ? nil : view.apiRejection(of: token)
-            walk.skip(.audience, "no audience is required; the token has \(names)", hint: hint)
-        case .named(let wanted), .namedIfAny(let wanted):
-            let detail = "required audience \(QuotedText.quoted(wanted)); the token has \(names)"
-            if let fault { fail(.audience, fault, detail) } else { walk.pass(.audience, detail) }
+            walk.skip(.audience, "no audience is required; the token has \(names)", hint: hintWithoutAudience)
+        case .any:
+            walk.pass(.audience, "any audience is accepted; the token has \(names)")
+        case .named(let wanted):
+            tellAudience(fault, "required audience \(QuotedText.quoted(wanted)); the token has \(names)")
+        case .unnamed, .api:
+            tellAudience(fault, "the token must not be for another service; it has \(names)")
         }
     }
+
+    private mutating func tellAudience(_ fault: TokenFault?, _ detail: String) {
+        if let fault { fail(.audience, fault, detail) } else { walk.pass(.audience, detail) }
+    }
+
+    /// The explanation requires no audience, but the caller that rejected the token may have.
+    private var hintWithoutAudience: String? {
+        var hints: [String] = []
+        if !view.isMeant(token, for: .unnamed) {
+            hints.append("a service accepts this token only if its check names one of these audiences, or \(Audiences.any)")
+        }
+        if walk.expectation.project == nil, view.isOnlyForProjects(token, at: walk.now) {
+            hints.append(Self.projectRequirement)
+        }
+        // A caller that requires something asks about a service.
+        let isAboutService: Bool = walk.expectation.scope != nil || walk.expectation.project != nil
+        if !isAboutService, let cause: String = view.apiRejection(of: token) {
+            hints.append("only for calls to Credence itself: its own API rejects this token, because \(cause)")
+        }
+        return hints.isEmpty ? nil : hints.joined(separator: "; ")
+    }
+
+    private static let projectRequirement: String =
+        "a service accepts the token of a restricted certificate only if its check requires one of the certificate's projects"
 
     mutating func tellScope(_ fault: TokenFault?) {
         // A token of an external issuer has no grant if none of the issuer's rules matches it.
@@ -75,6 +99,9 @@ extension RuleWords {
     }
 
     mutating func tellProject(_ fault: TokenFault?) {
+        if let fault, walk.expectation.project == nil {
+            return fail(.project, fault, "no project is required", hint: Self.projectRequirement)
+        }
         let required: String = "required project \(ExplainerWalk.shown(walk.expectation.project))"
         let detail: String =
             switch view.projectAccess(of: token, at: walk.now) {
@@ -105,7 +132,12 @@ extension RuleWords {
         let more = claims.count > shown.count ? " and \(claims.count - shown.count) more" : ""
         let problem: String = rules.isEmpty ? "no rules" : "no matching rule"
         let hint: String
-        if let outdated = rules.first(where: { $0.asNew.matches(token.claims) }) {
+        if let issuer = view.state.issuers[foreign.issuer], let shared = SharedIssuer.named(issuer.issuer),
+            let open = rules.first(where: { $0.matches(token.claims) && issuer.lacksOwner($0) })
+        {
+            hint =
+                "the rule \(open.name) grants nothing, because anyone can meet its conditions; add it again with a condition such as \(shared.example)"
+        } else if let outdated = rules.first(where: { $0.asNew.matches(token.claims) }) {
             hint =
                 "the rule \(outdated.name) is from an earlier version, and would match if you removed it and added it again"
         } else {

@@ -54,7 +54,7 @@ enum TokenSigner {
     /// `strangeKeyID` is the token's `kid`, which does not identify any key of the cluster.
     indirect case certificate(TrustedCertificateRecord, validity: ClosedRange<Int64>, strangeKeyID: String?)
     case imported(keyID: String, version: LogIndex)
-    indirect case issuer(IssuerRecord, IssuerKeyName, keyID: String?)
+    indirect case issuer(IssuerRecord, IssuerKeyName, keyID: String?, requiresOwners: Bool)
 
     /// The ID that is used to revoke the token. It is the `jti` if the cluster issued the token. Otherwise it is a
     /// hash, because the signer could choose any `jti`.
@@ -84,7 +84,7 @@ extension TokenView {
             return (.certificate(record, validity: opened.validity, strangeKeyID: jws.header.keyID), key)
         case .issuer(let record, _):
             let (name, key) = try issuerKey(of: record, for: jws, algorithm, token, cache: cache)
-            return (.issuer(record, name, keyID: jws.header.keyID), key)
+            return (.issuer(record, name, keyID: jws.header.keyID, requiresOwners: state.supports(.namedAccess)), key)
         case .imported:
             let key = try importedKey(of: jws.signature.span, over: token.extracting(0..<jws.signedByteCount))
             return (.imported(keyID: key.id, version: key.version), key.verification)

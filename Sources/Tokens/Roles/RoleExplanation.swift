@@ -30,7 +30,7 @@ enum RoleExplanation {
 
     private static func addStep(forExceeded limit: AudienceLimit, to walk: inout ExplainerWalk) {
         let source: String =
-            limit.isOfRole ? "the role that issued the token's certificate" : "client_audiences=required"
+            limit.isOfRole ? "the role that issued the token's certificate" : "a restricted certificate"
         let lifetime: String = limit.secondsMax.map { ", and a lifetime of at most \($0) s" } ?? ""
         walk.fail(
             .role, limit.isOfRole ? .roleChanged : .audienceMismatch,

@@ -20,12 +20,13 @@ extension TokenView {
         return nil
     }
 
-    /// A token must stay within its client's current scopes and audiences.
+    /// A token must stay within its client's current scopes, claims and audiences.
     private func refusal(ofClient id: String, of token: VerifiedToken) -> RejectionReason? {
         guard let client = state.oauthClients[id] else { return .unknownClient }
         let permitted = ScopeSet(client.scopes)
         guard token.scopes.names.allSatisfy(permitted.permits) else { return .insufficientScope }
-        // There is no limit if the client lists no audiences and the cluster does not require any.
+        let keepsClaims: Bool = token.clientClaims.allSatisfy { client.claims?.contains($0) == true }
+        guard keepsClaims || !state.supports(.namedAccess) else { return .clientChanged }
         guard let limit = AudienceLimit(listed: client.audiences, in: state) else { return nil }
         return limit.allows(token.audiences(obtainedBy: id), in: self) ? nil : .audienceMismatch
     }

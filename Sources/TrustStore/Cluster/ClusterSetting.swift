@@ -17,6 +17,7 @@ package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
     case forgetAfterSeconds = "forget_after_seconds"
     case tokenAlgorithm = "token_algorithm"
     case apiAudience = "api_audience"
+    /// Only older log entries set it.
     case clientAudiences = "client_audiences"
     case auditTokens = "audit_tokens"
     case trackUse = "track_use"
@@ -24,6 +25,9 @@ package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
     case renewAfterExpirySeconds = "renew_after_expiry_seconds"
     /// Stored in `ClusterRecord` and not in `ClusterSettings`, because each cluster gets its own value at bootstrap.
     case issuer
+
+    /// The settings that users can read and change.
+    package static let current: [ClusterSetting] = allCases.filter { $0 != .clientAudiences }
 
     // Durations in seconds.
     private static let hour: Int64 = 3_600
@@ -59,7 +63,7 @@ package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
         case .tokenAlgorithm:
             "Default signing algorithm for tokens; automatic uses a key pair, preferring ES256"
         case .clientAudiences:
-            "Whether OAuth clients, issuer rules and restricted certificates need a list of audiences. With required, those without one get tokens only for the cluster itself"
+            "Whether a client without a list of audiences got tokens only for the cluster, before version 0.9.0"
         case .apiAudience:
             "Whether a token needs the cluster's issuer URL as its audience to call the API. With optional, tokens without an audience can call it too"
         case .auditTokens:

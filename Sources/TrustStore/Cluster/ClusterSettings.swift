@@ -5,7 +5,7 @@ package struct ClusterSettings: Sendable, Equatable {
     package var maxStalenessMilliseconds: Int64 = 5_000
     package var stalenessPolicy = StalenessPolicy.refuse
     package var joinTokenSeconds: Int64 = 10_800
-    package var addTokenSeconds: Int64 = 0
+    package var addTokenSeconds: Int64 = 86_400
     package var tokenSecondsDefault: Int64 = 3_600
     package var tokenSecondsMax: Int64 = 31_536_000
     package var apiKeySecondsMax: Int64 = 0
@@ -15,6 +15,7 @@ package struct ClusterSettings: Sendable, Equatable {
     package var forgetAfterSeconds: Int64 = 0
     package var tokenAlgorithm = automatic
     package var apiAudience = audienceOptional
+    /// Has no effect from feature level 9.
     package var clientAudiences: String = audienceOptional
     package var auditTokens = auditStored
     package var trackUse: Bool = true

@@ -30,6 +30,10 @@ package struct RaiseFeatureLevel: AppliedChange {
         if !step.state.follows(.servingRemovedMembers), level >= ReplayRule.servingRemovedMembers.level {
             step.noteServingMembers()
         }
+        if !step.state.supports(.namedAccess), level >= Feature.namedAccess.level {
+            step.listAudiencesOfClients()
+            step.expireCachedGrants()
+        }
         step.putMeta { $0.featureLevel = level }
         return step.done(String(level))
     }

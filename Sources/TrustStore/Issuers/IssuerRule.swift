@@ -14,7 +14,8 @@ package struct IssuerRule: Sendable, Equatable {
     ///
     /// Version 2 also finds claim names that contain slashes, and compares `scope` and `scp` word by word.
     package var version: Int64 = 1
-    /// Patterns for the audiences for which a token can be exchanged through this rule. Nil allows any audience.
+    /// Patterns for the audiences for which a token can be exchanged through this rule. Without a list, the rule applies
+    /// only to a token's own audience, and is exchanged only for the cluster.
     package var audiences: [String]?
 
     package static let newestVersion: Int64 = 2
@@ -30,6 +31,9 @@ package struct IssuerRule: Sendable, Equatable {
     package func matches(_ claims: JSONObject) -> Bool {
         !match.isEmpty && match.allSatisfy { $0.matches(claims, version: version) }
     }
+
+    /// Scopes that a rule grants for some projects do not apply to the cluster.
+    package var grantsAdministration: Bool { scopes.contains(BuiltInScopes.admin) && projects.isEmpty }
 
     /// Whether this rule applies to all projects of `other`.
     func coversProjects(of other: IssuerRule) -> Bool {

@@ -4,7 +4,9 @@ import HashTreeCollections
 /// generated to issue tokens in the format of Forest and Lotus.
 package struct ImportKey: AppliedChange {
     static let kind = ChangeKind("import_key", event: "key-imported")
-    var facts: ChangeFacts { ChangeFacts(access: .kept, trust: origin == .cluster ? .added : .recorded(.key)) }
+    var facts: ChangeFacts {
+        ChangeFacts(access: .edited(narrows: narrows), trust: origin == .cluster ? .added : .recorded(.key))
+    }
     var recordsTrace: Bool { true }
 
     /// The proposer derives the ID so that the same secret always gets the same ID, and the ID does not reveal the
@@ -15,6 +17,9 @@ package struct ImportKey: AppliedChange {
     package var name: String?
     /// Encrypted with the cluster's data key. Opaque to this module.
     package var sealedSecret: [UInt8] = []
+    /// Whether the secret's tokens can call the cluster's API. Nil keeps the value of a stored secret, and means true for
+    /// a new one, as it did before feature level 9.
+    package var administers: Bool?
 
     init() {}
 
@@ -30,6 +35,11 @@ package struct ImportKey: AppliedChange {
         visit("origin", &origin, shown: true)
         visit("name", &name, .text, shown: true)
         visit("sealed_secret", &sealedSecret, .blob)
+        visit("admin", &administers, shown: true, since: Feature.namedAccess.level)
+    }
+
+    private func narrows(from before: TrustState, to after: TrustState) -> Bool {
+        before.importedKeys[id]?.administers == true && after.importedKeys[id]?.administers == false
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("keys", id) }
@@ -37,7 +47,12 @@ package struct ImportKey: AppliedChange {
     /// Importing an existing secret is not an error and returns the original result. Likewise, if two members create
     /// the cluster's own key concurrently, only one key is stored.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        if let existing = existingKey(in: step.state) {
+        if var existing = existingKey(in: step.state) {
+            if let administers, administers != existing.administers {
+                existing.imported.administers = administers
+                // The version dates the secret's tokens for revocations.
+                step.putKeepingVersion(existing)
+            }
             return CommandResult(id: existing.id, index: existing.version)
         }
         if step.state.follows(.removedSecrets) {

@@ -24,6 +24,8 @@ package struct ImportedKeyRecord: Sendable, Equatable {
     package var id: String { imported.id }
     package var origin: ImportedKeyOrigin { imported.origin }
     package var name: String? { imported.name }
+    /// False if the secret's tokens are only verified for services.
+    package var administers: Bool { imported.administers ?? true }
     package var sealedSecret: [UInt8] { imported.sealedSecret }
 }
 

@@ -12,5 +12,5 @@ package enum RoleScope {
     }
 
     /// No role can issue these scopes, whatever its patterns are.
-    static func isNeverDelegated(_ scope: String) -> Bool { scope == "admin" || isRole(scope) }
+    package static func isNeverDelegated(_ scope: String) -> Bool { scope == "admin" || isRole(scope) }
 }

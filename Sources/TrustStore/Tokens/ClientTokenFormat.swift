@@ -29,6 +29,12 @@ package struct ClientClaims: Sendable, Equatable {
 
     package var unlessEmpty: ClientClaims? { object.isEmpty ? nil : self }
 
+    /// Whether a token's claim is one of these. A number may have another form after it has been parsed from a token.
+    package func contains(_ claim: JSONObject.Member) -> Bool {
+        guard let value: JSON = object[claim.name] else { return false }
+        return value == claim.value || value.encodedString == claim.value.encodedString
+    }
+
     /// The limit that the claims exceed, as the predicate of a sentence.
     package var exceededLimit: String? {
         if text.utf8.count > Self.bytesMax { return "must be at most \(Self.bytesMax) bytes of JSON" }

@@ -14,8 +14,7 @@ package struct NewOAuthClient: AppliedChange {
     /// The SHA-256 of the secret. The secret is 256 random bits, so it cannot be recovered from the hash. Only the
     /// client has the secret.
     package var secretHash: [UInt8] = []
-    /// Patterns for the audiences of its tokens. Nil allows any audience, or only the cluster itself if the setting
-    /// `client_audiences` requires a list.
+    /// Patterns for the audiences of its tokens. From feature level 9, every stored client has a list.
     package var audiences: [String]?
     /// Patterns for the audiences of the tokens that it may exchange for one of its own audiences.
     package var exchangeFrom: [String]?
@@ -45,7 +44,7 @@ package struct NewOAuthClient: AppliedChange {
     }
 
     func checkWhole() throws(CommandRefusal) {
-        try ClientAudiences.check(audiences: audiences, exchangeFrom: exchangeFrom)
+        try Audiences.check(audiences: audiences, exchangeFrom: exchangeFrom)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("clients", id) }

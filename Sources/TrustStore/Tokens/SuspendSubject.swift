@@ -5,7 +5,7 @@ package struct SuspendSubject: AppliedChange {
     static let refusesFirst: Bool = true
     var facts: ChangeFacts { ChangeFacts(access: .edited(narrows: narrows), trust: .unchanged) }
 
-    private(set) var subject: String = ""
+    package private(set) var subject: String = ""
     private var reason: String?
     /// True if the proposer knows that the hold exists. The entry then has no event, and serves only a restore.
     package var isRepetition: Bool?

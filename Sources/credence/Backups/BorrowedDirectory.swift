@@ -10,8 +10,8 @@ struct BorrowedDirectory {
     /// This file has the user's ID, so that a restore that was interrupted can be repeated.
     private static let markName: String = "borrowed"
     private static let markBytesMax: Int = 16
-    /// The systemd unit saves the first admin token in the directory.
-    private static let leftoverNames: Set<String> = [markName, "admin.token", "lock", "snapshots", "lost+found"]
+    /// The first admin token is saved in the directory.
+    private static let leftoverNames: Set<String> = [markName, MemberOptions.adminTokenFileName, "lock", "snapshots", "lost+found"]
 
     private let path: String
     private let owner: UInt32

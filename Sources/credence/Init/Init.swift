@@ -51,7 +51,7 @@ struct Init: Verb {
     var config: String?
     @Option(help: "File with answers for a non-interactive setup, or - for standard input. Each line is NAME: VALUE, where NAME is passphrase, or one of the options that describe the member.", completion: .file())
     var preseed: String?
-    @Option(help: "Write the initial admin token to this file (mode 0600) instead of printing it.", completion: .file()) var saveToken: String?
+    @Option(help: "Write the initial admin token to this file (mode 0600). Default: print it on a terminal, or else write it to admin.token in the data directory.", completion: .file()) var saveToken: String?
     @Option(help: "Write the certificate of the cluster CA to this file. Clients need it to verify the members.", completion: .file()) var saveCa: String?
     @Flag(help: "Enable and start the systemd service, and wait until the member is ready. If /etc/credence/backup.passphrase exists, also enable the backup timer.") var start: Bool = false
 

@@ -60,7 +60,8 @@ struct DevelopmentServer {
     }
 
     private func run(_ hangUps: HangUps, _ logger: Logger) async throws(CommandFailure) -> Outcome {
-        let options: ServerOptions = try settings.serverOptions(withJoin: nil, saveToken: nil)
+        var options: ServerOptions = try settings.serverOptions(withJoin: nil, saveToken: nil)
+        options.member.returnsAdminToken = true
         do throws(FileError) {
             try PrivateFile.createNewDirectory(settings.data)
         } catch {

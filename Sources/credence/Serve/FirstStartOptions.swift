@@ -33,13 +33,6 @@ enum FirstStartOptions {
         return warnings
     }
 
-    /// The warning for a member that prints its admin token.
-    static func warningAboutPrintedToken() -> String? {
-        let variable: String = OptionSources.variable("save-token")
-        guard Terminal.isSetButEmpty(variable) else { return nil }
-        return "\(variable) is empty, so the admin token is printed; if this output is stored, revoke the token"
-    }
-
     static func clusterSecret(file: String?, peers: [String]) throws(CommandFailure) -> ClusterSecret? {
         guard let file else { return nil }
         guard !peers.isEmpty else {

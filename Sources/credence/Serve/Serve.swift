@@ -53,7 +53,7 @@ struct Serve: Verb {
     @Option(help: "How long to keep serving requests after SIGTERM while /readyz returns 503, so that load balancers can remove this member first (5s, 1m). Default: 0.")
     var shutdownDelay: String?
     @Option(help: "Join token from `credence cluster add`, or - to read it from standard input. It is ignored once the member has joined that cluster.") var join: String?
-    @Option(help: "Write the initial admin token to this file (mode 0600) instead of printing it. With --dev, the cluster CA is written to FILE.ca.crt, and a stop deletes both.", completion: .file()) var saveToken: String?
+    @Option(help: "Write the initial admin token to this file (mode 0600). Default: print it on a terminal, or else write it to admin.token in the data directory. With --dev, the cluster CA is written to FILE.ca.crt, and a stop deletes both.", completion: .file()) var saveToken: String?
     @Flag(help: "Exit after bootstrapping or joining the cluster.") var exitAfterInit = false
     @Option(help: "Whether to encrypt the keystore with a passphrase: true (default) or false.")
     var encryptKeystore: String?
@@ -170,20 +170,19 @@ struct Serve: Verb {
         }
     }
 
-    /// The first token is shown once and kept nowhere; standard output carries nothing else, so that
-    /// a script can take it.
+    /// Standard output carries nothing but the first admin token, and that only on a terminal.
     private static func announce(_ started: StartedMember, _ options: ServerOptions, _ logger: Logger) {
         if started.isFounder, options.clusterSecret == nil {
             for warning in FirstStartOptions.warningsAfterCreation() { logger.warning("\(warning)") }
         }
         if let token = started.adminToken {
-            if let warning = FirstStartOptions.warningAboutPrintedToken() { logger.warning("\(warning)") }
             // Not by way of the log's thread: it comes before the token.
             let notice = "The admin token of the new cluster follows. It is shown only once. Anyone who has it is a cluster administrator."
             Terminal.writeError((JSONLog.line(notice, .notice) ?? notice) + "\n")
             Terminal.out(token)
-        } else if started.isFounder, let path = options.member.saveToken {
-            Terminal.error("The admin token of the new cluster is in \(path), readable only by this user.")
+        } else if let path = started.adminTokenPath {
+            let notice = "The admin token of the new cluster is in \(path), readable only by this user."
+            Terminal.writeError((JSONLog.line(notice, .notice) ?? notice) + "\n")
         } else if let path = options.member.saveToken {
             Terminal.error(
                 "--save-token wrote nothing to \(path), because the cluster already exists. To get an admin token, run this on the machine of a running voter: credence token create --subject NAME --scope admin --data DIRECTORY")

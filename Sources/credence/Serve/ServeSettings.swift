@@ -203,6 +203,8 @@ struct ServeSettings {
             dataDirectory: data, name: name, advertise: advertise,
             joinToken: try join.map { (text) throws(CommandFailure) in try TokenArgument.read(text) },
             saveToken: saveToken)
+        // Any other output may be a log that many people can read.
+        member.returnsAdminToken = Terminal.isOutputTerminal
         // An ephemeral verifier discards its data at every start.
         member.encryptsKeystore = encryptsKeystore && !member.isEphemeral
         if member.isEphemeral { member.reserveBytesMax = 0 }

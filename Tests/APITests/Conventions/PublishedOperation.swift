@@ -19,6 +19,8 @@ struct PublishedOperation: Sendable {
     }
 
     var id: String { json["operationId"]?.stringValue ?? "" }
+    var tag: String { json["tags"]?.arrayValue?.first?.stringValue ?? "" }
+    var scope: String { json["x-credence-scope"]?.stringValue ?? "" }
     var isUnderAPI: Bool { path.hasPrefix("/1.0") }
     var isList: Bool { method == "GET" && id.hasPrefix("list") }
     var isChange: Bool { declares(header: "Idempotency-Key") }

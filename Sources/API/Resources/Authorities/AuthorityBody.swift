@@ -18,7 +18,7 @@ extension Body<NewAuthorityFields> {
     func change(adding certificate: Certificate) throws(Problem) -> NewAuthority {
         var new = NewAuthority(
             fingerprint: certificate.fingerprint, certificate: certificate.der, type: TrustedCertificateType(rawValue: self.type) ?? .client,
-            isRestricted: self.restricted ?? false, projects: self.projects ?? [],
+            isRestricted: try Restriction.ofNewEntry(self.restricted, projects: self.projects), projects: self.projects ?? [],
             name: self.name?.unlessEmpty ?? certificate.subjectCommonName ?? String(certificate.fingerprint.prefix(12)),
             summary: self.description ?? "", overdue: OverduePolicy(rawValue: self.crlOverdue) ?? .refuse, listURL: self.crlURL?.unlessEmpty,
             listRefreshSeconds: self.crlRefreshSeconds)
@@ -29,6 +29,7 @@ extension Body<NewAuthorityFields> {
 
 extension Body<AuthorityChangeFields> {
     func change(of authority: AuthorityRecord) throws(Problem) -> ChangeAuthority {
+        try Restriction.check(isRestricted: self.restricted ?? authority.isRestricted, projects: self.projects, current: authority.projects)
         var change = ChangeAuthority(
             fingerprint: authority.fingerprint, name: self.name, summary: self.description, isRestricted: self.restricted, projects: self.projects,
             overdue: self.crlOverdue.flatMap(OverduePolicy.init), listURL: self.crlURL, listRefreshSeconds: self.crlRefreshSeconds)

@@ -142,7 +142,6 @@ struct AuthorityChainRequest {
         }
         if Rehearsal.current == nil { result.propagation = await exchange.effect(default: .committed) }
         let issuing: String = chain.last?.fingerprint ?? ""
-        return Answer.created(result.json, location: "/1.0/authorities/\(issuing)").notingAccess(
-            ofAuthority: issuing, exchange)
+        return Answer.created(result.json, location: "/1.0/authorities/\(issuing)")
     }
 }

@@ -34,7 +34,7 @@ enum AuthorityEndpoints {
             let new: NewAuthority = try body.change(adding: body.checked(chain[0], at: exchange.member.time.roughSeconds))
             return try await AuthorityChange.perform(on: new.fingerprint, exchange: exchange) { change in
                 try await change.commit(new, of: new.fingerprint, setsURL: new.listURL != nil)
-                return Answer.created(.null, location: "/1.0/authorities/\(new.fingerprint)").notingAccess(ofAuthority: new.fingerprint, exchange)
+                return Answer.created(.null, location: "/1.0/authorities/\(new.fingerprint)")
             }
         }.acceptingLongBodies(NewAuthorityFields.bytesMax),
         .patch("/1.0/authorities/{fingerprint}", change, reading: AuthorityChangeFields.self) {
@@ -47,9 +47,7 @@ enum AuthorityEndpoints {
                 let view: TokenView = exchange.newestView.tokens
                 let updated: AuthorityDescription? = view.state.authorities[authority.fingerprint].map { lookup.describe($0, in: view) }
                 let isStillFetched: Bool = body.crlURL == "" && updated?.status.source != nil
-                let answer = Answer.sync(updated?.json ?? .object([:])).noting(Notice.listOfSibling, if: isStillFetched)
-                let setsAccess: Bool = body.restricted != nil || body.projects != nil
-                return setsAccess ? answer.notingAccess(ofAuthority: authority.fingerprint, exchange) : answer
+                return Answer.sync(updated?.json ?? .object([:])).noting(Notice.listOfSibling, if: isStillFetched)
             }
         },
         .delete("/1.0/authorities/{fingerprint}", removal) { (exchange) async throws in

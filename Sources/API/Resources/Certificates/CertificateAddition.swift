@@ -42,10 +42,11 @@ struct CertificateAddition {
         let new = NewCertificate(
             fingerprint: certificate.fingerprint, certificate: certificate.der, type: type,
             name: body.name ?? defaultName(of: certificate), summary: body.summary ?? "",
-            isRestricted: body.isRestricted ?? false, projects: body.projects ?? [])
+            isRestricted: try Restriction.ofNewEntry(body.isRestricted, projects: body.projects),
+            projects: body.projects ?? [])
         let committed = try await exchange.propose(new)
         return Answer.created(.null, location: "/1.0/certificates/\(committed.result.id)")
-            .notingAccess(ofCertificate: committed.result.id, exchange)
+            .notingRejection(ofCertificate: committed.result.id, exchange)
             .noting(Notice.entryOfAuthority, if: certificate.isMeantAsAuthority)
     }
 
@@ -63,10 +64,11 @@ struct CertificateAddition {
     /// Creates an enrollment token. The caller must be an administrator, or hold a role that allows the resulting
     /// entry.
     func createAddToken(_ body: CertificateBody) async throws -> Answer {
+        let isRestricted: Bool = try Restriction.ofNewEntry(body.isRestricted, projects: body.projects)
         let exchange: Exchange = try await RoleAccess(exchange: exchange).acting(.certificates) {
             (role, _) throws(CommandRefusal) in
             try role.checkCertificate(
-                name: body.name ?? "", isRestricted: body.isRestricted ?? false, projects: body.projects ?? [])
+                name: body.name ?? "", isRestricted: isRestricted, projects: body.projects ?? [])
             guard body.typeOfNewEntry == .client else {
                 throw role.refusal("the certificate must be of type client")
             }
@@ -80,13 +82,12 @@ struct CertificateAddition {
         }
         let requestID = try exchange.requestID
         let grant: AddTokenGrant = try await exchange.member.createAddToken(
-            name: name, isRestricted: body.isRestricted ?? false, projects: body.projects ?? [], by: exchange.actor,
+            name: name, isRestricted: isRestricted, projects: body.projects ?? [], by: exchange.actor,
             requestID: requestID)
         let operation = TokenOperation(
             grant, addresses: JoinToken.fitting(exchange.state.joinAddresses), in: exchange.state,
             location: exchange.member.name)
         return Answer.operation(operation.json, at: operation.url)
-            .noting(Notice.administratorEnrollment, if: body.isRestricted != true)
     }
 
     /// Trusts the certificate of this connection for any caller that has an enrollment token. The new entry gets the name and
@@ -111,6 +112,6 @@ struct CertificateAddition {
             throw Problem(error)
         }
         return Answer.created(.null, location: "/1.0/certificates/\(certificate.fingerprint)")
-            .notingAccess(ofCertificate: certificate.fingerprint, exchange)
+            .notingRejection(ofCertificate: certificate.fingerprint, exchange)
     }
 }

@@ -25,7 +25,7 @@ struct CertificateUpdate {
         }
     }
 
-    /// - Parameter isWhole: True for PUT, which resets the fields that the body omits.
+    /// - Parameter isWhole: True for PUT, which resets the fields that the body omits, except `restricted`.
     func changeCertificate(_ request: Body<CertificateChangeFields>, isWhole: Bool) async throws(Problem) -> Answer {
         let body = CertificateBody(request.entry)
         let record = try await entryOfPath()
@@ -42,9 +42,10 @@ struct CertificateUpdate {
             projects: body.projects, replacement: replacement)
         if isWhole {
             change.summary = change.summary ?? ""
-            change.isRestricted = change.isRestricted ?? false
             change.projects = change.projects ?? []
         }
+        try Restriction.check(
+            isRestricted: change.isRestricted ?? record.isRestricted, projects: change.projects, current: record.projects)
         // An unchanged value is dropped where it would be refused. Elsewhere it is kept, because this view may be behind.
         if exchange.caller.holds(.admin) || request.renewable != record.isRenewable {
             change.isRenewable = request.renewable
@@ -67,13 +68,13 @@ struct CertificateUpdate {
         return answer(to: change, of: record, isReplaced: isReplaced)
     }
 
-    /// Adds the notices about a replaced certificate and about administrator access.
+    /// Adds the notices about a replaced certificate and about a rejected one.
     private func answer(to change: ChangeCertificate, of record: TrustedCertificateRecord, isReplaced: Bool) -> Answer {
         var answer = Answer.sync(.object([:]))
         if isReplaced { answer = answer.notingRemoval(of: record, exchange) }
         let setsAccess: Bool = change.isRestricted != nil || change.projects != nil || isReplaced
         guard setsAccess else { return answer }
-        return answer.notingAccess(ofCertificate: change.replacement?.fingerprint ?? record.fingerprint, exchange)
+        return answer.notingRejection(ofCertificate: change.replacement?.fingerprint ?? record.fingerprint, exchange)
     }
 
     /// A replacement drops the entry's history, through which one revocation covers all of its certificates.

@@ -13,18 +13,18 @@ enum IssuingEndpoints {
     static let all: [Endpoint] = [
         .post("/1.0/certificates/issue", issuing, reading: IssueRequestFields.self) { (received, body) async throws in
             guard body.days == nil || body.expiresIn == nil else { throw body.problem(\.expiresIn, "cannot be combined with days") }
+            let isRestricted: Bool = try Restriction.ofNewEntry(body.restricted, projects: body.projects)
             let exchange = try await RoleAccess(exchange: received).acting(.certificates) { (role, _) throws(CommandRefusal) in
-                try role.checkCertificate(name: body.name, isRestricted: body.restricted ?? false, projects: body.projects ?? [])
+                try role.checkCertificate(name: body.name, isRestricted: isRestricted, projects: body.projects ?? [])
                 try role.checkLifetime(body.lifetimeSeconds(through: role))
             }
             let request = try body.parsed()
             let requestID = try exchange.requestID
             let record: TrustedCertificateRecord = try await exchange.member.issueCertificate(
                 for: request, name: body.name, lifetimeSeconds: body.lifetimeSeconds(through: exchange.caller.actingRole),
-                isRenewable: body.renewable, isRestricted: body.restricted ?? false, projects: body.projects ?? [],
+                isRenewable: body.renewable, isRestricted: isRestricted, projects: body.projects ?? [],
                 summary: body.description ?? "", by: exchange.actor, requestID: requestID)
             return Answer.created(IssuingResponses(exchange: exchange).describe(issued: record), location: "/1.0/certificates/\(record.fingerprint)")
-                .noting(Notice.administratorCertificate, if: record.access == .administrator)
         },
     ]
 

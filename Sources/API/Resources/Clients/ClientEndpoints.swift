@@ -51,25 +51,25 @@ enum ClientEndpoints {
         .post(path, creation, reading: NewOAuthClientFields.self) { (exchange, body) async throws in
             let requestID = try exchange.requestID
             var client = NewOAuthClient(name: body.name, scopes: body.scopes)
-            client.audiences = body.limits.audiences?.unlessEmpty
+            client.audiences = try audiences(body.limits.audiences ?? [], scopes: body.scopes, in: exchange.state)
             client.exchangeFrom = body.limits.exchangeFrom?.unlessEmpty
             client.claims = body.format.clientClaims?.unlessEmpty
             client.tokenType = body.format.clientTokenType?.unlessDefault
             let grant: ClientGrant = try await exchange.member.createClient(
                 client, by: exchange.actor, requestID: requestID)
             return Answer.created(describe(grant).json, location: "\(path)/\(grant.id)")
-                .noting(Notice.administratorClient, if: body.scopes.grantsAdministration)
         },
         .patch(path + "/{id}", change, reading: OAuthClientChangeFields.self) {
             (exchange, body) async throws(Problem) in
             let client = try named(exchange)
             let condition = try VersionCondition(exchange, version: client.version)
             var change = ChangeOAuthClient(id: client.id, name: body.name, scopes: body.scopes)
-            change.audiences = body.limits.audiences
+            if let requested: [String] = body.limits.audiences {
+                change.audiences = try audiences(requested, scopes: body.scopes ?? client.scopes, in: exchange.state)
+            }
             change.exchangeFrom = body.limits.exchangeFrom
             change.claims = body.format.clientClaims
             change.tokenType = body.format.clientTokenType
-            let replacesClaims: Bool = client.claims != nil && change.claims != nil && change.claims != client.claims
             if change != ChangeOAuthClient(id: client.id) {
                 _ = try await exchange.propose(condition.applied(to: change))
             }
@@ -78,8 +78,6 @@ enum ClientEndpoints {
                 json($0, in: state, at: exchange.member.time.roughSeconds)
             }
             return Answer.sync(changed ?? .object([:]))
-                .noting(Notice.administratorClient, if: body.scopes?.grantsAdministration == true)
-                .noting(Notice.previousClaims(ofClient: client.id) + ".", if: replacesClaims)
         },
         .post(path + "/{id}/secret", rotation, reading: ClientSecretRotationFields.self) {
             (exchange, body) async throws in
@@ -95,7 +93,7 @@ enum ClientEndpoints {
             result.rotation.previousSecrets = exchange.member.view.state.oauthClients[client.id].map {
                 previousSecrets(of: $0, at: now)
             }
-            return Answer.sync(result.json).noting(Notice.administratorClient, if: client.scopes.grantsAdministration)
+            return Answer.sync(result.json)
         },
         .delete(
             path + "/{id}",
@@ -122,12 +120,25 @@ enum ClientEndpoints {
     private static let change = EndpointDocument(
         id: "updateClient", tag: .clients, access: .admin, canBeRehearsed: true, result: OAuthClientFields.schema,
         summary:
-            "Update an OAuth client. Existing tokens with a scope or an audience that the client no longer has are rejected",
+            "Update an OAuth client. Existing tokens with a scope, a claim or an audience that the client no longer has are rejected",
         statuses: [200, 412])
 
     private static let rotation = EndpointDocument(
         id: "rotateClientSecret", tag: .clients, access: .admin, result: OAuthClientSecretFields.schema,
         summary: "Rotate an OAuth client's secret", statuses: [200, 412], effect: .added(defaultWait: .everywhere))
+
+    /// The list to store. The admin scope and roles exist only in the cluster, so they imply it as the audience.
+    private static func audiences(_ requested: [String], scopes: [String], in state: TrustState) throws(Problem)
+        -> [String]
+    {
+        guard !requested.isEmpty || scopes.contains(where: RoleScope.isNeverDelegated) else {
+            throw .field(
+                "audiences",
+                "is required; name the services that the client calls or protects, or \(Audiences.cluster) for Credence's own API"
+            )
+        }
+        return state.stored(audiences: requested.isEmpty ? [Audiences.cluster] : requested)
+    }
 
     private static func named(_ exchange: Exchange) throws(Problem) -> OAuthClientRecord {
         guard let client = exchange.state.oauthClients[exchange.parameter("id")] else {

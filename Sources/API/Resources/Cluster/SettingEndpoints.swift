@@ -29,6 +29,9 @@ enum SettingEndpoints {
             try reader.finish()
             return change
         }
+        guard change.values[.clientAudiences] == nil else {
+            throw .field(ClusterSetting.clientAudiences.rawValue, "is no longer a setting, because every client lists its audiences")
+        }
         if change.values[.apiAudience] == .string(ClusterSettings.audienceRequired), exchange.caller.lacksAudience {
             throw .conflict(
                 "api_audience=required would lock out the token of this request, which has no audience. Use the Unix socket, a client certificate, or a token whose audience is the cluster's issuer URL"
@@ -62,7 +65,7 @@ enum SettingEndpoints {
         properties(Schema.Property.required) + ChangeEffectFields.responseProperties)
 
     private static func properties(_ declare: (String, Schema, String?) -> Schema.Property) -> [Schema.Property] {
-        ClusterSetting.allCases.map { setting in
+        ClusterSetting.current.map { setting in
             declare(setting.rawValue, valueSchema(of: setting), "\(setting.summary).")
         }
     }
@@ -73,7 +76,7 @@ enum SettingEndpoints {
     }
 
     private static func json(_ state: TrustState) -> JSON {
-        .object(JSONObject(ClusterSetting.allCases.map { ($0.rawValue, state.cluster?[$0] ?? .null) }))
+        .object(JSONObject(ClusterSetting.current.map { ($0.rawValue, state.cluster?[$0] ?? .null) }))
     }
 }
 

@@ -151,6 +151,7 @@ enum KeyEndpoints {
             $0.name = key.name
             $0.createdAt = key.createdAt
             $0.createdBy = key.createdBy
+            $0.admin = key.administers
         }.json
     }
 }

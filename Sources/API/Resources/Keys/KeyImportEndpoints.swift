@@ -16,7 +16,7 @@ enum KeyImportEndpoints {
             // The numbers of an RSA key are checked for longer than a request loop may stand still.
             let key = try await exchange.offLoop { try request.key() }
             switch key {
-            case .secret(let secret, let origin): return try await KeyImporter(exchange: exchange).importSecret(secret, from: origin, name: request.name).noting(Notice.administratorKey)
+            case .secret(let secret, let origin): return try await KeyImporter(exchange: exchange).importSecret(secret, from: origin, name: request.name, administers: request.administers)
             case .signing(let key): return try await KeyImporter(exchange: exchange).importSigningKey(key, activateIn: request.activateIn).noting(Notice.administratorKey)
             }
         }
@@ -24,20 +24,19 @@ enum KeyImportEndpoints {
 
     private static let document = EndpointDocument(
         id: "importKey", tag: .keys, access: .admin, result: KeyFields.schema,
-        summary: "Import a key, so that every member accepts tokens signed with it. Importing the same secret again has no effect",
-        statuses: [200, 201],
-        exceptions: [.effect: "It takes no access away."])
+        summary: "Import a key, so that every member accepts tokens signed with it. Importing the same secret again changes only admin",
+        statuses: [200, 201], effect: .added(defaultWait: .committed))
 }
 
 /// Imports secrets and signing keys.
 private struct KeyImporter {
     let exchange: Exchange
 
-    func importSecret(_ secret: SecretBytes, from origin: ImportedKeyOrigin, name: String?) async throws -> Answer {
+    func importSecret(_ secret: SecretBytes, from origin: ImportedKeyOrigin, name: String?, administers: Bool?) async throws -> Answer {
         let requestID = try exchange.requestID
         let known = Set(exchange.state.importedKeys.keys)
         let record: ImportedKeyRecord = try await exchange.member.importKey(
-            secret, from: origin, name: name, by: exchange.actor, requestID: requestID, timeout: exchange.conditions.timeout)
+            secret, from: origin, name: name, administers: administers, by: exchange.actor, requestID: requestID, timeout: exchange.conditions.timeout)
         let answer = KeyEndpoints.json(record)
         return known.contains(record.id) ? .sync(answer) : .created(answer, location: "/1.0/keys/\(record.id)")
     }

@@ -21,16 +21,18 @@ struct KeyImportRequest: Sendable {
     }
 
     let name: String?
+    let administers: Bool?
     let activateIn: Int64?
     private let algorithm: JWSAlgorithm?
     private let material: Material
 
     init(_ body: Body<KeyImportFields>) throws(Problem) {
-        let allowed = ["jwk": ["jwk", "algorithm", "activate_in", "name"], "pem": ["pem", "algorithm", "kid", "activate_in"]][body.kind] ?? ["private_key", "name"]
+        let allowed = ["jwk": ["jwk", "algorithm", "activate_in", "name", "admin"], "pem": ["pem", "algorithm", "kid", "activate_in"]][body.kind] ?? ["private_key", "name", "admin"]
         for field in body.object.members where field.name != "kind" && field.value != .null && !allowed.contains(field.name) {
             throw .field(field.name, "is not allowed with kind \(body.kind)")
         }
         (name, activateIn) = (body.name, body.activateIn)
+        administers = body.admin
         algorithm = body.algorithm.flatMap(SigningKeyAlgorithm.init)
         switch body.kind {
         case "jwk": material = .jwk(.object(try Self.jwk(body)))
@@ -88,6 +90,7 @@ struct KeyImportRequest: Sendable {
 
     private func signing(_ key: JWSSigningKey) throws(Problem) -> Key {
         guard name == nil else { throw .field("name", "is not allowed for a signing key, which is identified by its kid") }
+        guard administers == nil else { throw .field("admin", "is not allowed for a signing key, whose holder can sign any token") }
         return .signing(key)
     }
 

@@ -69,6 +69,9 @@ enum RoleEndpoints {
         try change.check()
         // An update reports its effect on existing credentials, which needs the view from before it.
         var before: TokenView?
+        guard change.audiences?.contains(Audiences.cluster) != true else {
+            throw Problem.field("audiences", "cannot have \(Audiences.cluster) in a role; use the cluster's issuer URL")
+        }
         if change.newID == nil { before = try await currentView(exchange) }
         _ = try await exchange.propose(change)
         let view: TokenView = exchange.newestView.tokens
@@ -78,7 +81,7 @@ enum RoleEndpoints {
         }
         var stored = Body<StoredRoleFields>()
         stored.role = describe(role)
-        stored.warnings = await afterCommit(exchange) { RoleWarnings.all(for: role.limits, in: view, at: now) }
+        stored.warnings = []
         if let before {
             stored.effect = await afterCommit(exchange) {
                 effect(onRole: role.id, becoming: role, from: before, to: view.state, at: now)
@@ -149,7 +152,7 @@ enum RoleEndpoints {
         let result: JSON = try await exchange.offLoop {
             var body = Body<RolePreviewFields>()
             body.effect = effect(onRole: id, becoming: changed, from: view, to: view.state, at: now)
-            body.warnings = changed.map { RoleWarnings.all(for: $0.limits, in: view, at: now) } ?? []
+            body.warnings = []
             body.certificates = changed == nil ? certificates(ofRole: id, in: view.state) : []
             return body.json
         }

@@ -34,6 +34,12 @@ enum APIKeyImportEndpoint {
                 "nothing of this request was imported, because a secret cannot be applied (in the API, each option is a field): \(plan.result.differences?.first ?? "")"
             )
         }
+        if plan.updates, !plan.isLatest, plan.result.gainingAccess != nil {
+            throw .conflict(
+                "nothing of this request was imported, because a key would gain access that an edit may have removed; if the entries are current, set latest: \(plan.result.differences?.first ?? "")"
+            )
+        }
+
         do throws(Problem) {
             for part in ImportAPIKeys.parts(of: plan.new, roleID: plan.role?.id) {
                 let committed: Committed = try await exchange.propose(part: part)

@@ -19,7 +19,7 @@ struct ImportPlan: Sendable {
     /// Whether stored keys are corrected to match the request.
     let updates: Bool
     /// Whether the caller has confirmed that no export is newer.
-    private let isLatest: Bool
+    let isLatest: Bool
     let wait: String
     private let state: TrustState
     private let now: Int64

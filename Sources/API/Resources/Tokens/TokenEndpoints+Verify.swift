@@ -2,6 +2,7 @@ import Bodies
 import Cluster
 import EventLoop
 import HTTP
+import HTTPTypes
 import JOSE
 import Notation
 import Raft
@@ -16,8 +17,12 @@ extension TokenEndpoints {
     /// a bound token is good for nothing here (RFC 8705 §3).
     static func verify(_ exchange: Exchange, _ request: Body<TokenCheckFields>) throws(Problem) -> Answer {
         try exchange.limitStrangers()
+        // `credence token verify` admits no one and shows the audience, so it need not name one.
+        let isInspection: Bool = exchange.request.head.value(of: .userAgent) == TokenCheckFields.inspectingAgent
+        let expectation: Expectation =
+            isInspection ? request.expectation : .ofService(scope: request.scope, audience: request.audience, project: request.project)
         let verdict = exchange.member.verify(
-            Array(request.token.utf8).span, in: exchange.view, expecting: request.expectation,
+            Array(request.token.utf8).span, in: exchange.view, expecting: expectation,
             cache: exchange.workspace.value.signatures)
         exchange.settings.counters.judged(verdict)
         var answer = Body<TokenVerificationFields>()
@@ -27,7 +32,9 @@ extension TokenEndpoints {
             describe(token, in: &answer, exchange)
         case .rejected(let reason, let token):
             let isTold = exchange.caller.holds(.read)
-            (answer.valid, answer.reason) = (false, isTold ? reason.rawValue : reason.disclosed)
+            let isCausedByOmission: Bool = expectation.omission(causing: reason) != nil
+            answer.valid = false
+            answer.reason = isTold || isCausedByOmission ? reason.rawValue : reason.disclosed
             // What a refused token says of itself is of use to an operator; strangers can read it anyway.
             if isTold, let token { describe(token, in: &answer, exchange) }
         }

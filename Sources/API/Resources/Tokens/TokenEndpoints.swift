@@ -14,7 +14,6 @@ enum TokenEndpoints {
             if exchange.caller.isConsole, request.name == nil { throw Problem.field("name", "is required for tokens created in the console, so that they appear in the token list") }
             let token = try await TokenIssuance(exchange: exchange).issue(request)
             return Answer.created(token.json, location: "/1.0/tokens/\(token.id)")
-                .noting(Notice.administratorToken, if: request.scopes.grantsAdministration)
         },
         .getWaiting("/1.0/tokens", listing) { (exchange) async throws in try await TokenListing(exchange).respond() },
         .get("/1.0/tokens/{id}", EndpointDocument(id: "getToken", tag: .tokens, access: .read, role: .tokens, result: TokenFields.schema, summary: "Get a stored token's record")) {
@@ -132,12 +131,17 @@ extension MintRequest {
 private struct TokenIssuance {
     let exchange: Exchange
 
-    func issue(_ body: Body<NewTokenFields>) async throws -> Body<IssuedTokenFields> {
+    func issue(_ requested: Body<NewTokenFields>) async throws -> Body<IssuedTokenFields> {
+        var body: Body<NewTokenFields> = requested
+        body.audience = exchange.state.resolved(audiences: requested.audience)
         let (request, isAPIKey): (MintRequest, Bool) = (MintRequest(body), body.apiKey == true)
         if !isAPIKey, body.prefix != nil || body.metadata != nil {
             throw Problem.field(body.prefix == nil ? "metadata" : "prefix", "applies only to an API key; set api_key")
         }
         if !isAPIKey, body.expiresAt != nil { throw body.problem(\.expiresAt, "applies only to an API key; use expires_in for a JWT") }
+        if !isAPIKey, request.audiences.isEmpty, Audiences.areRequired(forScopes: request.scopes) {
+            throw body.problem(\.audience, Audiences.requirement)
+        }
         var checked: MintRequest = request
         if let expiresAt: Int64 = body.expiresAt { checked.lifetimeSeconds = expiresAt - exchange.member.time.roughSeconds }
         let exchange = try await RoleAccess(exchange: exchange).acting(.tokens) { (role, state) throws(CommandRefusal) in

@@ -1,0 +1,18 @@
+/// A behavior that begins above the floor of feature levels.
+///
+/// During a rolling upgrade, every member must reach the same verdicts as the previous release. So a changed verdict,
+/// or a changed result of `apply`, waits for the cluster's level.
+package enum Feature: Sendable {
+    /// A credential opens only what its creator named.
+    case namedAccess
+
+    var level: Int64 {
+        switch self {
+        case .namedAccess: 9
+        }
+    }
+}
+
+extension TrustState {
+    package func supports(_ feature: Feature) -> Bool { featureLevel >= feature.level }
+}
