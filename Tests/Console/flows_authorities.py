@@ -20,6 +20,7 @@ def chain_with_lists(desk, cluster):
 
     page = desk.admin("authorities")
     page.open_dialog("Add CA")
+    page.choose("Access", "Restricted")
     page.submit("Add CA", {"CA certificate": chain, "Projects": "orders", "CRL files": lists})
     page.sees("CRL with 0 revocations")
     page.press("Done")
@@ -44,6 +45,7 @@ def blocked_authority(desk, cluster):
 
     page = desk.admin("authorities")
     page.open_dialog("Add CA")
+    page.choose("Access", "Restricted")
     # The member's own port speaks TLS, so the fetch fails.
     url = f"http://127.0.0.1:{first.port}/plant.crl"
     page.submit("Add CA", {"Name": "plant", "CA certificate": pem, "CRL URL": url})

@@ -119,7 +119,7 @@ def identity(desk, cluster):
 @flow("the list of enrollment tokens shows which one creates an administrator")
 def enrollment_access(desk, cluster):
     first = cluster.members[0]
-    first.command("trust", "add", "invited-admin")
+    first.command("trust", "add", "invited-admin", "--admin")
     first.command("trust", "add", "invited-guest", "--restricted")
     page = desk.admin("certificates?about=invited-")
     rows = page.run("[...document.querySelectorAll('tbody tr')].map(row => row.innerText.split(/\\s+/).slice(0, 2))")
@@ -131,7 +131,7 @@ def enrollment_access(desk, cluster):
 @flow("the audit log names certificates and CAs, shows a CRL import once, and filters by them")
 def audit_names(desk, cluster):
     first = cluster.members[0]
-    entry = trust(cluster, "gus")
+    entry = trust(cluster, "gus", restricted=False)
     first.command("trust", "edit", "gus", "--restricted")
     authority = samples.certificate(cluster, "wharf", is_ca=True)
     first.post("/1.0/authorities", {"name": "wharf", "restricted": True, "certificate": authority})

@@ -42,7 +42,7 @@ def member_role(desk, cluster):
 
 @flow("an outage looks different from an expiring certificate, and does not link to the members that are down", long=True, may_fail=True)
 def outage(desk, cluster):
-    cluster.members[0].command("trust", "issue", "--name", "soon", "--expires-in", "2d", "--out", str(cluster.folder / "soon"))
+    cluster.members[0].command("trust", "issue", "--name", "soon", "--admin", "--expires-in", "2d", "--out", str(cluster.folder / "soon"))
     page, other_page = desk.admin(), desk.admin("keys")
     page.sees("Certificate soon expires")
     warning_color = page.run(BANNER_COLOR)

@@ -54,13 +54,11 @@ def new_token(desk, cluster):
 def certificates(desk, cluster):
     page = desk.admin("certificates")
     page.open_dialog("Add certificate")
-    assert "will be a cluster administrator" not in page.text(), "a restricted certificate has the warning"
-    page.press("Restricted")
-    page.sees("will be a cluster administrator")
+    page.choose("Access", "Cluster administrator")
     page.submit("Add certificate", {"Name": "kiosk", "Certificate": samples.certificate(cluster, "kiosk")})
     page.press("kiosk")
     page.open_dialog("Edit")
-    page.press("Restricted")
+    page.choose("Access", "Restricted")
     page.submit("Save", {"Projects": "lobby, shop", "Description": "in the lobby"})
     [entry] = certificates_named(cluster, "kiosk")
     assert (entry["restricted"], entry["projects"], entry["description"]) == (True, ["lobby", "shop"], "in the lobby"), entry
@@ -70,16 +68,18 @@ def certificates(desk, cluster):
     assert not certificates_named(cluster, "kiosk")
 
     page.open_dialog("Issue from CSR")
+    page.choose("Access", "Restricted")
     page.submit("Issue certificate", {"Name": "printer", "Certificate signing request": samples.signing_request(cluster, "printer")})
     page.sees("BEGIN CERTIFICATE")
     page.press("Done")
     assert certificates_named(cluster, "printer")[0]["restricted"]
 
     page.open_dialog("Create enrollment token")
+    page.choose("Access", "Restricted")
     page.submit("Create token", {"Name": "newcomer"})
     page.press("Done")
     [request] = [one["metadata"]["request"] for one in cluster.members[0].get("/1.0/operations?recursion=1")["running"] if "newcomer" in json.dumps(one)]
-    assert request["restricted"], "the default grants administrator access"
+    assert request["restricted"], "a restricted token grants administrator access"
     press_in_row(page, "newcomer", "Revoke")
     page.submit("Revoke")
     assert "newcomer" not in json.dumps(cluster.members[0].get("/1.0/operations?recursion=1"))
@@ -92,6 +92,7 @@ def authorities(desk, cluster):
 
     page = desk.admin("authorities")
     page.open_dialog("Add CA")
+    page.choose("Access", "Restricted")
     page.submit("Add CA", {"Name": "office", "CA certificate": samples.certificate(cluster, "office", is_ca=True)})
     page.press("office")
     page.open_dialog("Import CRL")
@@ -115,7 +116,7 @@ def clients(desk, cluster):
 
     page = desk.admin("clients")
     page.open_dialog("Create client")
-    page.submit("Create client", {"Name": "reports", "Scopes": "a b"})
+    page.submit("Create client", {"Name": "reports", "Scopes": "a b", "Audiences": "api.example"})
     first_secret = page.run("document.querySelector('.secret').innerText")
     page.press("Done")
     page.press("reports")
@@ -156,7 +157,7 @@ def client_claims(desk, cluster):
     page = desk.admin("clients")
     page.open_dialog("Create client")
     page.choose("Token type (typ)", "JWT")
-    page.submit("Create client", {"Name": "archiver", "Fixed claims": '{"policy": "readonly"}'})
+    page.submit("Create client", {"Name": "archiver", "Audiences": "api.example", "Fixed claims": '{"policy": "readonly"}'})
     page.press("Done")
     assert (stored()["claims"], stored()["token_type"]) == ({"policy": "readonly"}, "JWT"), stored()
     desk.go(page, "clients/" + stored()["client_id"])
@@ -401,11 +402,11 @@ def equivalent_commands(desk, cluster):
     first = cluster.members[0]
     page = desk.admin()
 
-    def run_shown(path, button, fields, checkboxes=(), row=None):
+    def run_shown(path, button, fields, access=None, row=None):
         desk.go(page, path)
         press_in_row(page, row, button) if row else page.open_dialog(button)
-        for label in checkboxes:
-            page.press(label)
+        if access:
+            page.choose("Access", access)
         for label, value in fields.items():
             page.fill(label, value)
         line = page.run("document.querySelector('.equivalent code').innerText")
@@ -418,16 +419,16 @@ def equivalent_commands(desk, cluster):
     run_shown(f"tokens/{token_id(token)}", "Revoke token", {"Reason": "it's a test"})
     assert verify(cluster, token)["reason"] == "token_revoked"
 
-    run_shown("certificates", "Create enrollment token", {"Name": "heidi's desk", "Projects": "a, b"})
+    run_shown("certificates", "Create enrollment token", {"Name": "heidi's desk", "Projects": "a, b"}, "Restricted")
     [request] = [one["metadata"]["request"] for one in first.get("/1.0/operations?recursion=1")["running"] if "heidi" in json.dumps(one)]
     assert request["restricted"] and request["projects"] == ["a", "b"], request
 
-    first.post("/1.0/certificates", {"name": "till", "type": "client", "description": "old", "certificate": samples.certificate(cluster, "till")})
-    run_shown(f"certificates/{certificates_named(cluster, 'till')[0]['fingerprint']}", "Edit", {"Description": " ", "Projects": "shop"}, ["Restricted"])
+    first.post("/1.0/certificates", {"name": "till", "type": "client", "description": "old", "restricted": False, "certificate": samples.certificate(cluster, "till")})
+    run_shown(f"certificates/{certificates_named(cluster, 'till')[0]['fingerprint']}", "Edit", {"Description": " ", "Projects": "shop"}, "Restricted")
     [entry] = certificates_named(cluster, "till")
     assert (entry["description"], entry["restricted"], entry["projects"]) == ("", True, ["shop"]), entry
 
-    run_shown("clients", "Create client", {"Name": "night's job", "Scopes": "a b"})
+    run_shown("clients", "Create client", {"Name": "night's job", "Scopes": "a b", "Audiences": "@cluster"})
     run_shown("clients", "Edit", {"Scopes": "b"}, row="night's job")
     assert [client["scopes"] for client in first.get("/1.0/clients") if client["name"] == "night's job"] == [["b"]]
 

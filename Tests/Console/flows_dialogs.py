@@ -48,7 +48,7 @@ def removed_scope(desk, cluster):
 @flow("the dialogs of clients, roles, certificates, CAs and settings report a concurrent change", long=True, may_fail=True)
 def other_conflicts(desk, cluster):
     first = cluster.members[0]
-    client = first.post("/1.0/clients", {"name": "contested", "scopes": ["a"]})
+    client = first.post("/1.0/clients", {"name": "contested", "scopes": ["a"], "audiences": ["api.example"]})
     first.post("/1.0/roles", {"name": "contested", "allow": ["revoke"], "subjects": ["a/*"]})
     first.post("/1.0/certificates", {"name": "contested", "type": "client", "certificate": samples.certificate(cluster, "contested")})
     first.post("/1.0/authorities", {"name": "contested", "certificate": samples.certificate(cluster, "contested-ca", is_ca=True)})

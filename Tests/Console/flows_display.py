@@ -18,7 +18,7 @@ MARKUP = "<img src=x onerror=alert(1)>"
 def markup(desk, cluster):
     first = cluster.members[0]
     mint(cluster, subject=MARKUP, name=MARKUP)
-    first.post("/1.0/clients", {"name": MARKUP, "scopes": ["read"]})
+    first.post("/1.0/clients", {"name": MARKUP, "scopes": ["read"], "audiences": ["@cluster"]})
     first.post("/1.0/certificates", {"name": MARKUP, "type": "client", "certificate": samples.certificate(cluster, "markup")})
     first.post("/1.0/revocations", {"subject": f"{MARKUP} who left", "reason": MARKUP})
     page = desk.admin()
@@ -45,7 +45,7 @@ def order_and_filters(desk, cluster):
     first = cluster.members[0]
     for name, scope in [("sorted-a", "x"), ("sorted-b", "y"), ("sorted-c", "x")]:
         token = mint(cluster, name=name, scopes=[scope])
-        first.post("/1.0/clients", {"name": name, "scopes": [scope]})
+        first.post("/1.0/clients", {"name": name, "scopes": [scope], "audiences": ["api.example"]})
     first.post("/1.0/revocations", {"token": token})
     page = desk.admin()
 
@@ -131,7 +131,7 @@ def layout(desk, cluster):
     # These values have no place to break a line.
     token = mint(cluster, subject="s" * 60, name="n" * 60)
     revocation = first.post("/1.0/revocations", {"token": mint(cluster), "reason": "r" * 60})
-    client = first.post("/1.0/clients", {"name": "c" * 60, "scopes": ["read"]})
+    client = first.post("/1.0/clients", {"name": "c" * 60, "scopes": ["read"], "audiences": ["@cluster"]})
     first.post("/1.0/certificates", {"name": "w" * 60, "type": "client", "certificate": samples.certificate(cluster, "wide")})
     first.post("/1.0/authorities", {"name": "a" * 60, "certificate": samples.certificate(cluster, "wide-ca", is_ca=True)})
     details = [

@@ -54,11 +54,13 @@ def der_files(desk, cluster):
     authority = save(cluster, "depot.cer", der(samples.certificate(cluster, "depot", is_ca=True)))
     page = desk.admin("certificates")
     page.open_dialog("Add certificate")
+    page.choose("Access", "Restricted")
     pick(page, "Certificate", save(cluster, "scanner.cer", der(pem)))
     page.submit("Add certificate", {"Name": "scanner"})
     assert certificates_named(cluster, "scanner")[0]["certificate"] == pem
 
     page.open_dialog("Issue from CSR")
+    page.choose("Access", "Restricted")
     request = save(cluster, "labeler.csr", der(samples.signing_request(cluster, "labeler")))
     pick(page, "Certificate signing request", request)
     page.submit("Issue certificate", {"Name": "labeler"})
@@ -66,6 +68,7 @@ def der_files(desk, cluster):
 
     desk.go(page, "authorities")
     page.open_dialog("Add CA")
+    page.choose("Access", "Restricted")
     pick(page, "CA certificate", authority)
     page.submit("Add CA", {"Name": "depot"})
     page.press("depot")
@@ -192,12 +195,15 @@ def private_keys(desk, cluster):
     key_files(cluster, "erik")
     page = desk.admin("certificates")
     page.open_dialog("Add certificate")
+    page.choose("Access", "Restricted")
     page.submit("Add certificate", {"Name": "erik", "Certificate": pem + key})
     [entry] = certificates_named(cluster, "erik")
 
     def is_refused(path, button, submit, fields):
         desk.go(page, path)
         page.open_dialog(button)
+        if path in ("certificates", "authorities"):
+            page.choose("Access", "Restricted")
         for label, value in fields.items():
             page.fill(label, value)
         page.press(submit)

@@ -114,7 +114,7 @@ def subject_credentials(desk, cluster):
     first = cluster.members[0]
     api_key(cluster, "mixed/1")
     first.post("/1.0/certificates", {"name": "mixed/1", "type": "client", "certificate": certificate(cluster, "mixed")})
-    client = first.post("/1.0/clients", {"name": "mixed/1", "scopes": ["a"]})
+    client = first.post("/1.0/clients", {"name": "mixed/1", "scopes": ["a"], "audiences": ["api.example"]})
     first.post("/1.0/subjects/suspend", {"subject": "mixed/1"})
     fingerprint = certificates_named(cluster, "mixed/1")[0]["fingerprint"]
     for token in (mint(cluster), cluster.admin_token):

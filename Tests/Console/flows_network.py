@@ -72,7 +72,7 @@ def lost_responses(desk, cluster):
         problem = "document.querySelector('dialog [role=alert]').textContent"
         for damage, message in ((relay.BREAKS_OFF, "is not responding"), (relay.GATEWAY_TIMEOUT, "status 504"), (relay.SOMEBODY_ELSE, "did not come from m1")):
             page.open_dialog("Create token")
-            for label, value in {"Subject": "heidi", "Name": damage, "Scopes": "read"}.items():
+            for label, value in {"Subject": "heidi", "Name": damage, "Scopes": "read", "Audience": "@cluster"}.items():
                 page.fill(label, value)
             between.spoils["POST /1.0/tokens"] = damage
             page.press("Create token")

@@ -77,6 +77,7 @@ def check_certificates(desk, page):
 
 def check_names(desk, cluster, page):
     page.open_dialog("Add certificate")
+    page.choose("Access", "Restricted")
     page.submit("Add certificate", {"Certificate": samples.certificate(cluster, "unnamed-till")})
     cluster.members[0].command("revoke", "unnamed-till", "--kind", "certificate")
     desk.go(page, "revocations")

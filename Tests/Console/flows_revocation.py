@@ -55,7 +55,7 @@ def external_token(desk, cluster):
 @flow("a lost laptop's certificate and tokens are revoked together", long=True)
 def lost_laptop(desk, cluster):
     with tempfile.TemporaryDirectory() as folder:
-        cluster.members[0].command("trust", "issue", "--name", "laptop", "--out", f"{folder}/laptop")
+        cluster.members[0].command("trust", "issue", "--name", "laptop", "--admin", "--out", f"{folder}/laptop")
     token = mint(cluster, subject="laptop", name="laptop's own")
     page = desk.admin("certificates?about=laptop")
     page.press("laptop")
@@ -73,7 +73,7 @@ def lost_laptop(desk, cluster):
 def descendants(desk, cluster):
     own = mint(cluster, subject="ivan", scopes=["admin"])
     stored = post_as(cluster, own, "/1.0/tokens", {"subject": "spare", "scopes": ["admin"], "name": "spare key"})["token"]
-    unstored = post_as(cluster, stored, "/1.0/tokens", {"subject": "hidden", "scopes": ["read"]})["token"]
+    unstored = post_as(cluster, stored, "/1.0/tokens", {"subject": "hidden", "scopes": ["read"], "audience": "@cluster"})["token"]
     page = desk.admin()
     for includes_descendants in (False, True):
         page.open_dialog("Revoke access")
@@ -99,7 +99,7 @@ def descendants(desk, cluster):
 def undo_descendants(desk, cluster):
     own = mint(cluster, subject="judy", scopes=["admin"])
     stored = post_as(cluster, own, "/1.0/tokens", {"subject": "deputy", "scopes": ["admin"], "name": "deputy key"})["token"]
-    cluster.members[0].post("/1.0/clients", {"name": "judy", "scopes": ["read"]})
+    cluster.members[0].post("/1.0/clients", {"name": "judy", "scopes": ["read"], "audiences": ["@cluster"]})
     revoked = cluster.members[0].post("/1.0/revoke", {"text": "judy", "kind": "owner", "with_descendants": True})
     page = desk.admin(f"revocations/{revoked['undo_ids'][-1]}")
     page.open_dialog("Undo")

@@ -131,7 +131,7 @@ def identifiers(desk, cluster):
     desk.go(page, "certificates?about=none")
     search(page, "Search", fingerprint)
     page.sees("printed")
-    search(page, "Search", first.post("/1.0/clients", {"name": "printed", "scopes": ["a"]})["client_secret"])
+    search(page, "Search", first.post("/1.0/clients", {"name": "printed", "scopes": ["a"], "audiences": ["api.example"]})["client_secret"])
     page.sees("This text is a secret")
     first.ask("DELETE", f"/1.0/certificates/{fingerprint}")
 

@@ -85,7 +85,7 @@ def provider_sign_in(desk, cluster):
 @flow("a user signs in with the browser's client certificate", long=True)
 def certificate_sign_in(desk, cluster):
     with tempfile.TemporaryDirectory() as folder:
-        cluster.members[0].command("trust", "issue", "--name", "desk-1", "--out", f"{folder}/desk-1")
+        cluster.members[0].command("trust", "issue", "--name", "desk-1", "--admin", "--out", f"{folder}/desk-1")
         with Browser(cluster.public_key_pin(), certificate=f"{folder}/desk-1") as browser:
             page = Desk(browser, cluster).page()
             page.press("Continue with certificate desk-1")

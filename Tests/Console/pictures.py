@@ -19,8 +19,8 @@ def populate(cluster):
     """Gives the cluster some users and traffic. Returns an administrator's token and a revoked token."""
     alice, bob = (mint(cluster, subject=name, scopes=["admin"], name=f"{name}-laptop", expires_in=90 * DAY) for name in ("alice", "bob"))
     post_as(cluster, bob, "/1.0/authorities", {"name": "build-ca", "restricted": True, "certificate": samples.certificate(cluster, "build-ca", is_ca=True)})
-    post_as(cluster, bob, "/1.0/certificates/issue", {"name": "backup-host", "days": 26, "certificate_request": samples.signing_request(cluster, "backup-host")})
-    post_as(cluster, alice, "/1.0/clients", {"name": "billing", "scopes": ["orders:read", "invoices:write"]})
+    post_as(cluster, bob, "/1.0/certificates/issue", {"name": "backup-host", "days": 26, "restricted": False, "certificate_request": samples.signing_request(cluster, "backup-host")})
+    post_as(cluster, alice, "/1.0/clients", {"name": "billing", "scopes": ["orders:read", "invoices:write"], "audiences": ["api.example"]})
     post_as(cluster, alice, "/1.0/roles", {
         "name": "shop", "allow": ["tokens", "revoke"], "subjects": ["shop/*"], "scopes": ["shop:*"], "audiences": ["shop.example"], "expires_in_max": 30 * DAY})
     post_as(cluster, alice, "/1.0/roles", {"name": "collector", "allow": ["audit"]})
@@ -66,7 +66,7 @@ def take(desk, cluster, folder, everything):
 
     if everything:
         first.command("trust", "issue", "--name", "ci-runner", "--expires-in", "3d", "--restricted", "--projects", "web", "--out", str(cluster.folder / "ci"))
-        first.command("trust", "add", "heidi")
+        first.command("trust", "add", "heidi", "--admin")
         first.command("cluster", "add", "m4")
         first.command("key", "rotate")
         with identity_provider(desk, cluster, seconds=600):

@@ -16,7 +16,7 @@ from flow import FLOWS
 from members import Cluster
 
 # Flows run in this order. The last ones stop members and add thousands of keys and certificates.
-for topic in ("sign_in", "credentials", "authorities", "certificates", "files", "roles", "revocation", "display", "network", "lists", "dialogs", "search", "overview", "cluster"):
+for topic in ("sign_in", "credentials", "authorities", "certificates", "access", "files", "roles", "revocation", "display", "network", "lists", "dialogs", "search", "overview", "cluster"):
     importlib.import_module(f"flows_{topic}")
 
 

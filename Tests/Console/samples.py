@@ -10,7 +10,10 @@ NEW_KEY = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"]
 
 
 def mint(cluster, **fields):
-    return cluster.members[0].post("/1.0/tokens", {"subject": "alice", "scopes": ["read"], **fields})["token"]
+    body = {"subject": "alice", "scopes": ["read"], **fields}
+    if "read" in body["scopes"]:
+        body.setdefault("audience", ["@cluster"])
+    return cluster.members[0].post("/1.0/tokens", body)["token"]
 
 
 def api_key(cluster, subject, **fields):
@@ -28,7 +31,7 @@ def import_keys(cluster, subjects):
 
 
 def verify(cluster, token):
-    return cluster.members[0].post("/1.0/tokens/verify", {"token": token})
+    return cluster.members[0].post("/1.0/tokens/verify", {"token": token, "audience": "**"})
 
 
 def post_as(cluster, token, path, body):

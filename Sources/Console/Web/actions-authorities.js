@@ -2,7 +2,7 @@
 
 import { path, remove, request } from './api.js';
 import { withCommands } from './certificate-status.js';
-import { accessBadge, accessBody, accessChangeOptions, accessChanges, accessFields, accessOptions, accessWarning, typeField } from './client-access.js';
+import { accessBadge, accessBody, accessChangeOptions, accessChanges, accessFields, accessOptions, typeField } from './client-access.js';
 import { closeDialog, openDialog, presentResult, returnTo } from './dialog.js';
 import { h } from './dom.js';
 import { openEditDialog } from './edit-dialog.js';
@@ -45,8 +45,6 @@ const crlFields = (authority = {}) => [
   }),
 ];
 
-const authorityWarning = type => accessWarning('Every client with a certificate from this CA will be a cluster administrator.', type);
-
 const urlsOf = ({ crlUrl }) => crlUrl.split('\n').map(line => line.trim()).filter(Boolean);
 /** One URL without a file is saved even if its server is down, but only for a single CA. */
 const hasOnlyOneUrl = values => !values.crls && urlsOf(values).length <= 1;
@@ -75,20 +73,17 @@ export const addAuthority = () => openDialog({
     { name: 'crlUrl', label: 'CRL URL', type: 'textarea', hint: 'Optional, with one HTTP or HTTPS URL on each line. The leader fetches the CRLs from there.' },
     ...crlFields(),
   ],
-  warning: authorityWarning(),
   command: values => cli('authority add', {
     name: values.name, type: values.type, ...accessOptions(values), ...crlOptions(values), 'crl-overdue': values.crlOverdue,
     'crl-ca': values.crlCa && 'SERVER_CA_FILE',
   }, 'FILE'),
   button: 'Add CA',
-  submit: async (values, key) => {
+  submit: (values, key) => {
     const body = {
       name: optional(values.name), certificate: values.certificate, type: values.type, ...accessBody(values),
       ...crlBody(values), crl_ca: optional(values.crlCa), crl_overdue: values.crlOverdue,
     };
-    const result = await withNote(request('/authorities', { method: 'POST', body, key, withHeaders: true }));
-    // Without a CRL, a note only repeats the dialog's warning about administrators.
-    return result.authorities || values.crlUrl ? result : { warnings: result.warnings };
+    return withNote(request('/authorities', { method: 'POST', body, key, withHeaders: true }));
   },
   then: presentImpact,
 });
@@ -104,15 +99,14 @@ export const editAuthority = ({ fingerprint }) => openEditDialog(path`/authoriti
     ...crlFields(authority),
     { name: 'crlRefresh', label: 'CRL refresh interval', value: durationText(authority.crl_refresh_seconds), required: true },
   ],
-  warning: authorityWarning(authority.type),
-  command: (_, changed) => cli('authority edit', {
-    name: changed.name, description: cleared(changed.description), ...accessChangeOptions(changed),
+  command: (values, changed) => cli('authority edit', {
+    name: changed.name, description: cleared(changed.description), ...accessChangeOptions(values, changed),
     'crl-url': cleared(changed.crlUrl), 'crl-overdue': changed.crlOverdue, 'crl-refresh': changed.crlRefresh,
     'crl-ca': changed.crlCa ? 'FILE' : cleared(changed.crlCa),
   }, authority.fingerprint),
-  submit: (_, key, changed) => {
+  submit: (values, key, changed) => {
     const body = {
-      name: changed.name, description: changed.description, ...accessChanges(changed),
+      name: changed.name, description: changed.description, ...accessChanges(values, changed),
       crl_url: changed.crlUrl, crl_ca: changed.crlCa,
       crl_overdue: changed.crlOverdue, crl_refresh_seconds: seconds(changed.crlRefresh),
     };

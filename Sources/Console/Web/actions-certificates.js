@@ -1,7 +1,7 @@
 // The dialogs that add, issue, edit and remove client certificates.
 
 import { path, post, remove } from './api.js';
-import { accessBody, accessChangeOptions, accessChanges, accessFields, accessOptions, certificateWarning, typeField } from './client-access.js';
+import { accessBody, accessChangeOptions, accessChanges, accessFields, accessOptions, typeField } from './client-access.js';
 import { openDialog, presentResult, returnTo } from './dialog.js';
 import { h } from './dom.js';
 import { openEditDialog } from './edit-dialog.js';
@@ -26,7 +26,6 @@ export const addCertificate = () => openDialog({
     { name: 'name', label: 'Name', hint: 'Optional. The default is the common name.' },
     typeField, ...accessFields(),
   ],
-  warning: certificateWarning(),
   command: values => cli('trust add-certificate', { name: values.name, type: values.type, ...accessOptions(values) }, 'FILE'),
   button: 'Add certificate',
   submit: (values, key) =>
@@ -43,7 +42,6 @@ export const issueCertificate = () => openDialog({
     renewableField(false),
     ...accessFields(),
   ],
-  warning: certificateWarning(),
   command: values => cli('trust issue', { name: values.name, csr: 'FILE', 'expires-in': `${values.days}d`, renewable: values.renewable, ...accessOptions(values) }),
   button: 'Issue certificate',
   submit: (values, key) => post('/certificates/issue', {
@@ -57,7 +55,6 @@ export const createEnrollmentToken = () => openDialog({
   title: 'Create an enrollment token',
   description: 'A client uses this token once to add its own certificate, for example with “incus remote add”.',
   fields: [limitedNameField(), ...accessFields()],
-  warning: certificateWarning(),
   command: values => cli('trust add', accessOptions(values), values.name),
   button: 'Create token',
   submit: (values, key) => post('/certificates', { name: values.name, type: 'client', token: true, ...accessBody(values) }, key),
@@ -77,13 +74,12 @@ export const editCertificate = ({ fingerprint }) => openEditDialog(path`/certifi
       hint: 'Optional. The current certificate is no longer trusted after it is replaced.',
     }),
   ],
-  warning: certificateWarning(certificate.type),
-  command: (_, changed) => cli('trust edit', {
-    name: changed.name, description: cleared(changed.description), ...accessChangeOptions(changed), certificate: changed.certificate && 'FILE',
+  command: (values, changed) => cli('trust edit', {
+    name: changed.name, description: cleared(changed.description), ...accessChangeOptions(values, changed), certificate: changed.certificate && 'FILE',
     renewable: changed.renewable === true, 'no-renewable': changed.renewable === false,
   }, certificate.fingerprint),
-  submit: (_, key, changed) => save({
-    name: changed.name, description: changed.description, certificate: optional(changed.certificate), ...accessChanges(changed),
+  submit: (values, key, changed) => save({
+    name: changed.name, description: changed.description, certificate: optional(changed.certificate), ...accessChanges(values, changed),
     renewable: changed.renewable,
   }, key),
   // A replacement has a different fingerprint, and so a different address.
@@ -107,5 +103,5 @@ export function renewalCommand({ fingerprint, name, type, restricted, projects, 
   // `trust issue` cannot express these, and would grant more or leave the issuer's CRL. Replacing the certificate keeps the entry's access.
   const needsReplacement = !isIssuedByCluster || type !== 'client' || projects.some(project => project.includes(','));
   if (needsReplacement) return cli('trust edit', { certificate: 'NEW.crt' }, fingerprint);
-  return cli('trust issue', { name, restricted, project: restricted && projects.join(','), out: fileName(name) });
+  return cli('trust issue', { name, restricted, admin: !restricted, project: restricted && projects.join(','), out: fileName(name) });
 }

@@ -21,7 +21,7 @@ const clientFields = (client = {}) => [
   },
   {
     name: 'audiences', label: 'Audiences', type: 'textarea', value: client.audiences?.join('\n'),
-    hint: 'The audiences (aud) that this client’s tokens may have, one pattern per line. If this is empty, the client can request any audience.',
+    hint: 'The audiences (aud) that this client’s tokens may have, one pattern per line. Use @cluster for this cluster’s API. Required unless the client has the admin scope or a role.',
   },
   {
     name: 'exchangeFrom', label: 'Exchange from', type: 'textarea', value: client.exchange_from?.join('\n'),
@@ -43,13 +43,10 @@ const repeated = text => (text === '' ? cleared(text) : lines(text));
 const presentClientSecret = ({ client_id: id, client_secret: secret, notices, ...rotation }) =>
   presentSecret('Client secret', secret, h('p', 'Client ID: ', h('code', id)), notices, rotationReport(rotation));
 
-const adminWarning = ({ scopes }) => words(scopes).includes('admin') && 'Anyone who has this client’s secret will be a cluster administrator.';
-
 export const createClient = () => openDialog({
   title: 'Create a client',
   description: 'The client gets an ID and a secret for the OAuth 2.0 client credentials grant.',
   fields: clientFields(),
-  warning: adminWarning,
   command: ({ name, scopes, audiences, exchangeFrom, claims, tokenType }) => cli('client create', {
     scope: words(scopes).join(','), audience: lines(audiences), 'exchange-from': lines(exchangeFrom), claims, 'token-type': unlessDefault(tokenType),
   }, name),
@@ -64,9 +61,8 @@ export const createClient = () => openDialog({
 export const editClient = ({ client_id: id }) => openEditDialog(path`/clients/${id}`, (client, save) => ({
   title: `Edit client ${client.name}`,
   target: { 'Client ID': client.client_id },
-  description: 'If you remove a scope, the client’s existing tokens with that scope are rejected. Existing tokens keep their claims.',
+  description: 'If you remove a scope, an audience or a fixed claim, the client’s existing tokens that have it are rejected.',
   fields: clientFields(client),
-  warning: adminWarning,
   command: (_, { name, scopes, audiences, exchangeFrom, claims, tokenType }) => cli('client edit', {
     name, scope: cleared(words(scopes)?.join(',')), audience: repeated(audiences), 'exchange-from': repeated(exchangeFrom),
     claims: claims === '' ? '{}' : claims, 'token-type': tokenType,

@@ -96,12 +96,11 @@ export const addRule = issuer => openDialog({
     { name: 'scopes', label: 'Scopes', required: true, hint: 'Separated by spaces.' },
     {
       name: 'audiences', label: 'Audiences', type: 'textarea',
-      hint: 'Optional. The audiences (aud) for which matching tokens may be exchanged, one per line.',
+      hint: 'The audiences (aud) for which matching tokens may be exchanged, one per line. Use @cluster for this cluster’s API. Required with the scopes read, write and sign.',
     },
     { name: 'projects', label: 'Projects', hint: 'Optional. Restricts the tokens to these projects, separated by commas.' },
     { name: 'name', label: 'Name', hint: 'Optional. The default is a number.' },
   ],
-  warning: ({ scopes, projects }) => words(scopes).includes('admin') && !projects && 'Anyone with a matching token will be a cluster administrator.',
   command: ({ conditions, scopes, audiences, projects, name }) => cli('issuer rule add', {
     match: lines(conditions), scope: words(scopes).join(','), audience: lines(audiences), project: commaList(projects), name,
   }, issuer.name),

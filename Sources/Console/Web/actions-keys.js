@@ -49,12 +49,18 @@ export const importKey = () => openDialog({
     { name: 'material', label: 'Private key', type: 'textarea', required: true },
     { name: 'algorithm', label: 'Algorithm', options: [['', 'Detect from the key'], ...algorithms], hint: 'Required for RSA keys.' },
     { name: 'kid', label: 'Key ID', when: values => values.kind === 'pem', hint: 'Optional. The kid header of the key’s existing tokens.' },
+    {
+      name: 'access', label: 'Access of a secret', when: values => values.kind === 'jwk',
+      options: [['', 'Default'], ['no-admin', 'Only verify tokens for services'], ['admin', 'Cluster administrator']],
+      hint: 'Only for an HS256 secret without a kid. By default, a new secret only verifies tokens, and a stored secret keeps its access.',
+    },
   ],
-  warning: () => 'Anyone who has this key, or an admin token that it signed, will be a cluster administrator.',
-  command: ({ kind, algorithm, kid }) => cli('key import', { kind, algorithm, kid: kind === 'pem' && kid }, 'FILE'),
+  warning: ({ kind, access }) => (kind === 'pem' || !access) && 'Anyone who has a signing key, or an admin token that it signed, will be a cluster administrator.',
+  command: ({ kind, algorithm, kid, access }) => cli('key import', { kind, algorithm, ...(kind === 'pem' ? { kid } : access && { [access]: true }) }, 'FILE'),
   button: 'Import key',
-  submit: ({ kind, material, algorithm, kid }, key) => post('/keys/import', {
-    kind, algorithm: optional(algorithm), ...(kind === 'pem' ? { pem: material, kid: optional(kid) } : { jwk: parseJwk(material) }),
+  submit: ({ kind, material, algorithm, kid, access }, key) => post('/keys/import', {
+    kind, algorithm: optional(algorithm),
+    ...(kind === 'pem' ? { pem: material, kid: optional(kid) } : { jwk: parseJwk(material), admin: access ? access === 'admin' : undefined }),
   }, key),
 });
 

@@ -7,7 +7,6 @@ import { openEditDialog } from './edit-dialog.js';
 import { durationText, lines, seconds, words } from './input.js';
 import { cleared, cli } from './shell.js';
 import { count, number, shortId } from './text.js';
-import { notice } from './widgets.js';
 
 const listedMax = 10;
 const permissions = {
@@ -62,11 +61,6 @@ const invalidatesAny = effect => effect.invalidated_tokens > 0 || effect.invalid
 const effectText = (start, effect) => `${start} ${count(effect.invalidated_tokens, 'stored token')} and `
   + `${count(effect.invalidated_enrollment_tokens, 'enrollment token')}. Tokens without a name are not counted.`;
 
-function presentWarnings({ warnings }) {
-  if (!warnings.length) return closeDialog();
-  presentResult('The role was saved', warnings.map(warning => notice('warn', warning)));
-}
-
 export const createRole = () => openDialog({
   title: 'Create a role',
   description: 'Afterwards, give the scope role:NAME to a token, a client or an issuer rule.',
@@ -77,7 +71,6 @@ export const createRole = () => openDialog({
   }, values.name),
   button: 'Create role',
   submit: (values, key) => post('/roles', { name: values.name, ...limitsBody(allowed(values), values) }, key),
-  then: presentWarnings,
 });
 
 const editCommand = (role, values, changed) => cli('role edit', {
@@ -95,7 +88,7 @@ export const editRole = ({ name }) => openEditDialog(path`/roles/${name}`, (role
     const body = limitsBody(changedPermissions(values, changed), changed), effect = await preview(role.name, body);
     return invalidatesAny(effect) ? { effect, body, command: editCommand(role, values, changed) } : { saved: await save(body, key) };
   },
-  then: result => (result.saved ? presentWarnings(result.saved) : confirmNarrowing(role, result, save)),
+  then: result => (result.saved ? closeDialog() : confirmNarrowing(role, result, save)),
 }));
 
 const confirmNarrowing = ({ name }, { effect, body, command }, save) => openDialog({
@@ -104,7 +97,6 @@ const confirmNarrowing = ({ name }, { effect, body, command }, save) => openDial
   command: () => command,
   button: 'Narrow role', isDestructive: true,
   submit: (_, key) => save(body, key),
-  then: presentWarnings,
 });
 
 function presentRemainingCertificates({ certificates }) {

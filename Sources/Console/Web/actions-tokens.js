@@ -29,11 +29,12 @@ export const grantFields = (template, isKey = false) => [
   {
     name: 'scopes', label: 'Scopes', value: template.scopes?.join(' '), required: true,
     hint: limitHint('tokens', 'scopes')
-      ?? `Separated by spaces, for example orders:read.${isKey ? '' : ' The scopes read, write, sign and admin also grant access to this cluster.'}`,
+      ?? `Separated by spaces, for example orders:read.${isKey ? '' : ' This cluster’s API uses the scopes read, write, sign and admin.'}`,
   },
   {
     name: 'audience', label: 'Audience', value: template.audience?.join(' ') ?? onlyAudience(), required: isKey || !hasScope('admin'),
-    hint: limitHint('tokens', 'audiences') ?? `The services that the ${isKey ? 'key' : 'token'} is for (aud), separated by spaces.`,
+    hint: limitHint('tokens', 'audiences') ?? `The services that the ${isKey ? 'key' : 'token'} is for (aud), separated by spaces.`
+      + (isKey ? '' : ' Use @cluster for this cluster’s API. Required with the scopes read, write and sign.'),
   },
 ];
 
@@ -49,7 +50,6 @@ export const createToken = (template = {}) => openDialog({
       value: durationText(Math.min(template.lifetimeSeconds > 0 ? Math.round(template.lifetimeSeconds) : usualSeconds, lifetimeMax('tokens'))),
     },
   ],
-  warning: ({ scopes }) => words(scopes).includes('admin') && 'Anyone who has this token will be a cluster administrator.',
   command: ({ name, subject, scopes, audience, lifetime }) =>
     cli('token create', { name, subject, scope: words(scopes).join(','), audience: words(audience), 'expires-in': lifetime }),
   button: 'Create token',

@@ -6,37 +6,43 @@ import { hasScope } from './session.js';
 import { EMPTY } from './shell.js';
 import { badge } from './widgets.js';
 
-/** @param {{ restricted?: boolean, projects?: string[] }} [current] a new item is restricted unless the user decides otherwise */
-export const accessFields = (current = { restricted: true }) => [
+/** A role cannot add an administrator, and a new metrics certificate is always restricted. */
+const hasChoice = ({ type }) => hasScope('admin') && type !== 'metrics';
+const isRestricted = values => !hasChoice(values) || values.access === 'restricted';
+
+/** @param {{ type: string, restricted: boolean, projects: string[] }} [current] without it, the user must select the access */
+export const accessFields = current => [
   {
-    name: 'restricted', label: 'Restricted', type: 'checkbox', value: current.restricted, when: () => hasScope('admin'),
-    hint: 'A restricted client has no administrative access.',
+    name: 'access', label: 'Access', required: true, when: hasChoice, value: current && (current.restricted ? 'restricted' : 'unrestricted'),
+    options: [
+      ...(current ? [] : [['', 'Select…']]),
+      ['restricted', 'Restricted to projects'],
+      ['unrestricted', current?.type === 'metrics' ? 'Metrics of all projects' : 'Cluster administrator'],
+    ],
   },
   {
-    name: 'projects', label: 'Projects', value: current.projects?.join(', '), when: values => values.restricted,
+    name: 'projects', label: 'Projects', value: current?.projects?.join(', '), when: isRestricted,
     hint: limitHint('certificates', 'projects') ?? 'The projects that a restricted certificate can use, separated by commas.',
   },
 ];
 
-/** A dialog's `warning`. An edit passes the type of its item, which is not among its fields. */
-export const accessWarning = (text, type) => values => !values.restricted && (values.type ?? type ?? 'client') === 'client' && text;
-export const certificateWarning = type => accessWarning('This client will be a cluster administrator.', type);
-
 export const typeField = { name: 'type', label: 'Type', options: [['client', 'Client'], ['metrics', 'Metrics only']] };
 
-/** The request fields for a new item. */
-export const accessBody = ({ restricted, projects }) => ({ restricted, projects: restricted ? commaList(projects) : [] });
-/** The CLI options for a new item. */
-export const accessOptions = values => ({ restricted: values.restricted, project: accessBody(values).projects.join(',') });
+const isUnrestricted = values => hasChoice(values) && values.access === 'unrestricted';
 
-/** The request fields for an edit. Unchanged values are undefined. */
-export const accessChanges = ({ restricted, projects }) => ({ restricted, projects: commaList(projects) });
+/** The request fields for a new item. */
+export const accessBody = values => ({ restricted: !isUnrestricted(values), projects: isRestricted(values) ? commaList(values.projects) : [] });
+/** The CLI options for a new item. */
+export const accessOptions = values => ({ restricted: isRestricted(values), admin: isUnrestricted(values), project: accessBody(values).projects.join(',') });
+
+/** The request fields for an edit. Unchanged values are undefined, and so are projects that were typed and then hidden. */
+export const accessChanges = (values, { access, projects }) =>
+  ({ restricted: access && access === 'restricted', projects: isRestricted(values) ? commaList(projects) : undefined });
 /** The CLI options for an edit. */
-export const accessChangeOptions = ({ restricted, projects }) => ({
-  restricted: restricted === true,
-  'no-restricted': restricted === false,
-  project: projects == null ? null : commaList(projects).join(',') || EMPTY,
-});
+export function accessChangeOptions(values, changed) {
+  const { restricted, projects } = accessChanges(values, changed);
+  return { restricted, admin: restricted === false, project: projects && (projects.join(',') || EMPTY) };
+}
 
 export function accessBadge({ type, restricted }) {
   if (type === 'server') return badge('neutral', 'Cluster member');

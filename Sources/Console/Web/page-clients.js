@@ -44,7 +44,7 @@ async function details(view) {
     panel(null, null, facts({
       'Client ID': h('code', client.client_id),
       Scopes: tags(client.scopes),
-      Audiences: tags(client.audiences, 'Any audience'),
+      Audiences: tags(client.audiences, 'Not listed'),
       'Exchange from': client.exchange_from?.length > 0 && tags(client.exchange_from),
       'Fixed claims': client.claims && h('code', JSON.stringify(client.claims)),
       'Token type (typ)': client.token_type,

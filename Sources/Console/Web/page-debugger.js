@@ -112,11 +112,11 @@ async function report(token, { scope, audience, project }) {
   const revocation = await findRevocation(failure);
   // The subject, scopes and ID of an external issuer's token differ from its claims.
   const isID = !result.steps.some(step => step.check === 'size');
-  const verified = result.valid && !isID ? await post('/tokens/verify', { token }) : {};
+  const verified = result.valid && !isID ? await post('/tokens/verify', { token, audience: '**', project: optional(project) }) : {};
   const claims = { ...verified.claims, ...claimsOf(token) };
   const verdict = result.valid ? 'Accepted' : `Rejected: ${describeReason(result.reason)}`;
   const explanation = isID && result.valid ? 'The current secret of the key with this ID is accepted.'
-    : verified.valid ? describeGrant(verified, claims, audience) : describeFailure(result, failure, revocation);
+    : verified.scopes ? describeGrant(verified, claims, audience) : describeFailure(result, failure, revocation);
   const opinions = status.members.map(peer => ({ name: peer.name, ...opinionOf(peer, result, status, revocation) }));
   const template = {
     subject: verified.subject ?? claims.sub, scopes: verified.scopes ?? scopesOf(claims), audience: audiencesOf(claims),

@@ -57,7 +57,7 @@ async function details(view) {
       Name: rule => rule.name,
       Conditions: conditions,
       Scopes: rule => tags(rule.scopes),
-      Audiences: rule => tags(rule.audiences, 'Any audience'),
+      Audiences: rule => tags(rule.audiences, 'Only this cluster'),
       Projects: rule => (rule.projects.length ? tags(rule.projects) : none('Not restricted')),
       Actions: rule => changeButton('Remove rule', () => removeRule(issuer, rule), 'small'),
     }, 'There are no rules, so all tokens from this issuer are rejected.')),

@@ -22,6 +22,7 @@ const states = {
 const ownSecret = { tone: 'ok', label: 'Active', use: 'Signs and verifies the tokens of “auth create-token”' };
 const isOwnSecret = key => key.origin === 'cluster';
 const stateOf = key => (isOwnSecret(key) ? ownSecret : { tone: 'neutral', label: capitalize(key.state), ...states[key.state] });
+const useOf = key => (key.admin && key.state === 'imported' && !isOwnSecret(key) ? 'Verifies, and administers the cluster' : stateOf(key).use);
 
 /** @param {import('./router.js').View} view */
 export default async view => {
@@ -50,7 +51,7 @@ async function all(view, keys) {
       Key: key => link(address('keys', key.id), key.name ?? h('code', label(key))),
       Algorithm: key => key.algorithm,
       State: status,
-      Use: key => stateOf(key).use,
+      Use: useOf,
       Created: key => timestamp(key.created_at),
       Scheduled: key => nextStep(key, expiries.items),
     }, 'There are no keys.')),
@@ -67,7 +68,7 @@ function details(view, key) {
     panel(null, null, facts({
       'Key ID': h('code', key.id),
       Algorithm: key.algorithm,
-      Use: stateOf(key).use,
+      Use: useOf(key),
       'Imported from': key.origin && !isOwnSecret(key) && capitalize(key.origin),
       Created: timestamp(key.created_at),
       'Activates after': key.state === 'pending' && timestamp(key.activate_after),

@@ -48,6 +48,7 @@ export default view => {
     h('footer',
       h('p.muted', 'Credence verifies and revokes client certificates, JWTs and API keys.'),
       h('h2', 'Need a token?'),
-      h('p.muted', 'Run this command on a member. For read-only access, use ', h('code.unbroken', '--scope read'), '.'),
+      h('p.muted', 'Run this command on a member. For read-only access, use ', h('code.unbroken', '--scope read'), ' and ',
+        h('code.unbroken', '--audience @cluster'), '.'),
       copyable('credence token create --subject "$USER" --scope admin --expires-in 8h')));
 };

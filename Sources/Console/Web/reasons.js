@@ -22,6 +22,7 @@ const descriptions = {
   subject_suspended: 'subject suspended',
   key_disabled: 'key disabled',
   role_changed: 'issuing role narrowed or removed',
+  client_changed: 'fixed claims of the client changed',
   issuer_mismatch: 'wrong issuer',
   audience_mismatch: 'wrong audience',
   insufficient_scope: 'required scope missing',

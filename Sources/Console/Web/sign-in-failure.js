@@ -14,7 +14,7 @@ export async function explainSignInFailure(error, token) {
   }
   if (!/invalid_token/.test(error.challenge)) return sentence(error.message);
   const claims = claimsOf(token);
-  const verdict = await send('../1.0/tokens/verify', { method: 'POST', body: { token } }).catch(() => ({}));
+  const verdict = await send('../1.0/tokens/verify', { method: 'POST', body: { token, audience: '**' } }).catch(() => ({}));
   const reason = /error_description="(\w+)"/.exec(error.challenge)?.[1] ?? verdict.reason;
   if (reason === 'malformed') return notAToken;
   if (claims.exp * 1000 <= now()) return `This token expired on ${dateTime(claims.exp * 1000)} UTC. Create a new one.`;
@@ -26,7 +26,7 @@ export async function explainSignInFailure(error, token) {
     const audiences = audiencesOf(claims);
     return audiences.length
       ? `This token is for another service: its audience is ${list(audiences)}. Use a token for this cluster.`
-      : 'This token is valid, but this cluster requires tokens for its API to have the cluster’s issuer URL as their audience.';
+      : 'This token is valid, but not for this cluster’s API. It needs the audience @cluster, or the imported secret that signed it only verifies tokens.';
   }
   if (reason && reason !== 'invalid_token') return `This token was rejected: ${describeReason(reason)}.`;
   return 'This token was revoked, or it was not signed by a key that this cluster trusts. For the exact reason, run “credence token explain” on a member.';
