@@ -5,11 +5,14 @@ enum AnswerComparison {
     /// Fields with human-readable text. They must remain, but their wording may change.
     private static let prose: Set<String> = ["message", "detail", "advice"]
 
+    /// The fields that `breaks.txt` lists as gone.
+    static let removed: Set<String> = ["client_audiences"]
+
     /// The JSON paths at which `new` lacks a value of `old` or has a different value.
     static func lost(_ old: JSON, in new: JSON, at place: String = "") -> [String] {
         switch (old, new) {
         case (.object(let old), .object(let new)):
-            old.members.flatMap { member -> [String] in
+            old.members.filter { !removed.contains($0.name) }.flatMap { member -> [String] in
                 let place = "\(place).\(member.name)"
                 guard let value = new[member.name] else { return ["\(place) is gone"] }
                 return prose.contains(member.name)
@@ -31,7 +34,7 @@ enum AnswerComparison {
     static func lostForm(_ old: JSON, in new: JSON, at place: String = "") -> [String] {
         switch (old, new) {
         case (.object(let old), .object(let new)):
-            old.members.flatMap { member in
+            old.members.filter { !removed.contains($0.name) }.flatMap { member in
                 new[member.name].map { lostForm(member.value, in: $0, at: "\(place).\(member.name)") } ?? [
                     "\(place).\(member.name) is gone"
                 ]

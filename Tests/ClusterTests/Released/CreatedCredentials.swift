@@ -35,11 +35,13 @@ struct CreatedCredentials {
         }
     }
 
+    /// The request has the CLI's user agent, so that it gets a verdict on a token for any audience.
     private mutating func add(_ label: String, path: String, body: JSON) {
         let request = """
             url = http://localhost/1.0/\(path)
             unix-socket = \(JSON.string(member.socket).encodedString)
             json = \(JSON.string(body.encodedString).encodedString)
+            user-agent = credence-cli
             write-out = "\\n"
 
             """

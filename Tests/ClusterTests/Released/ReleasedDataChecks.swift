@@ -52,6 +52,23 @@ struct ReleasedDataChecks {
         }
     }
 
+    /// Clients without a list of audiences and imported secrets keep their access, and show it.
+    func explicitGrants() async throws {
+        let member = cluster.members[0]
+        _ = try await eventually("the cluster has the newest level") {
+            try await member.featureLevel() > Release.previous.featureLevel ? true : nil
+        }
+        let keys = try await member.callLocally("GET", "/1.0/keys?recursion=1").metadata.arrayValue ?? []
+        #expect(Set(keys.filter { $0["state"] == "imported" }.map { $0["admin"] == true }) == [true])
+        guard cluster.release.featureLevel >= 2 else { return }
+        for old in try #require(try cluster.expected("clients").arrayValue) {
+            let id = try #require(old["client_id"]?.stringValue)
+            let listed = old["audiences"]?.arrayValue ?? []
+            let client = try await member.callLocally("GET", "/1.0/clients/\(id)").metadata
+            #expect(client["audiences"]?.arrayValue == (listed.isEmpty ? ["**"] : listed))
+        }
+    }
+
     /// The audit log begins with the same entries, and its chain continues from the same hash.
     func audit() async throws {
         let expected = try #require(try cluster.expected("audit").arrayValue)
@@ -212,7 +229,10 @@ struct ReleasedDataChecks {
     func configuration() async throws {
         let file = "\(cluster.directory)/expected.configuration.yaml"
         let before = try await succeed(["export"])
-        #expect(before.split(separator: "\n").difference(from: Files.text(file).split(separator: "\n")).removals == [])
+        let released = Files.text(file).split(separator: "\n").filter { line in
+            !AnswerComparison.removed.contains(where: line.contains)
+        }
+        #expect(before.split(separator: "\n").difference(from: released).removals == [])
         try await succeed(["apply", "--file", file, "--prune"])
         #expect(try await succeed(["export"]) == before)
     }

@@ -12,6 +12,7 @@ extension ClusterTests {
                 try await cluster.startAll()
                 let checks = ReleasedDataChecks(cluster: cluster)
                 // The checks that only read come first.
+                try await checks.explicitGrants()
                 try await checks.verdicts(on: cluster.members)
                 try await checks.lists()
                 try await checks.audit()

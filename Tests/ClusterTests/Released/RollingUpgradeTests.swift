@@ -133,7 +133,8 @@ extension ClusterTests {
 
         private func makeClient(on member: Member) async throws -> Answer {
             try await member.callLocally(
-                "POST", "/1.0/clients", ["name": .string("on-\(member.name)"), "scopes": ["read"]])
+                "POST", "/1.0/clients",
+                ["name": .string("on-\(member.name)"), "scopes": ["read"], "audiences": ["@cluster"]])
         }
 
         private func replace(

@@ -44,7 +44,9 @@ actor UpgradeLoad {
             for member in members where !away.contains(member.name) {
                 let restart = restarts[member.name]
                 let token = good[questions % good.count]
-                let answer = try await member.callLocally("POST", "/1.0/tokens/verify", ["token": .string(token)])
+                let answer = try await member.callLocally(
+                    "POST", "/1.0/tokens/verify", ["token": .string(token)],
+                    options: ["--header", "User-Agent: credence-cli"])
                 questions += 1
                 if answer.metadata["valid"] != true, !away.contains(member.name), restarts[member.name] == restart {
                     complaints.append("\(member.name) refused a good token: \(answer.summary)")
@@ -59,7 +61,7 @@ actor UpgradeLoad {
             number += 1
             try await Task.sleep(for: .milliseconds(100))
             let made = try await insist(
-                "POST", "/1.0/tokens", ["subject": "load", "scopes": ["read"], "name": .string("load \(number)")])
+                "POST", "/1.0/tokens", ["subject": "load", "scopes": ["load"], "name": .string("load \(number)")])
             guard let id = made["id"]?.stringValue, let token = made["token"]?.stringValue else { continue }
             if number.isMultiple(of: 2) {
                 let answer = try await insist("POST", "/1.0/revocations", ["token_id": .string(id)])

@@ -141,15 +141,12 @@ struct ReleasedInterfaceTests {
         let variables = Set(Surroundings.variables.map(\.0))
         let lostVariables = try #require(released["variables"]?.arrayValue).compactMap(\.stringValue)
             .filter { !variables.contains($0) }
-        let changedSettings = try #require(released["setting_defaults"]?.objectValue).members.filter { setting in
-            ClusterSetting(rawValue: setting.name).map { ClusterSettings()[$0] } != setting.value
+        var lost = lostVariables.map { "\($0) is gone" }
+        for (name, value) in try #require(released["setting_defaults"]?.objectValue).members.map({ ($0.name, $0.value) }) {
+            let setting = ClusterSetting.current.first { $0.rawValue == name }
+            guard setting.map({ ClusterSettings()[$0] }) != value else { continue }
+            lost.append(setting == nil ? "\(name) is gone" : "\(name) has another default")
         }
-        let lost = lostVariables.map { "\($0) is gone" } + changedSettings.map { "\($0.name) has another default" }
         #expect(breaks.mismatches(with: lost, in: .configuration) == [])
-        for setting in try #require(released["setting_defaults"]?.objectValue).members {
-            #expect(
-                ClusterSetting(rawValue: setting.name).map { ClusterSettings()[$0] } == setting.value, "\(setting.name)"
-            )
-        }
     }
 }
