@@ -67,7 +67,9 @@ extension VerifiedToken {
     /// Whether the token lacks a required scope or audience that no later change can give it.
     fileprivate func ownClaimsFail(_ expectation: Expectation) -> Bool {
         if hasFixedScopes, let scope: String = expectation.scope, !scopes.permitsAll(of: scope) { return true }
-        guard hasFixedAudiences, case .named(let wanted) = expectation.audience, wanted != Audiences.cluster else { return false }
+        guard hasFixedAudiences, case .named(let wanted) = expectation.audience, wanted != Audiences.cluster else {
+            return false
+        }
         return !(audiences ?? []).contains { $0.hasSameBytes(as: wanted) }
     }
 }

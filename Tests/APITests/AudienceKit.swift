@@ -17,7 +17,7 @@ struct AudienceKit {
     let served: ServedMember
 
     func client(_ name: String, _ fields: JSONObject = [:]) async throws -> Client {
-        let body = MockTokenIssuer.merged(["name": .string(name), "scopes": ["reports"]], fields)
+        let body = MockTokenIssuer.merged(["name": .string(name), "scopes": ["reports"], "audiences": ["**"]], fields)
         let created = try await served.operate("POST", "/1.0/clients", body)
         let id = try #require(created["client_id"]?.stringValue)
         return Client(id: id, form: "&client_id=\(id)&client_secret=\(created["client_secret"]?.stringValue ?? "")")
@@ -68,9 +68,5 @@ struct AudienceKit {
         let verdict = try await MockTokenIssuer.verdict(token, served)
         try #require(verdict["valid"] == true, "\(verdict.encodedString)")
         return try #require(verdict["claims"])
-    }
-
-    func requireLists() async throws {
-        _ = try await served.operate("PATCH", "/1.0/cluster/settings", ["client_audiences": "required"])
     }
 }

@@ -128,20 +128,6 @@ struct AudienceTests {
         }
     }
 
-    @Test("with client_audiences=required, a client without a list gets tokens only for the cluster")
-    func required() async throws {
-        try await with { kit in
-            let client = try await kit.client("old")
-            let foreign = try await kit.token(client, for: ["vault"])
-            let own = try await kit.token(client)
-            try await kit.requireLists()
-            #expect(try await kit.error(client, for: ["vault"]) == "invalid_target")
-            #expect(try await kit.error(client, for: []) == nil)
-            #expect(try await kit.reason(foreign) == "audience_mismatch")
-            #expect(try await kit.reason(own) == nil)
-        }
-    }
-
     @Test("a client with a secret gets a token that is bound to the certificate of its connection")
     func bound() async throws {
         try await with { kit in

@@ -26,20 +26,21 @@ struct ClientClaimsTests {
         return try JSON(parsing: String(decoding: header, as: UTF8.self))["typ"]
     }
 
-    @Test("new tokens have the current claims, and an edit says that existing tokens keep theirs")
+    @Test("new tokens have the current claims, and a token with a removed claim is rejected")
     func claims() async throws {
         try await with { kit in
             let client = try await kit.client("app", ["claims": ["policy": "readonly", "tenant": ["id": 7]]])
             let first = try await kit.token(client)
             #expect(try await kit.claims(first)["tenant"] == ["id": 7])
             let renamed = try await edit(client, ["name": "other"], kit)
-            #expect(renamed.metadata["claims"]?["policy"] == "readonly" && renamed.fields["credence-notice"] == nil)
+            #expect(renamed.metadata["claims"]?["policy"] == "readonly")
+            _ = try await edit(client, ["claims": ["policy": "readonly", "tenant": ["id": 7], "role": "web"]], kit)
+            #expect(try await kit.reason(first) == nil)
 
-            let replaced = try await edit(client, ["claims": ["role": "web"]], kit)
-            #expect(replaced.fields["credence-notice"]?.contains("--unseen \(client.id)`") == true)
+            _ = try await edit(client, ["claims": ["role": "web"]], kit)
             let second = try await kit.claims(kit.token(client))
             #expect(second["role"] == "web" && second["policy"] == nil)
-            #expect(try await kit.claims(first)["policy"] == "readonly")
+            #expect(try await kit.reason(first) == "client_changed")
 
             #expect(try await edit(client, ["claims": [:]], kit).metadata["claims"] == nil)
             #expect(try await kit.claims(kit.token(client))["role"] == nil)

@@ -1,3 +1,4 @@
+import Bodies
 import Crypto
 import EventLoop
 import JOSE
@@ -56,8 +57,13 @@ struct MockTokenIssuer {
         _ = try await served.operate("POST", "/1.0/issuers/corp/rules", ["match": match, "scopes": scopes])
     }
 
+    /// The verdict of `credence token verify`, which requires no audience.
     static func verdict(_ token: String, _ served: ServedMember) async throws -> JSON {
-        try await served.operate("POST", "/1.0/tokens/verify", ["token": .string(token)])
+        let response: Reception = try await served.send(
+            "POST", "/1.0/tokens/verify", body: JSON.object(["token": .string(token)]).encodedString,
+            fields: ["User-Agent: \(TokenCheckFields.inspectingAgent)"], over: ServedMember.root)
+        try #require(response.status == 200, "\(response)")
+        return response.metadata
     }
 
     static func exchange(_ token: String, _ served: ServedMember, _ more: String = "") async throws -> Reception {

@@ -53,7 +53,8 @@ struct RoleKit {
 
     /// Creates an OAuth client, and returns the form parameters that authenticate it.
     func client(scopes: JSON) async throws -> String {
-        let client: JSON = try await served.operate("POST", "/1.0/clients", ["name": "portal", "scopes": scopes])
+        let client: JSON = try await served.operate(
+            "POST", "/1.0/clients", ["name": "portal", "scopes": scopes, "audiences": ["@cluster"]])
         return
             "client_id=\(client["client_id"]?.stringValue ?? "")&client_secret=\(client["client_secret"]?.stringValue ?? "")"
     }

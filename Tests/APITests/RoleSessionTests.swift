@@ -109,7 +109,6 @@ struct RoleSessionTests {
         try await ServedMember.with { served async throws in
             let kit = AudienceKit(served: served)
             _ = try await RoleKit(served: served).holder(of: RoleKit.shop)
-            try await kit.requireLists()
             let cluster = try #require(served.member.view.state.cluster?.issuer)
             let client = try await kit.client("portal", ["scopes": ["role:shop"], "audiences": .strings([cluster])])
             let session = try await Session(kit.token(client), served)

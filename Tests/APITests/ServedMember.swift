@@ -9,6 +9,7 @@ import Logging
 import Notation
 import Testing
 import Tokens
+import TrustStore
 
 /// A real member of a cluster of one in a directory of its own, with the handler of one request loop.
 /// Requests go through the real parser and straight to the handler, without a socket.
@@ -186,8 +187,10 @@ extension ServedMember {
         return answer.metadata
     }
 
+    /// A token whose scopes need an audience is for the cluster, unless `more` names another audience.
     func mint(_ subject: String, _ scopes: [String], _ more: JSONObject = [:]) async throws -> String {
         var body: JSONObject = ["subject": .string(subject), "scopes": .strings(scopes)]
+        if Audiences.areRequired(forScopes: scopes) { body["audience"] = .string(Audiences.cluster) }
         for member in more.members { body[member.name] = member.value }
         return try #require(try await operate("POST", "/1.0/tokens", .object(body))["token"]?.stringValue)
     }

@@ -238,11 +238,10 @@ struct CertificateTokenTests {
         let world = try world(client)
         let token = try client.token(claims: ["aud": "elsewhere"])
         var ours = Expectation()
-        ours.audience = .namedIfAny(world.issuer)
+        ours.audience = .api
         expect(token, try world.view(), .audienceMismatch, expecting: ours)
         var founded = AuthorityWorld(now: World.now)
         founded.enter(client.certificate)
-        ours.audience = .namedIfAny("https://credence.test")
         for address in ["https://credence.test", "10.0.0.1:8443", "https://10.0.0.1:8443", "https://10.0.0.1:8443/"] {
             expect(try client.token(claims: ["aud": .string(address)]), founded.view, nil, address, expecting: ours)
         }

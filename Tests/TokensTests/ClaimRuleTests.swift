@@ -82,11 +82,14 @@ struct ClaimRuleTests {
         // U+212B and U+00C5 are the same to Unicode, and different audiences.
         try check(["aud": "\u{212B}"], .audienceMismatch, Expectation(audience: "\u{C5}"))
         var forUs = Expectation()
-        forUs.audience = .namedIfAny("us")
-        try check([:], nil, forUs)
-        try check(["aud": "us"], nil, forUs)
-        try check(["aud": "x"], .audienceMismatch, forUs)
-        try check(["aud": []], .audienceMismatch, forUs)
+        for audience in [Expectation.Audience.api, .unnamed] {
+            forUs.audience = audience
+            try check([:], nil, forUs)
+            try check(["aud": "https://credence.test:8443"], nil, forUs)
+            try check(["aud": "x"], .audienceMismatch, forUs)
+            try check(["aud": []], .audienceMismatch, forUs)
+        }
+        try check(["aud": "x"], nil, Expectation(audience: "**"))
     }
 
     @Test("ordered scopes include those below, custom ones only themselves")

@@ -83,12 +83,14 @@ struct IssuerTokenTests {
         try expect(try issuer.token(claims: ["aud": nil]), world, .audienceMismatch, says: "this token has none")
         try expect(try issuer.token(claims: ["aud": ["x", "credence.example"]]), world, nil)
         try expect(try issuer.token(claims: ["aud": "credence.example/"]), world, .audienceMismatch)
-        // A check for another audience fails. For a call to the cluster's own API, the configured audience counts as
-        // the cluster's.
+        // A check for another audience fails. The cluster's own API needs its URL, and the issuer must be trusted for that.
         try expect(try issuer.token(), world, .audienceMismatch, asking: Expectation(audience: "app"))
         var ofCaller = Expectation()
-        ofCaller.audience = .namedIfAny(world.issuer)
-        try expect(try issuer.token(), world, nil, asking: ofCaller)
+        ofCaller.audience = .api
+        try expect(try issuer.token(), world, .audienceMismatch, asking: ofCaller)
+        try expect(
+            try issuer.token(claims: ["aud": ["credence.example", .string(world.issuer)]]), world, nil, asking: ofCaller
+        )
         try expect(try issuer.token(claims: ["aud": .string(world.issuer)]), world, .audienceMismatch, asking: ofCaller)
     }
 

@@ -18,6 +18,8 @@ struct SampleHistory {
 
     init() {
         add(Fixtures.founding())
+        // The raise changes these rows.
+        add(Fixtures.client(9), Fixtures.issuer("early", issuer: "https://early.example"))
         add(RaiseFeatureLevel(TrustState.featureLevel), after: 5_000)
         addMembers()
         addTokens()
@@ -111,6 +113,11 @@ struct SampleHistory {
         func secret(_ id: String) -> ImportKey { ImportKey(id: id, origin: .lotus, name: id, sealedSecret: sealed(2)) }
         add(secret("k1"), secret("i1"), Fixtures.named("j4", key: "i1"), RemoveImportedKey(id: "i1"), secret("i1"))
         add(Revoke(.key(kid: "i1"), reason: nil), secret("i1"))
+        for administers in [false, nil, true] {
+            var imported = secret("i2")
+            imported.administers = administers
+            add(imported)
+        }
         var authority = Fixtures.newAuthority()
         authority.sealedKey = sealed(3)
         add(authority, EndAuthorityOverlap(former: [7], shown: [9], chain: nil))

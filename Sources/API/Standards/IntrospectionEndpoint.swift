@@ -76,7 +76,8 @@ struct IntrospectionEndpoint {
     private func isVisible(_ token: VerifiedToken) -> Bool {
         // The read scope of a client that is only for services does not reach the tokens of other services.
         if case .client(let client) = exchange.caller, exchange.caller.holds(.read), !exchange.caller.holds(.admin),
-            exchange.state.supports(.namedAccess), let limit = AudienceLimit(listed: client.audiences, in: exchange.state)
+            exchange.state.supports(.namedAccess),
+            let limit = AudienceLimit(listed: client.audiences, in: exchange.state)
         {
             let view: TokenView = exchange.view.tokens
             return limit.allows([], in: view) || (token.audiences ?? []).contains { limit.allows([$0], in: view) }

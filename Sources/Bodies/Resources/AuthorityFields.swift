@@ -79,7 +79,8 @@ package struct NewAuthorityFields: Fields {
         "type", .values(TrustedCertificateType.self), "Type of the CA's clients: client (default) or metrics.",
         absent: "client")
     package let restricted = OptionalField(
-        "restricted", .boolean, "False makes the CA's clients cluster administrators. A new CA is restricted by default.")
+        "restricted", .boolean,
+        "False makes the CA's clients cluster administrators. A new CA is restricted by default.")
     package let projects = OptionalField("projects", .projects, "Projects that restricted clients may use.")
     package let description = OptionalField("description", .string, "Free-form description.")
     package let crlOverdue = Field(
@@ -105,7 +106,8 @@ package struct AuthorityChangeFields: Fields {
     package let description = OptionalField(
         "description", .string(max: StateLimits.textBytesMax), "Free-form description.")
     package let restricted = OptionalField(
-        "restricted", .boolean, "False makes the CA's clients cluster administrators. A new CA is restricted by default.")
+        "restricted", .boolean,
+        "False makes the CA's clients cluster administrators. A new CA is restricted by default.")
     package let projects = OptionalField("projects", .projects, "Projects that restricted clients may use.")
     package let crlOverdue = OptionalField(
         "crl_overdue", .values(OverduePolicy.self),

@@ -89,7 +89,9 @@ package struct TokenCheckFields: Fields {
 
     package let token = Field("token", .string(max: RequestLimits.tokenBytesMax), "The token to check.")
     package let scope = OptionalField("scope", .string(min: 1), "Required scopes, separated by spaces.")
-    package let audience = OptionalField("audience", .string(min: 1), "Required audience (aud), or ** for any. Without it, verification rejects a token for a service.")
+    package let audience = OptionalField(
+        "audience", .string(min: 1),
+        "Required audience (aud), or ** for any. Without it, verification rejects a token for a service.")
     package let project = OptionalField("project", .string(min: 1), Self.projectSummary)
 
     package init() {}

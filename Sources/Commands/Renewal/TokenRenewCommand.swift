@@ -4,6 +4,9 @@ import EventLoop
 import HTTP
 import HTTPTypes
 import JOSE
+import Notation
+import Tokens
+import TrustStore
 
 /// `credence token renew`. FILE.pending exists from before the file is replaced until the hook has succeeded.
 struct TokenRenewCommand: Verb {
@@ -110,7 +113,8 @@ struct TokenRenewCommand: Verb {
     /// Whether a token has everything that this run would request.
     private func matchesOptions(_ claims: JWTClaims, of client: TokenClient) -> Bool {
         let hasScopes = Set(scopeNames).isSubset(of: claims.scope ?? [])
-        let hasAudiences = Set(audience).isSubset(of: claims.audiences ?? [])
+        let wanted: [String] = audience.map { $0 == Audiences.cluster ? claims.issuer ?? $0 : $0 }
+        let hasAudiences = Set(wanted).isSubset(of: claims.audiences ?? [])
         let isBound = claims.object["cnf"] != nil
         return claims.subject == client.id && hasScopes && hasAudiences && isBound == certificateBound
     }
@@ -118,8 +122,11 @@ struct TokenRenewCommand: Verb {
     /// The token in the file, if a member rejects it. A member that cannot decide is no reason to replace it. Throws if
     /// a new token would not help, because the client is suspended or the server is not trusted.
     private func rejectedToken(in file: FileLocation) async throws(CommandFailure) -> String? {
-        guard let token: String = try document(in: file).token else { return nil }
-        let request = ClientRequest(method: .get, target: "/auth/verify", fields: [.authorization: "Bearer " + token])
+        let stored: TokenDocument = try document(in: file)
+        guard let token: String = stored.token else { return nil }
+        let query: String = stored.claims?.audiences?.first.map { "?audience=\(PercentEncoding.encode($0))" } ?? ""
+        let request = ClientRequest(
+            method: .get, target: "/auth/verify" + query, fields: [.authorization: "Bearer " + token])
         let response: ClientResponse
         do throws(CommandFailure) {
             response = try await connection.anonymous(presentingCertificate: certificateBound).remote.send(request)
@@ -134,6 +141,10 @@ struct TokenRenewCommand: Verb {
                 throw .refused("the client is suspended, so a new token would be rejected too")
             }
             return token
+        }
+        if response.status == .forbidden, let reason: String = response.header("Credence-Reason") {
+            // The token of a restricted certificate is valid, but only the service knows which project to require.
+            return reason == RejectionReason.projectMismatch.rawValue ? nil : token
         }
         if response.status != .ok {
             Terminal.error("WARNING: the token was not checked: HTTP status \(response.status.code)")

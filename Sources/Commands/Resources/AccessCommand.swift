@@ -6,7 +6,8 @@ import JOSE
 
 struct AccessCommand: Noun {
     static let configuration = CommandConfiguration(
-        commandName: "access", abstract: "List the administrators, the callers of a service, or all credentials of one owner.",
+        commandName: "access",
+        abstract: "List the administrators, the callers of a service, or all credentials of one owner.",
         subcommands: [List.self])
 }
 
@@ -29,7 +30,8 @@ extension AccessCommand {
         var holder: String?
         @Option(help: "Omit what the owner issued before this time: a timestamp, a date, or a duration such as 2d.")
         var since: String?
-        @Option(help: "List every stored credential, client, rule and role that can reach the service with this audience.")
+        @Option(
+            help: "List every stored credential, client, rule and role that can reach the service with this audience.")
         var audience: String?
         @OptionGroup var connection: ConnectionOptions
 
@@ -50,7 +52,9 @@ extension AccessCommand {
 
         private func read() async throws(CommandFailure) -> Body<OwnerAccessFields> {
             if let audience {
-                guard holder == nil, since == nil else { throw .usage("--audience cannot be combined with an owner or --since") }
+                guard holder == nil, since == nil else {
+                    throw .usage("--audience cannot be combined with an owner or --since")
+                }
                 return try await connection.remote().get(
                     "/1.0/access?audience=\(PercentEncoding.encode(audience))", as: OwnerAccessFields.self)
             }

@@ -44,6 +44,7 @@ struct TrustConditions: ParsableArguments {
     func checking(existing item: JSON?) throws(CommandFailure) -> JSON? {
         let isAdministrator: Bool = item?["restricted"] == false && item?["type"] == "client"
         guard isAdministrator, try restrictionOfNewItem() else { return item }
-        throw .refused("the entry already exists as a cluster administrator; edit it with --restricted, or pass --admin")
+        throw .refused(
+            "the entry already exists as a cluster administrator; edit it with --restricted, or pass --admin")
     }
 }

@@ -17,7 +17,8 @@ extension TokenView {
         case .authority: state.authorities[item.id]?.access == .administrator
         case .addToken: state.addTokens[item.id]?.isRestricted == false
         case .oauthClient: item.scopes?.contains(ScopeSet.administration) == true
-        case .issuer: state.issuers[item.id].map { issuer in issuer.rules.contains { administers($0, of: issuer) } } == true
+        case .issuer:
+            state.issuers[item.id].map { issuer in issuer.rules.contains { administers($0, of: issuer) } } == true
         // Its holder can sign a token with any scope.
         case .importedKey: state.importedKeys[item.id]?.administers == true
         // The new member receives the cluster's keys.

@@ -54,7 +54,8 @@ extension RuleWords {
     private var hintWithoutAudience: String? {
         var hints: [String] = []
         if !view.isMeant(token, for: .unnamed) {
-            hints.append("a service accepts this token only if its check names one of these audiences, or \(Audiences.any)")
+            hints.append(
+                "a service accepts this token only if its check names one of these audiences, or \(Audiences.any)")
         }
         if walk.expectation.project == nil, view.isOnlyForProjects(token, at: walk.now) {
             hints.append(Self.projectRequirement)

@@ -11,7 +11,9 @@ struct BorrowedDirectory {
     private static let markName: String = "borrowed"
     private static let markBytesMax: Int = 16
     /// The first admin token is saved in the directory.
-    private static let leftoverNames: Set<String> = [markName, MemberOptions.adminTokenFileName, "lock", "snapshots", "lost+found"]
+    private static let leftoverNames: Set<String> = [
+        markName, MemberOptions.adminTokenFileName, "lock", "snapshots", "lost+found",
+    ]
 
     private let path: String
     private let owner: UInt32

@@ -68,14 +68,17 @@ struct CreationWay: Sendable, CustomTestStringConvertible {
         let body: JSONObject = ["name": .string(name), "scopes": scopes, "audiences": audiences]
         guard let created = try await send("/1.0/clients", body)?.metadata else { return nil }
         let id = try #require(created["client_id"]?.stringValue)
-        return Holder(id: id, secretForm: "&client_id=\(id)&client_secret=\(created["client_secret"]?.stringValue ?? "")")
+        return Holder(
+            id: id, secretForm: "&client_id=\(id)&client_secret=\(created["client_secret"]?.stringValue ?? "")")
     }
 
     private static let certificate = CreationWay(
         testDescription: "a certificate", operationID: "createCertificate", kind: .certificate
     ) { name, _, audiences, send in
         let client = try TestClient(name)
-        let body: JSONObject = ["certificate": .string(client.certificate.pem), "restricted": true, "projects": projects]
+        let body: JSONObject = [
+            "certificate": .string(client.certificate.pem), "restricted": true, "projects": projects,
+        ]
         guard try await send("/1.0/certificates", body) != nil else { return nil }
         return try Holder(signing: client, audiences: audiences)
     }
@@ -101,7 +104,8 @@ struct CreationWay: Sendable, CustomTestStringConvertible {
         guard let token = try await send("/1.0/certificates", body)?.metadata["metadata"]?["token"] else { return nil }
         let client = try TestClient(name)
         let redemption: JSON = ["trust_token": token, "restricted": false]
-        let redeemed = try await served.send("POST", "/1.0/certificates", redemption, over: .tlsWith(client.certificate))
+        let redeemed = try await served.send(
+            "POST", "/1.0/certificates", redemption, over: .tlsWith(client.certificate))
         try #require(redeemed.status == 201, "\(redeemed)")
         return try Holder(signing: client, audiences: audiences)
     }
@@ -137,6 +141,7 @@ struct CreationWay: Sendable, CustomTestStringConvertible {
         _ = try await served.operate("POST", "/1.0/issuers", settings)
         let body: JSONObject = ["match": ["sub": "app"], "scopes": scopes, "audiences": Self.audiences]
         guard try await send("/1.0/issuers/\(name)/rules", body) != nil else { return nil }
-        return Holder(id: name, tokens: try audiences.map { try issuer.token(["iss": url, "aud": $0.map(JSON.string) ?? []]) })
+        return Holder(
+            id: name, tokens: try audiences.map { try issuer.token(["iss": url, "aud": $0.map(JSON.string) ?? []]) })
     }
 }

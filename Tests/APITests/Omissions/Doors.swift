@@ -83,7 +83,8 @@ struct Doors {
         return false
     }
 
-    private func isOpen(_ check: PublishedOperation, to certificate: Certificate, project: String) async throws -> Bool {
+    private func isOpen(_ check: PublishedOperation, to certificate: Certificate, project: String) async throws -> Bool
+    {
         let path = check.path.replacing(#/\{\w+\}/#, with: "client-cert") + "?project=\(project)"
         let fields = ["Client-Cert: :\(Base64.encode(certificate.der)):", "Credence-Project: \(project)"]
         return try await served.send("POST", path, fields: fields, over: .clear).status == 200
@@ -93,7 +94,8 @@ struct Doors {
         async throws -> Bool
     {
         let path = check.path.replacing(#/\{\w+\}/#, with: "x")
-        let named = [("audience", audience), ("project", project)].compactMap { name, value in value.map { (name, $0) } }
+        let named = [("audience", audience), ("project", project)].compactMap { name, value in value.map { (name, $0) }
+        }
         switch check.id {
         case "forwardAuthPost", "boundTokenAuthPost":
             let query = named.map { "\($0)=\($1)" }.joined(separator: "&")

@@ -40,7 +40,8 @@ struct Holder {
     }
 
     /// Adds each token that the token endpoint issues to this holder, or to an accomplice with a restricted certificate.
-    func withObtainedTokens(_ served: ServedMember, accomplice: Certificate, audiences: [String?]) async throws -> Holder
+    func withObtainedTokens(_ served: ServedMember, accomplice: Certificate, audiences: [String?]) async throws
+        -> Holder
     {
         let kit = AudienceKit(served: served)
         let own = AudienceKit.Client(form: secretForm ?? "", channel: certificate.map { .tlsWith($0) } ?? .tls)
@@ -56,7 +57,8 @@ struct Holder {
         result.tokens += try await obtained(by: own, exchanging: nil)
         for token in result.tokens {
             result.tokens += try await obtained(by: own, exchanging: token)
-            result.tokens += try await obtained(by: AudienceKit.Client(channel: .tlsWith(accomplice)), exchanging: token)
+            result.tokens += try await obtained(
+                by: AudienceKit.Client(channel: .tlsWith(accomplice)), exchanging: token)
         }
         return result
     }

@@ -142,7 +142,8 @@ struct ReleasedInterfaceTests {
         let lostVariables = try #require(released["variables"]?.arrayValue).compactMap(\.stringValue)
             .filter { !variables.contains($0) }
         var lost = lostVariables.map { "\($0) is gone" }
-        for (name, value) in try #require(released["setting_defaults"]?.objectValue).members.map({ ($0.name, $0.value) }) {
+        for (name, value) in try #require(released["setting_defaults"]?.objectValue).members.map({ ($0.name, $0.value) }
+        ) {
             let setting = ClusterSetting.current.first { $0.rawValue == name }
             guard setting.map({ ClusterSettings()[$0] }) != value else { continue }
             lost.append(setting == nil ? "\(name) is gone" : "\(name) has another default")

@@ -45,7 +45,8 @@ struct CertificateUpdate {
             change.projects = change.projects ?? []
         }
         try Restriction.check(
-            isRestricted: change.isRestricted ?? record.isRestricted, projects: change.projects, current: record.projects)
+            isRestricted: change.isRestricted ?? record.isRestricted, projects: change.projects,
+            current: record.projects)
         // An unchanged value is dropped where it would be refused. Elsewhere it is kept, because this view may be behind.
         if exchange.caller.holds(.admin) || request.renewable != record.isRenewable {
             change.isRenewable = request.renewable

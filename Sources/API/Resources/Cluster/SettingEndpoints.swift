@@ -30,7 +30,9 @@ enum SettingEndpoints {
             return change
         }
         guard change.values[.clientAudiences] == nil else {
-            throw .field(ClusterSetting.clientAudiences.rawValue, "is no longer a setting, because every client lists its audiences")
+            throw .field(
+                ClusterSetting.clientAudiences.rawValue,
+                "is no longer a setting, because every client lists its audiences")
         }
         if change.values[.apiAudience] == .string(ClusterSettings.audienceRequired), exchange.caller.lacksAudience {
             throw .conflict(
