@@ -18,7 +18,7 @@ enum CertificateVictims {
         let certificate = try Certificate.issue(
             CertificateTemplate(commonName: name, notBeforeAt: now - 3_600, notAfterAt: now + 172_800, usages: [.clientAuth]),
             publicKey: key.publicKey, issuer: nil, key: key)
-        let body: JSON = ["type": "client", "name": .string(name), "certificate": .string(certificate.pem)]
+        let body: JSON = ["type": "client", "name": .string(name), "certificate": .string(certificate.pem), "restricted": false]
         let reply = fleet.client(0).call("POST", "/1.0/certificates", body, seconds: 10)
         guard reply?.status == 201 else { throw ChaosError(description: "\(name) was not trusted: \(reply?.error ?? "no answer")") }
         let claims: JSON = ["sub": .string(certificate.fingerprint), "exp": .integer(now + 86_400)]

@@ -72,7 +72,7 @@ struct Client {
         let isSteady = random.below(6) == 0
         let ownSubject = !isSteady && random.below(3) == 0 ? "s-\(getpid())-\(caller.process)-\(nextSerial())" : nil
         // Of the key that no victim has.
-        let signed: JSON = ["subject": .string(ownSubject ?? "chaos"), "scopes": ["read"], "expires_in": 86_400, "algorithm": "ES256"]
+        let signed: JSON = ["subject": .string(ownSubject ?? "chaos"), "scopes": ["read"], "audience": "@cluster", "expires_in": 86_400, "algorithm": "ES256"]
         let apiKey: JSON = ["subject": .string(ownSubject ?? "chaos"), "scopes": ["orders"], "audience": "chaos", "api_key": true]
         let body: JSON = random.below(5) == 0 ? apiKey : signed
         caller.call(.mint, key: "", at: member, "POST", "/1.0/tokens", body, seconds: Self.timeout) { call, reply in
@@ -110,7 +110,7 @@ struct Client {
 
     private mutating func nameToken(at member: Int) {
         let name = "n-\(caller.process)-\(nextSerial())"
-        let body: JSON = ["subject": "chaos", "scopes": ["read"], "expires_in": 86_400, "name": .string(name), "algorithm": "ES256"]
+        let body: JSON = ["subject": "chaos", "scopes": ["read"], "audience": "@cluster", "expires_in": 86_400, "name": .string(name), "algorithm": "ES256"]
         caller.call(.name, key: "", input: name, at: member, "POST", "/1.0/tokens", body, seconds: Self.timeout) { call, reply in
             guard reply.status < 300, let id = reply.metadata["id"]?.stringValue else { return call.failed(reply) }
             call.succeeded(key: id)

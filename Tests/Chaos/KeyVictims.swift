@@ -18,7 +18,7 @@ enum KeyVictims {
         let reply = client.call("POST", "/1.0/keys", ["algorithm": .string(algorithm), "activate_in": 0], seconds: 10)
         guard let key = reply?.metadata["id"]?.stringValue else { throw ChaosError(description: "no key was made: \(reply?.error ?? "no answer")") }
         let deadline = Clock.now() + patience
-        let body: JSON = ["subject": "of a key", "scopes": ["read"], "expires_in": 86_400, "algorithm": .string(algorithm)]
+        let body: JSON = ["subject": "of a key", "scopes": ["read"], "audience": "@cluster", "expires_in": 86_400, "algorithm": .string(algorithm)]
         while Clock.now() < deadline {
             if let token = client.call("POST", "/1.0/tokens", body, seconds: 5)?.metadata, token["key_id"]?.stringValue == key, let text = token["token"]?.stringValue {
                 return TrackedToken(kind: .key, id: key, text: text)

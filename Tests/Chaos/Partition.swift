@@ -17,7 +17,7 @@ struct Partition: ParsableCommand {
             let leader = fleet.leader(askedOf: all) ?? 0
             let slot = all.first { $0 != leader } ?? 0
             let client = fleet.client(slot)
-            let body: JSON = ["subject": "alice", "scopes": ["read"], "expires_in": 3600, "algorithm": "ES256"]
+            let body: JSON = ["subject": "alice", "scopes": ["read"], "audience": "@cluster", "expires_in": 3600, "algorithm": "ES256"]
             guard let token = client.call("POST", "/1.0/tokens", body, seconds: 5)?.metadata["token"]?.stringValue
             else { throw ChaosError(description: "nothing minted") }
             let question: JSON = ["token": .string(token)]
@@ -81,7 +81,7 @@ struct Partition: ParsableCommand {
     /// One of each kind, known to every member.
     private func victims(_ client: UnixHTTPClient, _ fleet: Fleet) throws -> [TrackedToken] {
         let byID = client.mint()
-        let body: JSON = ["subject": "cut off", "scopes": ["read"], "expires_in": 3600]
+        let body: JSON = ["subject": "cut off", "scopes": ["read"], "audience": "@cluster", "expires_in": 3600]
         guard let made = client.call("POST", "/1.0/tokens", body, seconds: 5)?.metadata.token else { throw ChaosError(description: "nothing minted") }
         return [byID, TrackedToken(kind: .subject, id: "cut off", text: made.text)] + (try CertificateVictims.trusted(1, by: fleet)) + (try KeyVictims.made(1, by: fleet))
     }

@@ -61,7 +61,7 @@ struct Pause: ParsableCommand {
             return token
         case .token, .subject, .everything:
             let subject = "subject-\(round)"
-            let body: JSON = ["subject": .string(subject), "scopes": ["read"], "expires_in": 3600, "algorithm": "ES256"]
+            let body: JSON = ["subject": .string(subject), "scopes": ["read"], "audience": "@cluster", "expires_in": 3600, "algorithm": "ES256"]
             guard let made = client.call("POST", "/1.0/tokens", body, seconds: 5)?.metadata.token else { throw ChaosError(description: "nothing minted") }
             return kind == .token ? made : TrackedToken(kind: kind, id: subject, text: made.text)
         }

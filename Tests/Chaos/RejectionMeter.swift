@@ -9,7 +9,9 @@ final class RejectionMeter {
 
     init(_ fleet: Fleet) throws {
         sockets = fleet.sockets
-        let body: JSON = ["subject": "meter", "scopes": ["read"], "expires_in": 864_000, "algorithm": "ES256"]
+        let body: JSON = [
+            "subject": "meter", "scopes": ["read"], "audience": "@cluster", "expires_in": 864_000, "algorithm": "ES256",
+        ]
         guard
             let token: String = fleet.client(0).call("POST", "/1.0/tokens", body, seconds: 30)?.metadata["token"]?
                 .stringValue

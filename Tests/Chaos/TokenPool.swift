@@ -46,6 +46,8 @@ struct TokenPool {
             // Some end while the questions are asked.
             "expires_in": .integer([3, 10, 20, 3_600][random.below(4)]),
         ]
+        let firstScope: String = body["scopes"]?.arrayValue?.first?.stringValue ?? ""
+        if firstScope == "read" || firstScope == "write" { body["audience"] = "@cluster" }
         if random.below(3) == 0 { body["audience"] = .string(audiences[random.below(2)]) }
         if random.below(8) == 0 {
             body["not_before"] = .integer(Int64(Date().timeIntervalSince1970) + 30)

@@ -35,7 +35,7 @@ final class Writer {
 
 extension UnixHTTPClient {
     func mintOnce() -> TrackedToken? {
-        call("POST", "/1.0/tokens", ["subject": "chaos", "scopes": ["read"], "expires_in": 86_400], seconds: 5)?.metadata.token
+        call("POST", "/1.0/tokens", ["subject": "chaos", "scopes": ["read"], "audience": "@cluster", "expires_in": 86_400], seconds: 5)?.metadata.token
     }
 
     /// Returns the revocation's id.

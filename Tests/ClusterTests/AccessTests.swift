@@ -11,11 +11,12 @@ extension ClusterTests {
             try await withCluster { cluster in
                 let members = await cluster.members
                 let base = "\(cluster.directory)/alice"
-                let issued = try await members[0].operate("trust", "issue", "--name", "alice", "--out", base)
+                let issued = try await members[0].operate("trust", "issue", "--name", "alice", "--out", base, "--admin")
                 #expect(issued.exitCode == 0, "\(issued.transcript)")
                 #expect(try await Files.permissions(base + ".key") == "600")
                 #expect(
-                    try await members[0].operate("trust", "issue", "--name", "alice", "--out", base).exitCode == 1,
+                    try await members[0].operate("trust", "issue", "--name", "alice", "--out", base, "--admin").exitCode
+                        == 1,
                     "no key is written over")
                 let authority = "\(cluster.directory)/authority.crt"
                 let leaf = "\(cluster.directory)/cluster.crt"
@@ -99,7 +100,7 @@ extension ClusterTests {
                         "-subj", "/CN=Old CA", "-keyout", "\(folder)/old.key", "-out", "\(folder)/old.crt",
                         "-addext", "extendedKeyUsage=serverAuth",
                     ])
-                let added = try await member.operate("authority", "add", "\(folder)/old.crt")
+                let added = try await member.operate("authority", "add", "\(folder)/old.crt", "--admin")
                 #expect(added.exitCode == 0 && added.errorOutput.contains("purpose"), "\(added.transcript)")
                 try await openssl(
                     ["req"] + key.dropLast(2) + [
@@ -130,7 +131,8 @@ extension ClusterTests {
                 let member = await cluster[0]
                 #expect(
                     try await member.operate(
-                        "token", "create", "--subject", "ci", "--scope", "read", "--name", "deploy"
+                        "token", "create", "--subject", "ci", "--scope", "read", "--audience", "@cluster", "--name",
+                        "deploy"
                     ).exitCode == 0)
                 #expect(try await member.operate("names", "members").output == "m1\n")
                 #expect(try await member.operate("names", "tokens").output.split(separator: "\n").contains("deploy"))

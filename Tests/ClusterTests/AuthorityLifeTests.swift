@@ -63,8 +63,8 @@ extension ClusterTests {
                 let company = try await Company(cluster)
                 try await company.run(
                     """
-                    credence authority add top.crt --dry-run
-                    credence authority add top.crt; credence authority add office.crt; credence trust add-certificate stolen.crt
+                    credence authority add top.crt --admin --dry-run
+                    credence authority add top.crt --admin; credence authority add office.crt --admin; credence trust add-certificate stolen.crt --admin
                     """)
                 try await company.run(
                     "credence authority import-crl office office.crl --dry-run", says: "authority import-crl top FILE",
@@ -106,7 +106,7 @@ extension ClusterTests {
                 try await company.run(
                     """
                     PART=1 crl office stolen; PART=2 crl office laptop
-                    credence authority add office.crt; credence authority import-crl office office1.crl
+                    credence authority add office.crt --admin; credence authority import-crl office office1.crl
                     """)
                 try await company.run("credence authority import-crl office office2.crl", exitCode: 1, says: "--moved")
                 try await company.run("credence authority import-crl office office2.crl --moved --dry-run")
@@ -185,7 +185,7 @@ extension ClusterTests {
         private func checkFetching(_ company: Company, from base: String) async throws {
             try await company.run("curl --silent --noproxy '*' --retry 30 --retry-delay 1 --retry-connrefused \(base)")
             try await company.run(
-                "credence authority add office.crt --crl-url \(base)/typo.crl", says: "status 404",
+                "credence authority add office.crt --admin --crl-url \(base)/typo.crl", says: "status 404",
                 "clients are rejected")
             try await company.run(
                 "credence authority edit office --crl-url \(base)/office.crl --dry-run", says: "accepted again")
@@ -201,13 +201,14 @@ extension ClusterTests {
             let old = try await company.shell.fingerprint("office")
             try await company.run(
                 """
-                authority office top -days 900; credence authority add office.crt
+                authority office top -days 900; credence authority add office.crt --admin
                 credence authority import-crl office office.crl
                 credence authority remove \(old); credence authority list --format csv
                 """, says: "\(base)/office.crl", ",active,current,")
             try await company.expectAccepted(["laptop"])
             try await company.run(
-                "credence authority remove office; credence authority add office.crt", says: "earlier revocations")
+                "credence authority remove office; credence authority add office.crt --admin",
+                says: "earlier revocations")
             try await company.expectAccepted(["laptop"])
         }
     }

@@ -54,12 +54,12 @@ extension ClusterTests {
                 func auth(_ member: Member, _ options: [String]) async throws -> JSON? {
                     try await member.call("GET", "/1.0", options: options).metadata["auth"]
                 }
-                #expect(try await members[0].operate("authority", "add", "\(directory)/root.pem").exitCode == 0)
+                #expect(try await members[0].operate("authority", "add", "\(directory)/root.pem", "--admin").exitCode == 0)
                 for member in members {
                     _ = try await eventually("\(member.name) trusts the client") { try await auth(member, whole) == "trusted" ? true : nil }
                     #expect(try await auth(member, leafOnly) == "untrusted", "nobody fetches what is missing")
                 }
-                #expect(try await members[1].operate("authority", "add", "\(directory)/below.pem").exitCode == 0)
+                #expect(try await members[1].operate("authority", "add", "\(directory)/below.pem", "--admin").exitCode == 0)
                 try await Self.shell(Self.listScript, directory, "root", "good", "3", "01")
                 #expect(try await members[0].operate("authority", "import-crl", fingerprint, "\(directory)/root.crl").exitCode == 0)
                 try await Self.shell(Self.listScript, directory, "below", "good", "5", "01")
@@ -81,7 +81,7 @@ extension ClusterTests {
         }
 
         private func checkClusterList(_ members: [Member], _ directory: String) async throws {
-            let issued = try await members[1].operate("trust", "issue", "--name", "ci", "--csr", "\(directory)/ci.csr", "--out", "\(directory)/issued.pem")
+            let issued = try await members[1].operate("trust", "issue", "--name", "ci", "--admin", "--csr", "\(directory)/ci.csr", "--out", "\(directory)/issued.pem")
             #expect(issued.exitCode == 0, "\(issued.transcript)")
             let hash = try await Command.run("sh", ["-c", "openssl x509 -in \(directory)/issued.pem -outform DER | sha256sum | cut -d' ' -f1"]).line
             #expect(try await members[2].operate("revoke", "--kind", "certificate", "--unseen", hash).exitCode == 0)

@@ -40,7 +40,8 @@ extension ClusterTests {
                 try await disk.fill()
                 _ = try await eventually("the member rejects changes") {
                     let answer = try await member.callLocally(
-                        "POST", "/1.0/tokens", ["subject": "s", "scopes": ["read"], "name": "n"],
+                        "POST", "/1.0/tokens",
+                        ["subject": "s", "scopes": ["read"], "audience": "@cluster", "name": "n"],
                         options: ["--header", "Credence-Timeout: 500ms"])
                     return answer.status == 503 ? true : nil
                 }

@@ -81,7 +81,7 @@ extension ClusterTests {
                 #expect(made.exitCode == 0, "\(made.transcript)")
                 try await cluster.start(restored)
                 for old in [token, admin] { #expect(try await restored.verdict(on: old)["valid"] == false) }
-                let fresh = try await restored.callLocally("POST", "/1.0/tokens", ["subject": "new", "scopes": ["read"]])
+                let fresh = try await restored.callLocally("POST", "/1.0/tokens", ["subject": "new", "scopes": ["read"], "audience": "@cluster"])
                 #expect(fresh.status == 200 || fresh.status == 201, "\(fresh.summary)")
             }
         }

@@ -36,7 +36,7 @@ extension ClusterTests {
                 try await run(
                     """
                     openssl genpkey -algorithm ed25519 -out other.key
-                    credence token sign --cert c.crt --key other.key
+                    credence token sign --cert c.crt --key other.key --audience api.example
                     """, in: shell, exitCode: 2, says: "c.crt")
                 try await run(
                     """
@@ -66,7 +66,7 @@ extension ClusterTests {
                     fingerprint=$(credence authority show office --format json | jq -r .fingerprint)
                     for scope in read admin; do
                         curl -s --noproxy '*' --cacert ca.crt --output /dev/null --write-out "$scope %{http_code}, " \
-                            --oauth2-bearer "$(credence token create --subject ann --scope $scope)" \
+                            --oauth2-bearer "$(credence token create --subject ann --scope $scope --audience @cluster)" \
                             --upload-file office.crl "https://\#(member.address)/1.0/authorities/$fingerprint/crl"
                     done
                     credence authority show office --format json | jq .crl.entries
@@ -91,7 +91,7 @@ extension ClusterTests {
                 }
                 try await run(
                     creation
-                        + "credence trust add-certificate c.crt; (echo subject=ann; echo 'Sent by:'; cat c.crt) | credence revoke -",
+                        + "credence trust add-certificate c.crt --admin; (echo subject=ann; echo 'Sent by:'; cat c.crt) | credence revoke -",
                     in: shell, exitCode: 1, says: "credence revoke FILE")
                 try await run("credence trust explain c.crt", in: shell)
                 try await run(

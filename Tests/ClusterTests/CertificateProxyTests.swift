@@ -76,7 +76,7 @@ extension ClusterTests {
             credence trust add-certificate own.crt --restricted --projects plant
             for name in issued removed; do credence trust issue --name $name --out $name --restricted --projects plant; done
             credence trust issue --name lab --out lab --restricted --projects lab
-            credence trust issue --name admin --out admin
+            credence trust issue --name admin --out admin --admin
             for name in below listed; do
                 openssl req -x509 $NEW_KEY -subj /CN=$name-ca -addext keyUsage=keyCertSign,cRLSign -keyout $name-ca.key -out $name-ca.crt
                 openssl req -x509 $NEW_KEY -subj /CN=$name -CA $name-ca.crt -CAkey $name-ca.key -days 2 -keyout $name.key -out $name.crt \\

@@ -29,7 +29,7 @@ extension ClusterTests {
                 #expect(try await expiries(accordingTo: members[2])["m3"] == before["m3"], "a revoked one ends")
                 #expect(try await self.fingerprint(accordingTo: members[1]) == fingerprint, "what clients pinned holds for ten years")
                 // It serves: a client with the right time gets and verifies a token on any member.
-                let minted = try await members[1].callLocally("POST", "/1.0/tokens", ["subject": "late", "scopes": ["read"]])
+                let minted = try await members[1].callLocally("POST", "/1.0/tokens", ["subject": "late", "scopes": ["read"], "audience": "@cluster"])
                 let token = try #require(minted.metadata["token"]?.stringValue, "\(minted.summary)")
                 for member in members { #expect(try await member.verdict(on: token)["valid"] == true) }
             }

@@ -30,8 +30,8 @@ extension ClusterTests {
                 try await pods.awaitCluster()
                 let original = pods.clusters
                 try Files.makeDirectory(pods.local("/backups", in: 0))
-                try await operate(pods, "client", "create", "kept", "--scope", "read")
-                try await operate(pods, "client", "create", "removed", "--scope", "read")
+                try await operate(pods, "client", "create", "kept", "--scope", "read", "--audience", "@cluster")
+                try await operate(pods, "client", "create", "removed", "--scope", "read", "--audience", "@cluster")
                 try await operate(pods, "snapshot", "save", "/backups/BACKUP.snapshot")
                 try await operate(pods, "client", "remove", "removed")
                 let away = (0..<3).filter { !reachable.contains($0) }

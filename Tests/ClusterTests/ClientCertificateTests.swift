@@ -11,7 +11,7 @@ extension ClusterTests {
         func everywhere() async throws {
             try await withCluster { cluster in
                 let members = await cluster.members, client = try await OpenSSLClient(in: cluster.directory)
-                #expect(try await members[0].operate("trust", "add-certificate", client.certificateFile, "--name", "laptop").exitCode == 0)
+                #expect(try await members[0].operate("trust", "add-certificate", client.certificateFile, "--admin", "--name", "laptop").exitCode == 0)
                 for member in members {
                     _ = try await eventually("\(member.name) trusts the certificate") {
                         let server = try await member.call("GET", "/1.0", options: client.curlOptions).metadata
@@ -43,7 +43,7 @@ extension ClusterTests {
                 let members = await cluster.members
                 for (number, command) in [["trust", "remove"], ["revoke", "--kind", "certificate", "--unseen"]].enumerated() {
                     let client = try await OpenSSLClient(in: cluster.directory, name: "open\(number)")
-                    #expect(try await members[0].operate("trust", "add-certificate", client.certificateFile).exitCode == 0)
+                    #expect(try await members[0].operate("trust", "add-certificate", client.certificateFile, "--admin").exitCode == 0)
                     try await withThrowingTaskGroup(of: (String, Int32?).self) { group in
                         for member in members {
                             let output = "\(cluster.directory)/connection-\(number)-\(member.name)"
@@ -64,7 +64,7 @@ extension ClusterTests {
         func forumPost() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0], client = try await OpenSSLClient(in: cluster.directory)
-                _ = try await member.operate("trust", "add-certificate", client.certificateFile)
+                _ = try await member.operate("trust", "add-certificate", client.certificateFile, "--admin")
                 let now = Int64(Date().timeIntervalSince1970)
                 for claims in [
                     #"{"exp":\#(now + 60),"nbf":\#(now - 1),"iat":\#(now),"sub":"\#(client.fingerprint)"}"#,
@@ -86,7 +86,7 @@ extension ClusterTests {
         func mistakes() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0], client = try await OpenSSLClient(in: cluster.directory)
-                _ = try await member.operate("trust", "add-certificate", client.certificateFile, "--name", "laptop")
+                _ = try await member.operate("trust", "add-certificate", client.certificateFile, "--admin", "--name", "laptop")
                 let now = Int64(Date().timeIntervalSince1970)
                 func claims(_ subject: String, exp: Int64? = nil) -> String { #"{"sub":"\#(subject)","exp":\#(exp ?? now + 60)}"# }
                 let colons = try await Command.run("sh", ["-c", "openssl x509 -noout -fingerprint -sha256 -in \(client.certificateFile)"]).line
@@ -97,7 +97,7 @@ extension ClusterTests {
                 _ = try await member.operate("trust", "add-certificate", metrics.certificateFile, "--type", "metrics")
                 let rsaKey = try await Command.run("openssl", ["genpkey", "-algorithm", "RSA", "-pkeyopt", "rsa_keygen_bits:2048"]).output
                 let rsa = try await OpenSSLClient(in: cluster.directory, name: "rsa", privateKey: rsaKey)
-                _ = try await member.operate("trust", "add-certificate", rsa.certificateFile)
+                _ = try await member.operate("trust", "add-certificate", rsa.certificateFile, "--admin")
                 let standardBase64 = #"{"x":"???????","sub":"\#(client.fingerprint)"}"#
                 let early = #"{"sub":"\#(client.fingerprint)","nbf":\#(now + 600),"exp":\#(now + 900)}"#
                 let mistakes: [(token: String, reason: String, words: String)] = [
@@ -128,12 +128,12 @@ extension ClusterTests {
         func retiredAndRevoked() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
-                let token = try await member.operate("token", "create", "--subject", "a", "--scope", "read").line
+                let token = try await member.operate("token", "create", "--subject", "a", "--scope", "read", "--audience", "@cluster").line
                 let answer = try JSON(parsing: await member.operate("revoke", token, "--reason", "laptop lost", "--format", "json").output)
                 let index = try #require(answer["index"]?.integerValue)
                 let revoked = try await member.operate("token", "explain", token).output
                 #expect(revoked.contains("revoked by entry \(index)") && revoked.contains("by \"uid:") && revoked.contains("laptop lost"), "\(revoked)")
-                let other = try await member.operate("token", "create", "--subject", "a", "--scope", "read").line
+                let other = try await member.operate("token", "create", "--subject", "a", "--scope", "read", "--audience", "@cluster").line
                 let key = try #require(try JSON(parsing: await member.operate("key", "list", "--format", "json").output).arrayValue?.first?["id"]?.stringValue)
                 #expect(try await member.operate("key", "retire", key, "--in", "0").exitCode == 0)
                 let retired = try await member.operate("token", "explain", other)
@@ -150,7 +150,7 @@ extension ClusterTests {
                     let pair = try await ForeignKeyPair.of(algorithm)
                     let client = try await OpenSSLClient(in: cluster.directory, name: algorithm, privateKey: pair.privateKey)
                     // RSA keys are shared by six algorithms, and so trusted before.
-                    let added = try await members[0].operate("trust", "add-certificate", client.certificateFile)
+                    let added = try await members[0].operate("trust", "add-certificate", client.certificateFile, "--admin")
                     #expect(added.exitCode == 0, "\(added.transcript)")
                     let index = try #require(try await members[0].callLocally("GET", "/1.0/cluster").fields["credence-index"].flatMap { Int64($0) })
                     let claims = "{ \"zeta\" : [1,\t{\"\u{e4}\":null}] ,\n \"sub\":\"\(client.fingerprint)\",\"exp\" :4102444800 , \"aud\":[\"x\"]  }\n"
@@ -173,7 +173,7 @@ extension ClusterTests {
         func redemptionRace() async throws {
             try await withCluster { cluster in
                 let members = await cluster.members
-                let token = try await members[0].operate("trust", "add", "guest").line
+                let token = try await members[0].operate("trust", "add", "guest", "--admin").line
                 var clients: [OpenSSLClient] = []
                 for number in 0..<30 { clients.append(try await OpenSSLClient(in: cluster.directory, name: "guest\(number)")) }
                 let body: JSON = ["type": "client", "trust_token": .string(token)]
@@ -203,7 +203,7 @@ extension ClusterTests {
         func changeRace() async throws {
             try await withCluster { cluster in
                 let members = await cluster.members, client = try await OpenSSLClient(in: cluster.directory)
-                _ = try await members[0].operate("trust", "add-certificate", client.certificateFile)
+                _ = try await members[0].operate("trust", "add-certificate", client.certificateFile, "--admin")
                 let path = "/1.0/certificates/\(client.fingerprint)"
                 let tag = try await eventually("m2 and m3 have it") {
                     let answers = try await [members[1].callLocally("GET", path), members[2].callLocally("GET", path)]

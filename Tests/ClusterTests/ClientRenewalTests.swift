@@ -34,7 +34,9 @@ extension ClusterTests {
                 func isRenewed(_ options: String) async throws -> Bool {
                     try JSON(parsing: try await shell.run("\(renew) \(options)"))["renewed"] == true
                 }
-                try await shell.run("credence client create billing --scope invoices:read > billing.client")
+                try await shell.run(
+                    "credence client create billing --scope invoices:read --audience invoices --audience other > billing.client"
+                )
                 #expect(try await isRenewed("--audience invoices --then 'echo ran | tee -a hook'"))
                 #expect(try await !isRenewed("--audience invoices --then 'echo ran | tee -a hook'"))
                 #expect(try await shell.run("cat hook; stat -c %a token") == "ran\n600")
@@ -61,10 +63,10 @@ extension ClusterTests {
 
                 try await shell.run(
                     """
-                    credence trust issue --name kiosk --out kiosk --restricted
+                    credence trust issue --name kiosk --out kiosk --project shop
                     credence token renew \(connection) --cert kiosk.crt --key kiosk.key --certificate-bound --out bound
                     curl --fail --cacert ca.crt --cert kiosk.crt --key kiosk.key -H "Authorization: Bearer $(cat bound)" \\
-                        https://\(await cluster[0].address)/auth/verify
+                        'https://\(await cluster[0].address)/auth/verify?project=shop'
                     """)
             }
         }

@@ -69,11 +69,13 @@ extension ClusterTests {
                         "LD_PRELOAD": Files.fakeTime, "FAKETIME": "+365d", "FAKETIME_DONT_FAKE_MONOTONIC": "1",
                     ])
                 try await cluster.awaitReady(member)
-                let ahead = try await member.operate("token", "create", "--subject", "alice", "--scope", "read")
+                let ahead = try await member.operate(
+                    "token", "create", "--subject", "alice", "--scope", "read", "--audience", "@cluster")
                 #expect(ahead.exitCode == 0, "\(ahead.transcript)")
                 _ = try await cluster.end(member, by: .terminate)
                 try await cluster.start(member)
-                let refused = try await member.operate("token", "create", "--subject", "alice", "--scope", "read")
+                let refused = try await member.operate(
+                    "token", "create", "--subject", "alice", "--scope", "read", "--audience", "@cluster")
                 #expect(refused.exitCode != 0 && refused.errorOutput.contains("set-time"), "\(refused.transcript)")
                 let doctor = try await member.operate("doctor", "--brief", "--format", "csv")
                 #expect(
@@ -81,7 +83,8 @@ extension ClusterTests {
                     "\(doctor.transcript)")
                 let set = try await member.operate("cluster", "set-time", "--yes")
                 #expect(set.exitCode == 0, "\(set.transcript)")
-                let minted = try await member.operate("token", "create", "--subject", "alice", "--scope", "read")
+                let minted = try await member.operate(
+                    "token", "create", "--subject", "alice", "--scope", "read", "--audience", "@cluster")
                 #expect(try await member.verdict(on: minted.line)["valid"] == true, "\(minted.transcript)")
                 #expect(try await member.verdict(on: ahead.line)["valid"] == false)
                 // The cluster's certificates, first issued a year in the future, are valid at the corrected time.

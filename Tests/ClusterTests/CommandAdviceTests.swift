@@ -7,7 +7,8 @@ extension ClusterTests {
         func notices() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
-                _ = try await member.operate("client", "create", "billing", "--scope", "orders:read")
+                _ = try await member.operate(
+                    "client", "create", "billing", "--scope", "orders:read", "--audience", "orders")
                 let notices = [
                     "client rotate billing --overlap 7": "overlap is 7 seconds",
                     "audit list --since 30": "read as Unix seconds",

@@ -45,7 +45,7 @@ extension ClusterTests {
                 }
                 #expect(throws: (any Error).self) { try Files.bytes("\(cluster.directory)/marker") }
                 let issued = try await member.operate(
-                    "trust", "issue", "--name", "ci", "--out", "\(cluster.directory)/a;b")
+                    "trust", "issue", "--name", "ci", "--out", "\(cluster.directory)/a;b", "--admin")
                 #expect(issued.errorOutput.contains("--cert '\(cluster.directory)/a;b.crt'"), "\(issued.transcript)")
             }
         }
@@ -114,19 +114,19 @@ extension ClusterTests {
             }
         }
 
-        @Test("on a terminal, token create says when a token can also read the cluster's API")
-        func audienceNotice() async throws {
+        @Test("token create needs an audience for a scope that also opens the cluster's API")
+        func requiredAudience() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
-                for (options, isShown) in [
+                for (options, isRefused) in [
                     ("read", true), ("app,write", true), ("app", false), ("read --audience app", false),
                 ] {
-                    let command = "\(Binary.path) token create --data \(member.data) --subject a --scope \(options)"
-                    let run = try await Command.run("script", ["-qec", command, "/dev/null"])
-                    #expect(run.exitCode == 0 && run.output.contains("api_audience") == isShown, "\(run.transcript)")
+                    let words: [String] = options.split(separator: " ").map(String.init)
+                    let run = try await member.operate(["token", "create", "--subject", "a", "--scope"] + words)
+                    let isCreated: Bool = run.exitCode == 0
+                    #expect(isCreated != isRefused, "\(run.transcript)")
+                    #expect(run.errorOutput.contains("@cluster") == isRefused, "\(run.transcript)")
                 }
-                let piped = try await member.operate("token", "create", "--subject", "a", "--scope", "read")
-                #expect(!piped.errorOutput.contains("api_audience"))
             }
         }
     }

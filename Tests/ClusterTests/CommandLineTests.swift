@@ -9,7 +9,7 @@ extension ClusterTests {
         func tokenVerbs() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
-                let created = try await member.operate("token", "create", "--subject", "alice", "--scope", "read", "--format", "table")
+                let created = try await member.operate("token", "create", "--subject", "alice", "--scope", "read", "--audience", "@cluster", "--format", "table")
                 #expect(created.exitCode == 0, "\(created.transcript)")
                 let token = created.line
                 #expect(token.split(separator: ".").count == 3 && !token.contains(" "), "the bare token and nothing else")
@@ -36,10 +36,10 @@ extension ClusterTests {
                 let script = """
                     set -ex; cd "$1"; export CREDENCE_CONFIG_DIR="$1/config"
                     "$0" member list --data "$2" | grep -F 'voter (leader)'
-                    expiry=$("$0" cert issue --name kiosk --ttl 3d --out kiosk --data "$2" --format json | jq -er .expires_at)
+                    expiry=$("$0" cert issue --name kiosk --ttl 3d --out kiosk --admin --data "$2" --format json | jq -er .expires_at)
                     "$0" cert list --data "$2" | grep "kiosk.*$expiry"
                     "$0" cluster certificate --authority --data "$2" >ca.crt
-                    token=$("$0" token add --subject alice --scope read --data "$2")
+                    token=$("$0" token add --subject alice --scope read --audience @cluster --data "$2")
                     "$0" --token "$token" whoami --address "$3" --ca ca.crt | grep 'name.*alice'
                     "$0" whoami --address "$3" --ca ca.crt && exit 9
                     "$0" remote add prod "$3" --ca ca.crt --token "$token"
@@ -58,7 +58,7 @@ extension ClusterTests {
         func clientVerbs() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
-                let made = try await member.operate("client", "create", "my app", "--scope", "read,reports")
+                let made = try await member.operate("client", "create", "my app", "--scope", "read,reports", "--audience", "@cluster")
                 #expect(made.exitCode == 0, "\(made.transcript)")
                 func status(_ credentials: Command) async throws -> Int {
                     let script = "eval \"$(cat)\"; curl --silent --insecure --output /dev/null --write-out '%{http_code}' --user \"$client_id:$client_secret\" -d grant_type=client_credentials https://\(member.address)/oauth2/token"
@@ -82,7 +82,7 @@ extension ClusterTests {
         func jsonFormat() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
-                let created = try await member.operate("token", "create", "--subject", "a", "--scope", "read", "--format", "json")
+                let created = try await member.operate("token", "create", "--subject", "a", "--scope", "read", "--audience", "@cluster", "--format", "json")
                 let token = try JSON(parsing: created.output)
                 for name in ["token", "id", "key_id", "expires_at"] { #expect(token[name] != nil, "\(created.transcript)") }
                 for verb in [["key", "list"], ["cluster", "list"], ["cluster", "status"]] {
@@ -160,6 +160,31 @@ extension ClusterTests {
                 #expect(!founded.output.contains(token), "a token that was saved is not printed too")
                 try await cluster.start(member)
                 #expect(try await member.call("GET", "/1.0/keys", token: String(token)).status == 200)
+            } catch {
+                await cluster.endAll()
+                throw error
+            }
+            await cluster.endAll()
+        }
+
+        @Test("without a terminal and without --save-token, the admin token goes to a private file and to no output")
+        func adminTokenWithoutTerminal() async throws {
+            let cluster = try TestCluster(keystore: .openKeyFile)
+            let member = try await cluster.newMember("m1")
+            do {
+                let options: [String] = cluster.keystoreArguments + TestCluster.reserveArguments + TestCluster.logArguments
+                let founded = try await Command.run(Binary.path, member.serveArguments(options + ["--exit-after-init"]))
+                let file = "\(member.data)/admin.token"
+                #expect(founded.exitCode == 0 && founded.errorOutput.contains(file), "\(founded.transcript)")
+                #expect(try await Files.permissions(file) == "600")
+
+                let token = String(Files.text(file).trimmingSuffix(while: \.isNewline))
+                let signature = try #require(token.split(separator: ".").last)
+                let isPrinted: Bool = founded.transcript.contains(signature)
+                #expect(!isPrinted, "the output holds the admin token")
+
+                try await cluster.start(member)
+                #expect(try await member.call("GET", "/1.0/audit", token: token).status == 200)
             } catch {
                 await cluster.endAll()
                 throw error

@@ -44,8 +44,8 @@ extension ClusterTests {
         func generatedReads() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
-                _ = try await member.operate("client", "create", "app", "--scope", "read")
-                _ = try await member.operate("trust", "add", "laptop")
+                _ = try await member.operate("client", "create", "app", "--scope", "read", "--audience", "@cluster")
+                _ = try await member.operate("trust", "add", "laptop", "--admin")
                 _ = try await member.operate("cluster", "add", "m2")
                 _ = try await member.operate("revoke", "--kind", "owner", "--unseen", "mallory")
                 let arguments: [String] = [

@@ -43,8 +43,9 @@ extension ClusterTests {
         @Test("its credentials work at once, and it leaves no file")
         func lifetime() async throws {
             try await withServer { (running) async throws in
+                let url: String = running["verify_url"] + "?audience=" + running["audience"]
                 #expect(
-                    try await ask(running["verify_url"], running["api_key"]).fields["x-auth-subject"]
+                    try await ask(url, running["api_key"]).fields["x-auth-subject"]
                         == running["subject"])
                 #expect(
                     try await ask(running["url"] + "/1.0/audit", running["admin_token"], "--cacert", running["ca_file"])
@@ -128,7 +129,7 @@ extension ClusterTests {
             .enabled("no pylxd: see cluster/test") { await PythonTool.has("pylxd") })
         func pylxd() async throws {
             try await withServer { running in
-                let token = try await running.run("trust", "add", "script")
+                let token = try await running.run("trust", "add", "script", "--admin")
                 let done = try await Command.run(
                     PythonTool.python,
                     [

@@ -74,7 +74,7 @@ extension ClusterTests {
         func refused() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
-                let token = try await member.operate("token", "create", "--subject", "r", "--scope", "read").line
+                let token = try await member.operate("token", "create", "--subject", "r", "--scope", "read", "--audience", "@cluster").line
                 let shown = try await member.callLocally("GET", "/1.0").metadata["environment"]?["certificate_fingerprint"]?.stringValue
                 let environment = ["CREDENCE_ADDRESS": member.address, "CREDENCE_TOKEN": token, "CREDENCE_FINGERPRINT": try #require(shown)]
                 let refused = try await Command.run(Binary.path, ["events"], environment: environment)
@@ -92,7 +92,7 @@ extension ClusterTests {
         }
 
         private func mint(_ member: Member, _ name: String) async throws {
-            let made = try await member.operate("token", "create", "--subject", "s", "--scope", "read", "--name", name)
+            let made = try await member.operate("token", "create", "--subject", "s", "--scope", "read", "--audience", "@cluster", "--name", name)
             guard made.exitCode == 0 else { throw TestFailure(made.transcript) }
         }
 

@@ -13,7 +13,7 @@ extension ClusterTests {
                 let set = try await leader.operate(
                     "config", "set", "staleness_policy=serve", "max_staleness_milliseconds=2500")
                 let issued = try await leader.operate(
-                    "trust", "issue", "--name", "alice", "--out", "\(cluster.directory)/alice")
+                    "trust", "issue", "--name", "alice", "--out", "\(cluster.directory)/alice", "--admin")
                 try #require(set.exitCode == 0 && issued.exitCode == 0)
                 let own = try await leader.mint("alice", scopes: ["admin"], by: admin)
                 let made = try await leader.mint("backup", scopes: ["admin"], by: own)

@@ -29,11 +29,12 @@ extension ClusterTests {
                 laptop.certificateFile)
             try await run(member, "issuer", "rule", "add", "corp", "--match", "groups=/shop", "--scope", "role:shop")
             try await run(
-                member, "issuer", "rule", "add", "corp", "--match", "sub=**", "--scope", "read", "--name", "all")
+                member, "issuer", "rule", "add", "corp", "--match", "sub=**", "--scope", "read", "--audience",
+                "@cluster", "--name", "all")
             try await run(member, "authority", "add", authority.certificateFile, "--restricted", "--projects", "ci")
-            try await run(member, "trust", "add-certificate", laptop.certificateFile, "--name", "Zoë's: #1")
+            try await run(member, "trust", "add-certificate", laptop.certificateFile, "--admin", "--name", "Zoë's: #1")
             try await run(member, "client", "create", "portal", "--scope", "role:shop")
-            try await run(member, "client", "create", "portal", "--scope", "read")
+            try await run(member, "client", "create", "portal", "--scope", "read", "--audience", "@cluster")
         }
 
         @Test("an export applied to an empty cluster gives the same export, also after a run that stopped halfway")
@@ -104,7 +105,7 @@ extension ClusterTests {
 
                 let revoked = try await OpenSSLClient(
                     in: member.directory, name: "stolen", isAuthority: true)
-                try await Self.run(member, "authority", "add", revoked.certificateFile)
+                try await Self.run(member, "authority", "add", revoked.certificateFile, "--admin")
                 try await Self.run(member, "revoke", "--kind", "certificate", "--unseen", revoked.fingerprint)
                 #expect(try await !Self.run(member, "export").output.contains("stolen"))
 

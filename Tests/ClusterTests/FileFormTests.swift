@@ -45,7 +45,7 @@ extension ClusterTests {
                 ).line
                 try await operate("authority", "import-crl", shown, "\(directory)/both.crl")
                 for file in ["alice.txt", "bob.p12", "carol.cer"] {
-                    try await operate("trust", "add-certificate", "\(directory)/\(file)")
+                    try await operate("trust", "add-certificate", "\(directory)/\(file)", "--admin")
                 }
                 let names = try await member.callLocally("GET", "/1.0/certificates?recursion=1").metadata.arrayValue?
                     .compactMap { $0["name"]?.stringValue }

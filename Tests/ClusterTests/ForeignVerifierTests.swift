@@ -50,7 +50,8 @@ extension ClusterTests {
                     _ = try await eventually("a key for \(algorithm) is active") {
                         try await MintVerifyRevokeTests.hasActiveKey(algorithm, members[0]) ? true : nil
                     }
-                    let token = try await members[0].mint("alice", by: admin, algorithm: algorithm)
+                    // A library rejects a token with an audience that it was not told to expect.
+                    let token = try await members[0].mint("alice", scopes: ["reports"], by: admin, algorithm: algorithm)
                     let keys = try await members[1].call("GET", "/.well-known/jwks.json").body
                     let good = try await library.verify(token, with: keys, algorithm: algorithm)
                     #expect(good.exitCode == 0 && good.line == "alice", "\(algorithm): \(good.transcript)")

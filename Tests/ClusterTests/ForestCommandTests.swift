@@ -51,7 +51,7 @@ extension ClusterTests {
                 let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
                 let names = try await shell.run(
                     """
-                    token="$(credence token create --subject forest --scope read)"
+                    token="$(credence token create --subject forest --scope read --audience @cluster)"
                     export FULLNODE_API_INFO="$token:/ip4/127.0.0.1/tcp/\(member.port)/http"
                     credence whoami --format json | jq -r .method
                     unset CREDENCE_ADDRESS

@@ -58,7 +58,7 @@ extension ClusterTests {
                         #expect(try await member.verdict(on: token, from: index)["reason"] == "token_revoked")
                     }
                     for number in 0..<60 {
-                        let wish: JSON = ["subject": .string(String(repeating: "s", count: 200)), "scopes": ["read"], "name": .string("\(round) \(number)")]
+                        let wish: JSON = ["subject": .string(String(repeating: "s", count: 200)), "scopes": ["read"], "audience": "@cluster", "name": .string("\(round) \(number)")]
                         let answer = try await member.callLocally("POST", "/1.0/tokens", wish)
                         guard answer.status != 201 else { continue }
                         #expect(answer.status == 503 && answer.error.contains("no space left"), "\(answer.summary)")
@@ -111,7 +111,7 @@ extension ClusterTests {
                     var refused = 0
                     for member in members {
                         number += 1
-                        let wish: JSON = ["subject": .string(String(repeating: "s", count: 200)), "scopes": ["read"], "name": .string("\(number)")]
+                        let wish: JSON = ["subject": .string(String(repeating: "s", count: 200)), "scopes": ["read"], "audience": "@cluster", "name": .string("\(number)")]
                         let answer = try await member.callLocally("POST", "/1.0/tokens", wish, options: ["--header", "Credence-Timeout: 300ms"])
                         if answer.status == 503, answer.error.contains("no space left") { refused += 1 }
                     }
@@ -163,7 +163,7 @@ extension ClusterTests {
                     var number = 0
                     _ = try await eventually("it refuses changes, and says why", steadily: true) {
                         number += 1
-                        let wish: JSON = ["subject": .string(String(repeating: "s", count: 200)), "scopes": ["read"], "name": .string("\(round) \(number)")]
+                        let wish: JSON = ["subject": .string(String(repeating: "s", count: 200)), "scopes": ["read"], "audience": "@cluster", "name": .string("\(round) \(number)")]
                         let answer = try await member.callLocally("POST", "/1.0/tokens", wish, options: ["--header", "Credence-Timeout: 300ms"])
                         return answer.status == 503 && answer.error.contains("no space left") ? true : nil
                     }
@@ -194,7 +194,7 @@ extension ClusterTests {
                 var number = 0
                 let _: Bool = try await eventually("a member with space leads, once there are more changes than fit", steadily: true) {
                     number += 1
-                    _ = try await other.call("POST", "/1.0/tokens", ["subject": "s", "scopes": ["read"], "name": .string("\(number)")], token: admin)
+                    _ = try await other.call("POST", "/1.0/tokens", ["subject": "s", "scopes": ["read"], "audience": "@cluster", "name": .string("\(number)")], token: admin)
                     guard try await cluster.leader(accordingTo: other, of: members) != leader else { return nil }
                     if Files.text(leader.log).contains("no space left") { return true }
                     // A slow disk costs the office too, before the disk is full.
@@ -206,7 +206,7 @@ extension ClusterTests {
                 #expect(try await leader.verdict(on: token, from: index)["reason"] == "token_revoked", "its reserve holds what is committed")
                 let readiness = try await eventually("the member that falls behind is not ready", steadily: true) {
                     number += 1
-                    _ = try await other.call("POST", "/1.0/tokens", ["subject": "s", "scopes": ["read"], "name": .string("\(number)")], token: admin)
+                    _ = try await other.call("POST", "/1.0/tokens", ["subject": "s", "scopes": ["read"], "audience": "@cluster", "name": .string("\(number)")], token: admin)
                     let answer = try await leader.callLocally("GET", "/readyz")
                     return answer.status == 503 ? answer : nil
                 }

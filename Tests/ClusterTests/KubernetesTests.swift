@@ -252,7 +252,9 @@ extension ClusterTests {
                             "\(accounts)/\(name)/token", "spec: {audiences: [credence.example]}", by: own)
                         let token = try #require(made.json["status"]?["token"]?.stringValue, "\(made.summary)")
                         #expect(
-                            try await member.call("GET", "/auth/verify?scope=deploy", token: token).status == status)
+                            try await member.call(
+                                "GET", "/auth/verify?scope=deploy&audience=credence.example", token: token
+                            ).status == status)
                     }
                 }
             }

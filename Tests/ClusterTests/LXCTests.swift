@@ -14,7 +14,7 @@ extension ClusterTests {
                 let members = await cluster.members
                 for (number, member) in members.enumerated() {
                     let lxc = try LXC(home: "\(cluster.directory)/lxc\(number)")
-                    let token = try await member.operate("trust", "add", "laptop\(number)").line
+                    let token = try await member.operate("trust", "add", "laptop\(number)", "--admin").line
                     try await lxc.succeed("remote", "add", "S", token)
                     // The client goes to the first address in the token; this one asks the member whose turn it is.
                     try await lxc.succeed("remote", "add", "T", "https://\(member.address)", "--accept-certificate")
@@ -79,7 +79,7 @@ extension ClusterTests {
             try await withCluster(["m1", "m2", "m3", "m4"]) { cluster in
                 let members = await cluster.members
                 let lxc = try LXC(home: "\(cluster.directory)/lxc")
-                try await lxc.succeed("remote", "add", "T", try await members[1].operate("trust", "add", "laptop").line)
+                try await lxc.succeed("remote", "add", "T", try await members[1].operate("trust", "add", "laptop", "--admin").line)
                 let shown = try await lxc.succeed("cluster", "show", "T:m4")
                 #expect(shown.contains("failure_domain: default"), "\(shown)")
                 let edited = try await Command.run(
@@ -124,14 +124,14 @@ extension ClusterTests {
             try await withCluster { cluster in
                 let members = await cluster.members
                 let lxc = try LXC(home: "\(cluster.directory)/lxc")
-                try await lxc.succeed("remote", "add", "T", try await members[2].operate("trust", "add", "laptop").line)
+                try await lxc.succeed("remote", "add", "T", try await members[2].operate("trust", "add", "laptop", "--admin").line)
                 let log = "\(cluster.directory)/monitor"
                 let monitor = try await Server.start(["monitor", "T:", "--type=lifecycle"], log: log, binary: "lxc", environment: lxc.environment)
                 // What was made before it listens is not shown, so another is made until one is.
                 var number = 0
                 _ = try await eventually("lxc monitor shows a change") {
                     number += 1
-                    _ = try await members[0].operate("token", "create", "--subject", "s", "--scope", "read", "--name", "n\(number)")
+                    _ = try await members[0].operate("token", "create", "--subject", "s", "--scope", "read", "--audience", "@cluster", "--name", "n\(number)")
                     return Files.text(log).contains("action: token-created") ? true : nil
                 }
                 let shown = Files.text(log)
@@ -146,7 +146,7 @@ extension ClusterTests {
         func refusals() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
-                let token = try await member.operate("trust", "add", "once").line
+                let token = try await member.operate("trust", "add", "once", "--admin").line
                 try await LXC(home: "\(cluster.directory)/lxc-a").succeed("remote", "add", "S", token)
                 let late = try await LXC(home: "\(cluster.directory)/lxc-b").run("remote", "add", "S", token)
                 #expect(late.exitCode != 0 && late.errorOutput.contains("No matching certificate add operation found"), "\(late.transcript)")

@@ -28,7 +28,7 @@ extension ClusterTests {
                         unset CREDENCE_ADDRESS CREDENCE_DATA CREDENCE_REMOTE
                         prod=\(await prod[0].data) staging=\(await staging[0].data)
                         on() { credence "${@:2}" --data "${!1}"; }
-                        enroll() { credence remote add "$1" "$(on "$1" trust add laptop 2>/dev/null)" "${@:2}"; }
+                        enroll() { credence remote add "$1" "$(on "$1" trust add laptop --admin 2>/dev/null)" "${@:2}"; }
 
                         """
                     let shell = try await ClusterShell(prod, directory: "\(prod.directory)/laptop")
@@ -66,7 +66,7 @@ extension ClusterTests {
         @Test("--token - reads standard input once, and a JSON error names its cause")
         func tokenOnStandardInput() async throws {
             try await withLaptop { laptop in
-                try await laptop.run("on prod token create --subject ann --scope read > ann.token")
+                try await laptop.run("on prod token create --subject ann --scope read --audience @cluster > ann.token")
                 let identity = try await laptop.json("credence whoami --remote prod --token - -o json < ann.token")
                 #expect(identity["name"] == "ann")
                 try await laptop.run("credence token list --name x --remote prod --token - < ann.token")
@@ -143,7 +143,7 @@ extension ClusterTests {
                     for number in 1 2 3 4 5 6; do
                         rm -f config/remote-prod.json
                         credence role list --remote prod & pids+=($!)
-                        credence remote add copy$number "$(on prod trust add laptop 2>/dev/null)" & pids+=($!)
+                        credence remote add copy$number "$(on prod trust add laptop --admin 2>/dev/null)" & pids+=($!)
                     done >/dev/null
                     for pid in "${pids[@]}"; do wait "$pid"; done
                     echo damaged > config/remote-prod.json; credence role list --remote prod >/dev/null
@@ -192,7 +192,7 @@ extension ClusterTests {
 
                 let explained = try await laptop.attempt(
                     """
-                    on staging trust issue --name till --out till; on staging revoke till.crt
+                    on staging trust issue --name till --out till --admin; on staging revoke till.crt
                     credence trust explain till.crt --remote staging
                     """)
                 #expect(
@@ -201,7 +201,7 @@ extension ClusterTests {
                 let advice = try await laptop.attempt(
                     """
                     openssl req -x509 $NEW_KEY -subj /CN=office -keyout office.key -out office.crt
-                    on staging authority add office.crt; on staging revoke office.crt --yes
+                    on staging authority add office.crt --admin; on staging revoke office.crt --yes
                     credence authority show office --remote staging; credence doctor --remote staging
                     """)
                 #expect(advice.output.ranges(of: /undo \d+ --remote staging`/).count == 2, "\(advice.transcript)")
@@ -223,7 +223,8 @@ extension ClusterTests {
                     #expect(narrower.exitCode == 1 && narrower.errorOutput.contains("the token was not used"))
                     #expect(try await laptop.run("on prod trust list-tokens").output.contains(name))
                 }
-                let other = try await laptop.run(#"credence remote add prod "$(on staging trust add new)" --force"#)
+                let other = try await laptop.run(
+                    #"credence remote add prod "$(on staging trust add new --admin)" --force"#)
                 #expect(other.errorOutput.contains("now leads to the cluster"), "\(other.transcript)")
                 let single = try await laptop.run(
                     "rm config/remote-prod.json; credence remote add prod \(laptop.cluster[0].address) --ca ca.crt --force"
@@ -234,10 +235,11 @@ extension ClusterTests {
                     """
                     export CREDENCE_CONFIG_DIR=restricted
                     credence remote add prod "$(on prod trust add bob --restricted)"
-                    credence remote add prod "$(on prod trust add bob)" --force
+                    credence remote add prod "$(on prod trust add bob --admin)" --force
                     """)
                 #expect(promotion.exitCode == 1 && promotion.errorOutput.contains("the token was not used"))
-                try await laptop.run(#"CREDENCE_CONFIG_DIR=$prod credence remote add own "$(on prod trust add own)""#)
+                try await laptop.run(
+                    #"CREDENCE_CONFIG_DIR=$prod credence remote add own "$(on prod trust add own --admin)""#)
             }
         }
 

@@ -65,7 +65,8 @@ extension ClusterTests {
                 var clients: [OpenSSLClient] = []
                 for name in ["by-curl", "by-token", "idle"] {
                     clients.append(try await OpenSSLClient(in: cluster.directory, name: name))
-                    try await run(member, "trust", "add-certificate", clients[clients.count - 1].certificateFile)
+                    try await run(
+                        member, "trust", "add-certificate", clients[clients.count - 1].certificateFile, "--admin")
                 }
                 #expect(try await member.call("GET", "/1.0/keys", options: clients[0].curlOptions).status == 200)
                 #expect(try await member.call("GET", "/auth/verify", token: try await clients[1].token()).status == 200)
@@ -84,10 +85,11 @@ extension ClusterTests {
                 #expect(try await run(member, "token", "list", "--subject", "nobody", "--format", "json").line == "[]")
                 #expect(try await member.operate("token", "list", "--unused-for", "90").exitCode == 2)
 
-                try await run(member, "client", "create", "app")
+                try await run(member, "client", "create", "app", "--audience", "api")
                 try await run(member, "client", "edit", "app", "--name", "shop")
                 try await run(member, "client", "rotate", "shop")
-                let other: Command = try await run(member, "client", "create", "shop", "--format", "json")
+                let other: Command = try await run(
+                    member, "client", "create", "shop", "--audience", "api", "--format", "json")
                 #expect(
                     try await member.operate("client", "remove", "shop").errorOutput.contains(
                         "2 clients have this name"))
@@ -106,7 +108,8 @@ extension ClusterTests {
                 let member: Member = await cluster[0]
                 try await setInterval(on: member)
                 let lxc = try LXC(home: "\(cluster.directory)/lxc")
-                try await lxc.succeed("remote", "add", "S", try await run(member, "trust", "add", "laptop").line)
+                try await lxc.succeed(
+                    "remote", "add", "S", try await run(member, "trust", "add", "laptop", "--admin").line)
                 try await lxc.succeed("config", "trust", "list", "S:")
                 try await day(of: "laptop", in: "certificates", on: member)
             }
@@ -122,7 +125,7 @@ extension ClusterTests {
                 let authority: String = "\(cluster.directory)/ca.crt"
                 try Files.write(try await run(member, "cluster", "certificate", "--authority").output, to: authority)
                 let created: Command = try await run(
-                    member, "client", "create", "app", "--scope", "read", "--format", "json")
+                    member, "client", "create", "app", "--scope", "read", "--audience", "@cluster", "--format", "json")
                 try await run(member, "client", "rotate", "app", "--overlap", "1h")
                 let script: String = """
                     import json, sys

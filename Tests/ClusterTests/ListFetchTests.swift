@@ -106,7 +106,7 @@ extension ClusterTests {
             let below = try await Command.run("sh", ["-c", "openssl x509 -in \(directory)/below.pem -outform DER | sha256sum | cut -d' ' -f1"]).line
             let client = ["--cert", "\(directory)/ci.pem", "--key", "\(directory)/ci.key"]
             func auth(_ member: Member) async throws -> JSON? { try await member.call("GET", "/1.0", options: client).metadata["auth"] }
-            let added = try await members[0].operate("authority", "add", "\(directory)/below.pem", "--crl-url", "\(base)/below.crl", "--crl-refresh", "10")
+            let added = try await members[0].operate("authority", "add", "\(directory)/below.pem", "--admin", "--crl-url", "\(base)/below.crl", "--crl-refresh", "10")
             #expect(added.exitCode == 0, "\(added.transcript)")
             for member in members {
                 _ = try await eventually("\(member.name) has the first list") { try await Self.numbers(member) == "1" ? true : nil }

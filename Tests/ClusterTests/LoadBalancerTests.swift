@@ -20,7 +20,7 @@ extension ClusterTests {
                     for byte in preamble.encode(): plain.sendall(bytes([byte]))
                     connection.sock = ssl._create_unverified_context().wrap_socket(plain)
                 except OSError: sys.exit(7)
-                body = json.dumps({"subject": "app", "scopes": ["read"], "name": uuid.uuid4().hex})
+                body = json.dumps({"subject": "app", "scopes": ["read"], "audience": "@cluster", "name": uuid.uuid4().hex})
                 connection.request("POST", "/1.0/tokens", body, {
                     "Authorization": "Bearer " + input(), "Content-Type": "application/json", "X-Forwarded-For": forwarded})
                 assert connection.getresponse().status < 300
@@ -159,7 +159,7 @@ extension ClusterTests {
                     "--insecure", "--interface", "127.0.0.9", "https://127.0.0.1:\(port)/1.0/tokens", "--header",
                     "Authorization: Bearer \(admin)",
                     "--header", "Content-Type: application/json", "--data",
-                    #"{"subject":"app","scopes":["read"],"name":"app"}"#,
+                    #"{"subject":"app","scopes":["read"],"audience":"@cluster","name":"app"}"#,
                 ]
                 let arguments = ["-db", "-f", "\(folder)/haproxy.cfg"]
                 try await GuardProgram.run("haproxy", arguments, folder: folder, log: "\(folder)/log") {

@@ -23,8 +23,11 @@ extension ClusterTests {
         func pages() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
-                try await make(["subject": "ci", "scopes": ["read"], "name": "job"], at: "/1.0/tokens", on: member)
-                try await make(["name": "ci", "scopes": ["read"]], at: "/1.0/clients", on: member)
+                try await make(
+                    ["subject": "ci", "scopes": ["read"], "audience": "@cluster", "name": "job"], at: "/1.0/tokens",
+                    on: member)
+                try await make(
+                    ["name": "ci", "scopes": ["read"], "audiences": ["@cluster"]], at: "/1.0/clients", on: member)
                 let listed = try await member.operate("client", "list", "--format", "csv")
                 #expect(
                     listed.output.split(whereSeparator: \.isNewline).count { $0.hasPrefix("client-") } == Self.count)
@@ -43,7 +46,7 @@ extension ClusterTests {
                         ["cluster", "address", member.name] + (1...16).map { "127.0.0.\($0):\(member.port)" })
                     try #require(set.exitCode == 0, "\(set.transcript)")
                 }
-                let token = try await first.operate("trust", "add", "laptop").line
+                let token = try await first.operate("trust", "add", "laptop", "--admin").line
                 #expect(try JSON(parsing: Base64.decode(token) ?? [])["addresses"]?.arrayValue?.count == 64)
                 for arguments in [["remote", "add", "prod", token], ["cluster", "list", "--remote", "prod"]] {
                     let command = try await Command.run(

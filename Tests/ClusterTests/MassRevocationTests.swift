@@ -15,7 +15,7 @@ extension ClusterTests {
                 var tokens: [(id: String, text: String)] = []
                 for number in 0..<30 {
                     let made = try await members[number % 3].call(
-                        "POST", "/1.0/tokens", ["subject": "alice", "scopes": ["read"], "expires_in": 3600], token: admin
+                        "POST", "/1.0/tokens", ["subject": "alice", "scopes": ["read"], "audience": "@cluster", "expires_in": 3600], token: admin
                     ).metadata
                     tokens.append((try #require(made["id"]?.stringValue), try #require(made["token"]?.stringValue)))
                 }

@@ -3,7 +3,7 @@ import Testing
 extension ClusterTests {
     @Suite("Commands that users can misread")
     struct MisreadCommandTests {
-        @Test("trust add rejects a certificate file, and commands say when they add an administrator")
+        @Test("trust add rejects a certificate file, and add-certificate needs a choice of access")
         func trust() async throws {
             try await withCluster(["m1"]) { cluster in
                 let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
@@ -11,8 +11,11 @@ extension ClusterTests {
                 let refused = try await shell.attempt("credence trust add kiosk.crt")
                 #expect(refused.exitCode == 2 && refused.errorOutput.contains("add-certificate kiosk.crt"))
                 #expect(try await shell.run("credence trust list-tokens --format json") == "[]")
-                let added = try await shell.attempt("credence trust add-certificate kiosk.crt")
-                #expect(added.output.isEmpty && added.errorOutput.contains("cluster administrator"))
+                let undecided = try await shell.attempt("credence trust add-certificate kiosk.crt")
+                #expect(undecided.exitCode == 2 && undecided.errorOutput.contains("--admin"))
+                #expect(try await !shell.run("credence trust list").contains("kiosk"))
+                let added = try await shell.attempt("credence trust add-certificate kiosk.crt --admin")
+                #expect(added.exitCode == 0 && added.output.isEmpty, "\(added.transcript)")
                 let edited = try await shell.run("credence trust edit kiosk --restricted 2>&1")
                 #expect(edited.wholeMatch(of: /Changed the certificate "kiosk", fingerprint [0-9a-f]{64}/) != nil)
             }

@@ -33,7 +33,7 @@ for signal in KILL TERM; do
     done
     ip netns exec tests sh -c "$(setting 'tests.command[0]')" >created.json
     ip netns exec tests curl --silent --fail --cacert dev.token.ca.crt --oauth2-bearer "$(jq --raw-output .metadata.token created.json)" \
-        --write-out 'created a key for %header{x-auth-subject}\n' https://credence:8443/auth/verify
+        --write-out 'created a key for %header{x-auth-subject}\n' 'https://credence:8443/auth/verify?audience=api.example'
     ss --no-header --listening --tcp --numeric | awk '$4 !~ /^(127\.0\.0\.1|\[::1\]):/ { print "reachable at " $4 }' | sort --unique
     kill -s "$signal" "$server"
     wait "$server" || true

@@ -32,7 +32,7 @@ with tempfile.TemporaryDirectory() as directory:
 
     client = AuthenticatedClient(base_url=given["issuer"], token=given["token"], verify_ssl=given["ca"], raise_on_unexpected_status=True)
 
-    issued = create_token.sync(client=client, body=models.CreateTokenBody(subject="alice", scopes=["read"], name="laptop")).metadata
+    issued = create_token.sync(client=client, body=models.CreateTokenBody(subject="alice", scopes=["read"], audience=["@cluster"], name="laptop")).metadata
     assert isinstance(issued, models.IssuedToken), issued
     assert issued.expires_at > datetime.datetime.now(datetime.timezone.utc)
 

@@ -64,8 +64,10 @@ extension Member {
 
     /// The verdict of `POST /1.0/tokens/verify`: `valid`, `reason`, `claims` and so on. Asked as a local operator, or over
     /// TLS by `caller`: a stranger is told less. With `index` the member answers once it has applied that entry.
+    /// Like `credence token verify`, it accepts any audience.
     func verdict(on token: String, from index: Int64? = nil, by caller: String? = nil) async throws -> JSON {
-        let options = index.map { ["--header", "Credence-Min-Index: \($0)"] } ?? []
+        var options: [String] = ["--header", "User-Agent: credence-cli"]
+        if let index { options += ["--header", "Credence-Min-Index: \(index)"] }
         let path = "/1.0/tokens/verify", body: JSON = ["token": .string(token)]
         let answer =
             if let caller {
@@ -77,12 +79,14 @@ extension Member {
         return answer.metadata
     }
 
-    /// `more` are further fields of the request, in place of those made here.
+    /// `more` are further fields of the request, in place of those made here. A token whose scopes need an audience is for the cluster.
     func mint(
         _ subject: String, scopes: [String] = ["read"], by admin: String, algorithm: String? = nil, _ more: JSONObject = [:]
     ) async throws -> String {
         var request: JSONObject = ["subject": .string(subject), "scopes": .strings(scopes), "expires_in": 3600]
         request["algorithm"] = algorithm.map(JSON.string)
+        let builtIn: [String] = ["read", "write", "sign"]
+        if !scopes.contains("admin"), scopes.contains(where: { builtIn.contains($0) }) { request["audience"] = "@cluster" }
         for field in more.members { request[field.name] = field.value }
         let answer = try await call("POST", "/1.0/tokens", .object(request), token: admin)
         guard let token = answer.metadata["token"]?.stringValue else {
@@ -95,7 +99,7 @@ extension Member {
     func mint(count: Int) async throws -> [String] {
         var tokens: [String] = []
         for number in 0..<count {
-            let answer = try await callLocally("POST", "/1.0/tokens", ["subject": .string("victim \(number)"), "scopes": ["read"], "expires_in": 3600])
+            let answer = try await callLocally("POST", "/1.0/tokens", ["subject": .string("victim \(number)"), "scopes": ["read"], "audience": "@cluster", "expires_in": 3600])
             guard let token = answer.metadata["token"]?.stringValue else { throw TestFailure("\(name) minted nothing: \(answer.summary)") }
             tokens.append(token)
         }

@@ -128,7 +128,8 @@ final class Deployment {
 
     func issueToken(on number: Int, scope: String = "read") async throws -> String {
         try await eventually("a token is issued") {
-            let created = try await member(number).operate("token", "create", "--subject", "alice", "--scope", scope)
+            let created = try await member(number).operate(
+                "token", "create", "--subject", "alice", "--scope", scope, "--audience", "@cluster")
             return created.exitCode == 0 ? created.line : nil
         }
     }

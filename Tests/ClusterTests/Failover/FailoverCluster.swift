@@ -153,7 +153,7 @@ final class FailoverCluster {
     }
 
     private func enrollLaptop(as remote: String, through name: String) async throws {
-        let token = try await administer(name, "trust", "add", "laptop").line
+        let token = try await administer(name, "trust", "add", "laptop", "--admin").line
         let added = try await onLaptop(["remote", "add", remote, token])
         guard added.exitCode == 0 else { throw TestFailure("remote add: \(added.transcript)") }
     }

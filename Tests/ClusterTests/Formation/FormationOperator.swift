@@ -16,7 +16,9 @@ struct FormationOperator {
     func formCluster() async throws -> Reader {
         let first = hosts[0]
         try await setUp(first, joinToken: nil)
-        let token = try await runOnFirst { try await $0.run("token", "create", "--subject", "cron", "--scope", "read") }
+        let token = try await runOnFirst {
+            try await $0.run("token", "create", "--subject", "cron", "--scope", "read", "--audience", "@cluster")
+        }
         let fingerprint = try await first.get("/1.0").metadata["environment"]?["certificate_fingerprint"]?.stringValue
         if plan.voterCount == 5 { _ = try await runOnFirst { try await $0.run("config", "set", "voters_max=5") } }
         // A mistake may make the cluster unavailable, so all join tokens are created first.

@@ -230,10 +230,9 @@ extension ClusterTests {
         }
 
         @Test(
-            "a variable that would have prevented a new cluster or a printed token is named",
+            "a variable that would have prevented a new cluster is named",
             arguments: [
-                ("CREDENCE_JOIN", ""), ("CREDENCE_CLUSTER_SECRET_FILE", ""), ("CREDENCE_SAVE_TOKEN", ""),
-                ("CREDENCE_JOIN_TOKEN", "x"),
+                ("CREDENCE_JOIN", ""), ("CREDENCE_CLUSTER_SECRET_FILE", ""), ("CREDENCE_JOIN_TOKEN", "x"),
             ])
         func variable(name: String, value: String) async throws {
             try await withEmptySite { cluster in
@@ -284,7 +283,8 @@ extension ClusterTests {
                 #expect(
                     failed.exitCode == 1 && failed.errorOutput.contains("Start all members"), "\(failed.transcript)")
                 let created = try await initialize(member, ["--create-cluster", "true"])
-                #expect(created.exitCode == 0 && created.output.hasPrefix("eyJ"), "\(created.transcript)")
+                #expect(created.exitCode == 0, "\(created.transcript)")
+                #expect(Files.text("\(member.data)/admin.token").hasPrefix("eyJ"))
             }
         }
 
@@ -298,7 +298,8 @@ extension ClusterTests {
                 try Files.write(
                     "create-cluster: true\ncluster-secret-file: \(secret)\npeer: \(peers)\n", to: "\(member.data).yaml")
                 let created = try await initialize(member)
-                #expect(created.exitCode == 0 && created.output.hasPrefix("eyJ"), "\(created.transcript)")
+                #expect(created.exitCode == 0, "\(created.transcript)")
+                #expect(Files.text("\(member.data)/admin.token").hasPrefix("eyJ"))
                 #expect(created.errorOutput.contains("without waiting for its peers"), "\(created.transcript)")
             }
         }
