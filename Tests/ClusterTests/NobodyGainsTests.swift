@@ -21,7 +21,7 @@ extension ClusterTests {
                 directory = cluster.directory
                 authority = try await OpenSSLClient(in: directory, name: "ca", isAuthority: true)
                 limited = try await OpenSSLClient(in: directory, name: "limited", issuedBy: authority)
-                if isTrusted { try await operate("authority", "add", authority.certificateFile) }
+                if isTrusted { try await operate("authority", "add", authority.certificateFile, "--admin") }
                 try await operate("trust", "add-certificate", limited.certificateFile, "--restricted")
             }
 
@@ -100,7 +100,7 @@ extension ClusterTests {
                     }
                 }
                 #expect(try await scene.mayAdminister(scene.limited.curlOptions) == false)
-                try await scene.operate("trust", "add-certificate", scene.limited.certificateFile)
+                try await scene.operate("trust", "add-certificate", scene.limited.certificateFile, "--admin")
                 #expect(try await scene.mayAdminister(scene.limited.curlOptions))
             }
         }
@@ -129,7 +129,7 @@ extension ClusterTests {
             try await withCluster(["m1"]) { cluster in
                 let scene = try await Scene(cluster, authority: false)
                 let boss = try await OpenSSLClient(in: cluster.directory, name: "boss")
-                try await scene.operate("trust", "add-certificate", boss.certificateFile)
+                try await scene.operate("trust", "add-certificate", boss.certificateFile, "--admin")
                 let own = try await scene.ownToken(boss)
                 let exchanged = try await scene.member.call(
                     "POST", "/oauth2/token",
@@ -163,7 +163,7 @@ extension ClusterTests {
             try await withCluster(["m1"]) { cluster in
                 let scene = try await Scene(cluster, authority: false)
                 let boss = try await OpenSSLClient(in: cluster.directory, name: "boss")
-                try await scene.operate("trust", "add-certificate", boss.certificateFile)
+                try await scene.operate("trust", "add-certificate", boss.certificateFile, "--admin")
                 func token(_ audience: String) async throws -> String {
                     let end = Int64(Date().timeIntervalSince1970) + 60
                     return try await boss.token(
@@ -205,7 +205,7 @@ extension ClusterTests {
             try await withCluster(["m1"]) { cluster in
                 let scene = try await Scene(cluster)
                 let boss = try await OpenSSLClient(in: cluster.directory, name: "ci", issuedBy: scene.authority)
-                try await scene.operate("trust", "add-certificate", boss.certificateFile)
+                try await scene.operate("trust", "add-certificate", boss.certificateFile, "--admin")
                 let bound = try await scene.ownToken(boss, ["certificate_bound=true"])
                 #expect(try await scene.mayAdminister(boss.curlOptions, token: bound))
                 try Files.replace("\(cluster.directory)/ci.pem", byCopyOf: boss.certificateFile)
@@ -226,7 +226,7 @@ extension ClusterTests {
             try await withCluster(["m1"]) { cluster in
                 let scene = try await Scene(cluster, authority: false)
                 let boss = try await OpenSSLClient(in: cluster.directory, name: "boss")
-                try await scene.operate("trust", "add-certificate", boss.certificateFile)
+                try await scene.operate("trust", "add-certificate", boss.certificateFile, "--admin")
                 let token = try await scene.ownToken(boss)
                 let asked = [
                     "/oauth2/token": ["--data-urlencode", "grant_type=client_credentials"],
@@ -252,7 +252,7 @@ extension ClusterTests {
                 let scene = try await Scene(cluster, authority: false)
                 let boss = try await OpenSSLClient(in: cluster.directory, name: "boss")
                 let members = await cluster.members
-                try await scene.operate("trust", "add-certificate", boss.certificateFile)
+                try await scene.operate("trust", "add-certificate", boss.certificateFile, "--admin")
                 let issuer = try #require(
                     try await members[0].call("GET", "/.well-known/openid-configuration").json["issuer"]?.stringValue)
                 let end = Int64(Date().timeIntervalSince1970) + 60

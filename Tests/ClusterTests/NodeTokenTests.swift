@@ -14,7 +14,7 @@ extension ClusterTests {
                 for member in members { #expect(try await member.verdict(on: token, by: admin)["reason"] == "unknown_key") }
                 let file = "\(cluster.directory)/MF2XI2BNNJ3XILLQOJUXMYLUMU"
                 try Files.write(node.lotusKey, to: file)
-                let imported = try await members[0].operate("key", "import", "--kind", "lotus", "--name", "lotus-1", file, "--format", "json")
+                let imported = try await members[0].operate("key", "import", "--kind", "lotus", "--name", "lotus-1", "--admin", file, "--format", "json")
                 try #require(imported.exitCode == 0, "\(imported.transcript)")
                 let index = try await appliedIndex(members[0])
                 for member in members {
@@ -239,7 +239,7 @@ struct NodeSecret {
     var hex: String { bytes.map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }.joined() }
     var base64: String { Base64.encode(bytes) }
     var lotusKey: String { #"{"Type":"jwt-hmac-secret","PrivateKey":"\#(base64)"}"# }
-    var importing: JSON { ["kind": "lotus", "private_key": .string(base64)] }
+    var importing: JSON { ["kind": "lotus", "private_key": .string(base64), "admin": true] }
 
     func token(_ payload: String, header: String = #"{"alg":"HS256","typ":"JWT"}"#, secretByte: UInt8? = nil) async throws -> String {
         let secret = secretByte.map(NodeSecret.init) ?? self

@@ -49,12 +49,15 @@ extension ClusterTests {
                     "openssl", ["genpkey", "-algorithm", "RSA", "-pkeyopt", "rsa_keygen_bits:2048"]
                 ).output
                 let client = try await OpenSSLClient(in: folder, name: "app", privateKey: key)
-                #expect(try await member.operate("trust", "add-certificate", client.certificateFile).exitCode == 0)
+                #expect(
+                    try await member.operate("trust", "add-certificate", client.certificateFile, "--admin").exitCode
+                        == 0)
                 let authority = try await member.operate("cluster", "certificate", "--authority")
                 try Files.write(authority.output, to: "\(folder)/ca.crt")
                 let made = try JSON(
-                    parsing: try await member.operate("client", "create", "app", "--scope", "read", "--format", "json")
-                        .output)
+                    parsing: try await member.operate(
+                        "client", "create", "app", "--scope", "read", "--audience", "@cluster", "--format", "json"
+                    ).output)
                 let given: JSON = [
                     "issuer": .string("https://\(member.address)"), "ca": .string("\(folder)/ca.crt"),
                     "client_id": made["client_id"] ?? .null,

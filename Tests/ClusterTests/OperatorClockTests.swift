@@ -21,7 +21,7 @@ extension ClusterTests {
         func online() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
-                let create = ["token", "create", "--scope", "read", "--subject", "alice"]
+                let create = ["token", "create", "--scope", "read", "--audience", "@cluster", "--subject", "alice"]
                 let early = try await behind(member, create + ["--not-before", "10m"])
                 #expect(try await member.verdict(on: early.line)["reason"] == "not_yet_valid", "\(early.transcript)")
                 let token = try await member.operate(create).line

@@ -89,8 +89,9 @@ extension ClusterTests {
             try await withOwnCertificate { cluster, member in
                 expectSuccess(
                     try await run(
-                        member, "remote", "add", "prod", try await member.operate("trust", "add", "laptop").line))
-                let enrollment = try await member.operate("trust", "add", "phone").line
+                        member, "remote", "add", "prod",
+                        try await member.operate("trust", "add", "laptop", "--admin").line))
+                let enrollment = try await member.operate("trust", "add", "phone", "--admin").line
                 let join = try await cluster.joinToken(for: "m2", madeOn: member)
                 try await install("second", on: member)
                 expectSuccess(try await run(member, "cluster", "list", "--remote", "prod"))
@@ -107,7 +108,8 @@ extension ClusterTests {
             try await withOwnCertificate { _, member in
                 expectSuccess(
                     try await run(
-                        member, "remote", "add", "prod", try await member.operate("trust", "add", "laptop").line))
+                        member, "remote", "add", "prod",
+                        try await member.operate("trust", "add", "laptop", "--admin").line))
                 expectSuccess(try await member.operate("cluster", "rotate-authority", "--overlap", "0"))
                 _ = try await eventually("the member certificate is from the new CA") {
                     let arguments = ["s_client", "-connect", member.address, "-alpn", "credence-cluster-ca,http/1.1"]
@@ -175,8 +177,8 @@ extension ClusterTests {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
                 let closed: JSON = [.string("127.0.0.1:\(try await FreePorts.take())")]
-                let enrollment = try JoinTokenText(try await member.operate("trust", "add", "laptop").line).changing(
-                    "addresses", to: closed)
+                let added = try await member.operate("trust", "add", "laptop", "--admin")
+                let enrollment = try JoinTokenText(added.line).changing("addresses", to: closed)
                 expectSuccess(
                     try await run(member, "remote", "add", "prod", "https://\(member.address)/", "--token", enrollment))
                 expectSuccess(try await run(member, "cluster", "list", "--remote", "prod"))

@@ -159,7 +159,8 @@ extension ClusterTests {
                 let member = await cluster[0]
                 let commands: [(String, String?)] = [
                     ("cluster add m2", "token"), ("cluster list-tokens m2", "token"), ("cluster revoke-token m2", nil),
-                    ("trust add desk", "token"), ("trust list-tokens desk", "token"), ("trust revoke-token desk", nil),
+                    ("trust add desk --admin", "token"), ("trust list-tokens desk", "token"),
+                    ("trust revoke-token desk", nil),
                     ("cluster certificate", "certificate"), ("cluster update-certificate --reset", "fingerprint"),
                     ("key export", "pem"),
                 ]
@@ -186,22 +187,22 @@ extension ClusterTests {
                         credence "$@" --if-not-exists --format json > first; fails 1 grep already_exists first
                         credence "$@" --if-not-exists --format json > second; grep '"already_exists":true' second
                     }
-                    twice client create reports --scope read
+                    twice client create reports --scope read --audience @cluster
                     twice issuer add ci --issuer https://ci.example --audience here --keys issuer.pem
                     twice issuer rule add ci --match repository=org/app --scope deploy
                     twice issuer rule add ci --match repository=org/app --scope deploy --project web
                     twice issuer rule add ci --match repository=org/other --scope deploy --name other
-                    twice trust add desk
-                    twice trust add-certificate client.crt
-                    twice trust issue --name job --out job
-                    twice authority add ca.crt
+                    twice trust add desk --admin
+                    twice trust add-certificate client.crt --admin
+                    twice trust issue --name job --out job --admin
+                    twice authority add ca.crt --admin
                     twice key rotate --algorithm EdDSA
                     twice key import --kind pem client.key --activate-in 1d
                     twice cluster add m2
-                    twice token create --subject app --scope read --name app
+                    twice token create --subject app --scope read --audience @cluster --name app
                     credence revoke app
-                    twice token create --subject app --scope read --name app
-                    fails 2 credence token create --subject app --scope read --if-not-exists
+                    twice token create --subject app --scope read --audience @cluster --name app
+                    fails 2 credence token create --subject app --scope read --audience @cluster --if-not-exists
                     credence cluster add m1 --if-not-exists --format json | grep already_exists
                     export XDG_CONFIG_HOME=$PWD/config; enrollment=$(credence trust list-tokens desk)
                     for run in 1 2; do credence remote add prod "$enrollment" --if-not-exists; done

@@ -40,7 +40,9 @@ extension ClusterTests {
         func talk() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
-                let token = try await member.operate("token", "create", "--subject", "lotus", "--scope", "read").line
+                let token = try await member.operate(
+                    "token", "create", "--subject", "lotus", "--scope", "read", "--audience", "@cluster"
+                ).line
                 let talked = try await Command.run("python3", ["-c", Self.client, member.address, token])
                 let lines = talked.output.split(separator: "\n").map(String.init)
                 try #require(talked.exitCode == 0 && lines.count == 4, "\(talked.transcript)")

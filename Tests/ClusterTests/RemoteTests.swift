@@ -10,7 +10,7 @@ extension ClusterTests {
             try await withCluster { cluster in
                 let members = await cluster.members
                 let home = Home("\(cluster.directory)/home")
-                let token = try await members[1].operate("trust", "add", "laptop").line
+                let token = try await members[1].operate("trust", "add", "laptop", "--admin").line
                 let added = try await home.run("remote", "add", "prod", token)
                 #expect(added.exitCode == 0, "\(added.transcript)")
                 #expect(try await Files.permissions("\(home.path)/client.key") == "600")
@@ -104,7 +104,7 @@ extension ClusterTests {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
                 let client = try await OpenSSLClient(in: cluster.directory, name: "ci")
-                #expect(try await member.operate("trust", "add-certificate", client.certificateFile, "--name", "ci").exitCode == 0)
+                #expect(try await member.operate("trust", "add-certificate", client.certificateFile, "--name", "ci", "--admin").exitCode == 0)
                 let shown = try await member.callLocally("GET", "/1.0").metadata["environment"]?["certificate_fingerprint"]?.stringValue ?? ""
                 let home = Home("\(cluster.directory)/home")
                 let asked = try await home.run(

@@ -73,7 +73,7 @@ private struct Layouts {
             """
             cp bin/credence program
             mkdir app
-            credence client create billing --scope invoices > client
+            credence client create billing --scope invoices --audience invoices.example > client
             for name in kept foreign mounted; do credence trust issue --name $name --out app/$name --restricted --renewable --expires-in 100h; done
             chmod 755 . program; chmod 644 client ca.crt app/*.crt
             chown -R 65534:65534 app; chown 0:0 app/foreign.crt

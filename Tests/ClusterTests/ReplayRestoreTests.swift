@@ -25,8 +25,9 @@ extension ClusterTests {
             for (file, status) in expected {
                 let header = "Authorization: Bearer \(try await shell.run("cat \(file)"))"
                 let actual: Int = try await eventually("\(member.name) decides") {
-                    let status = try await member.callLocally("GET", "/auth/verify", options: ["--header", header])
-                        .status
+                    let status = try await member.callLocally(
+                        "GET", "/auth/verify?audience=**", options: ["--header", header]
+                    ).status
                     return status == 200 || status == 401 ? status : nil
                 }
                 #expect(actual == status, "\(file) on \(member.name)")

@@ -75,7 +75,8 @@ extension ClusterTests {
                 try #require(try await restore("", as: top, shell).exitCode == 0)
                 let serve =
                     "credence serve --encrypt-keystore false --disk-reserve 0 --exit-after-init --listen \(top.address)"
-                #expect(try await shell.run("\(serve) --data \(top.data)/data").isEmpty, "a new cluster prints a token")
+                let said = try await shell.run("\(serve) --data \(top.data)/data 2>&1")
+                #expect(!said.contains("admin token of the new cluster"), "\(said)")
                 #expect(Files.text("\(top.data)/data/member.json").isEmpty)
 
                 let below = try await cluster.newMember("below")

@@ -22,8 +22,8 @@ extension ClusterTests {
                 #expect(try await member.verdict(on: token)["reason"] == "token_revoked")
 
                 let laptop = "\(cluster.directory)/laptop"
-                _ = try await member.operate("trust", "issue", "--name", "laptop", "--out", laptop)
-                _ = try await member.operate("trust", "add", "newhire")
+                _ = try await member.operate("trust", "issue", "--name", "laptop", "--out", laptop, "--admin")
+                _ = try await member.operate("trust", "add", "newhire", "--admin")
                 let partial = try await member.operate("revoke", laptop + ".crt", "--with-descendants")
                 #expect(partial.exitCode == 1 && partial.output.contains("newhire"), "\(partial.transcript)")
                 #expect(try await member.operate("trust", "explain", "laptop").exitCode == 4)

@@ -154,7 +154,7 @@ extension ClusterTests {
                     "-subj", "/CN=\(name)", "-out", "\(directory)/\(name).csr"])
             #expect(request.exitCode == 0)
             return try await member.operate(
-                "trust", "issue", "--name", name, "--csr", "\(directory)/\(name).csr", "--out", "\(directory)/\(name).crt")
+                "trust", "issue", "--name", name, "--admin", "--csr", "\(directory)/\(name).csr", "--out", "\(directory)/\(name).crt")
         }
     }
 }

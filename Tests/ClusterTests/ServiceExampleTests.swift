@@ -102,7 +102,8 @@ extension ClusterTests {
                         try await cluster.kill(members[1])
                         try await spare.resume(members[3])
                         _ = try await eventually("the third member is stale") {
-                            try await members[2].call("GET", "/auth/verify", token: valid).status == 503 ? true : nil
+                            try await members[2].call("GET", "/auth/verify?audience=api.example", token: valid).status
+                                == 503 ? true : nil
                         }
                         try await expect(200, for: spareToken, from: services, "two members are down and one is stale")
 

@@ -20,7 +20,7 @@ extension ClusterTests {
                 let member = await cluster[0]
                 let file = "\(cluster.directory)/ids"
                 try Files.write("1bEXmkPXJ1k-pEuHIoaFKQ\n", to: file)
-                _ = try fingerprint(await issue("alice", on: member))
+                _ = try fingerprint(await issue("alice", on: member, "--admin"))
                 for arguments in [
                     ["revoke", "tokens", file, "--expires-at", "86400"],
                     ["revoke", "tokens", file, "--wait", "all"],
@@ -43,7 +43,7 @@ extension ClusterTests {
         func holder() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
-                let whole = try fingerprint(await issue("alice", on: member))
+                let whole = try fingerprint(await issue("alice", on: member, "--admin"))
                 #expect(try await member.operate("revoke", "alcie").exitCode == 1)
                 let shown = try await Command.run(
                     "openssl", ["x509", "-in", "\(member.directory)/alice.crt", "-noout", "-fingerprint", "-sha256"])
@@ -56,7 +56,7 @@ extension ClusterTests {
         func output() async throws {
             try await withCluster(["m1"]) { cluster in
                 for (line, isLost) in [
-                    ("token create --subject ci --scope read >/dev/full", true),
+                    ("token create --subject ci --scope read --audience @cluster >/dev/full", true),
                     ("audit follow --after 0 >/dev/full", true),
                     ("cluster top | head -n 1", false),
                 ] {
@@ -69,19 +69,22 @@ extension ClusterTests {
             }
         }
 
-        @Test("projects restrict a new certificate, and setting them on an unrestricted one prints a warning")
+        @Test("projects restrict a new certificate, and setting them on an unrestricted one is rejected")
         func projects() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
                 let commands = [
                     try await member.operate("trust", "add", "eve", "--projects", "shop"),
                     try await issue("alice", on: member, "--projects", "shop", "--no-restricted"),
+                    try await issue("alice", on: member, "--admin"),
                     try await member.operate("trust", "edit", "alice", "--projects", "lab"),
                     try await issue("bob", on: member, "--projects", "shop"),
                     try await member.operate("trust", "edit", "bob", "--projects", "lab"),
                 ]
-                #expect(commands.allSatisfy { $0.exitCode == 0 })
-                #expect(commands.map { $0.errorOutput.contains("WARNING") } == [false, false, true, false, false])
+                let exitCodes: [Int32?] = [0, 1, 0, 1, 0, 0]
+                #expect(commands.map(\.exitCode) == exitCodes, "\(commands.map(\.transcript))")
+                let isExplained: [Bool] = commands.map { $0.errorOutput.contains("would not limit") }
+                #expect(isExplained == [false, true, false, true, false, false])
             }
         }
 
@@ -90,12 +93,12 @@ extension ClusterTests {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
                 let name = "Research and Development"
-                let whole = try fingerprint(await issue(name, on: member))
+                let whole = try fingerprint(await issue(name, on: member, "--admin"))
                 #expect(try await member.operate("trust", "show", name).output.contains(whole))
                 let short = try await member.operate("trust", "show", String(whole.prefix(5)))
                 #expect(short.exitCode == 0 && short.errorOutput.contains(name), "\(short.transcript)")
                 let listed = String(whole.prefix(12))
-                _ = try fingerprint(await issue(listed, on: member))
+                _ = try fingerprint(await issue(listed, on: member, "--admin"))
                 for text in [listed, "\(whole.prefix(2))-\(whole.dropFirst(2).prefix(2))"] {
                     #expect(try await member.operate("trust", "remove", text).exitCode == 1, "\(text)")
                 }

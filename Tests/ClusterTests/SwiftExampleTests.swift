@@ -214,7 +214,8 @@ extension ClusterTests {
                 _ = try await eventually("the last member is stale") {
                     let status: Int = try await service.get(valid).status
                     #expect(status == 200 || status == 503)
-                    return try await members[2].call("GET", "/auth/verify", token: valid).status == 503 ? true : nil
+                    return try await members[2].call("GET", "/auth/verify?audience=api.example", token: valid).status
+                        == 503 ? true : nil
                 }
                 #expect(try await service.statuses(for: valid) == [503])
                 #expect(try await service.statuses(for: revoked) == [503])
@@ -235,7 +236,9 @@ extension ClusterTests {
                 firstArguments: ["--listen-loopback", "\(loopback)"], below: TestCluster.undisturbedFolder
             ) { cluster in
                 let first: Member = await cluster[0]
-                let client = try await first.operate("client", "create", "app", "--scope", "read", "--scope", "a")
+                let client = try await first.operate(
+                    "client", "create", "app", "--scope", "read", "--scope", "a", "--audience", "@cluster",
+                    "--audience", "app")
                 var environment: [String: String?] = try await SwiftExample.environment(for: cluster)
                 for line in client.output.split(separator: "\n") {
                     let pair: [Substring] = line.split(separator: "=", maxSplits: 1)

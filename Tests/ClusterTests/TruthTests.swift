@@ -9,8 +9,10 @@ extension ClusterTests {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
                 let made = try await member.operate(
-                    "token", "create", "--subject", "ci", "--scope", "read", "--name", "deploy")
-                let unnamed = try await member.operate("token", "create", "--subject", "eve", "--scope", "read")
+                    "token", "create", "--subject", "ci", "--scope", "read", "--audience", "@cluster", "--name",
+                    "deploy")
+                let unnamed = try await member.operate(
+                    "token", "create", "--subject", "eve", "--scope", "read", "--audience", "@cluster")
                 #expect(try await member.verdict(on: made.line)["valid"] == true, "\(made.transcript)")
                 for nonsense in ["deplyo", "nonsense"] {
                     let refused = try await member.operate("revoke", nonsense)
@@ -101,7 +103,7 @@ extension ClusterTests {
                 }
                 let name = "ci.example.org"
                 let issued = try await member.operate(
-                    "trust", "issue", "--name", name, "--out", "\(cluster.directory)/ci")
+                    "trust", "issue", "--name", name, "--admin", "--out", "\(cluster.directory)/ci")
                 try #require(issued.exitCode == 0, "\(issued.transcript)")
                 let revoked = try await member.operate("revoke", "--kind", "certificate", "--unseen", name)
                 #expect(revoked.exitCode == 0, "\(revoked.transcript)")

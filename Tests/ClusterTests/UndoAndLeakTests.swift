@@ -14,8 +14,8 @@ extension ClusterTests {
                     backend=$(credence token create --subject backend --scope admin)
                     as() { CREDENCE_TOKEN=$backend "$@" --ca ca.crt --address \(await cluster[0].address); }
                     for n in 1 2 3 4; do as \(Self.newKey) customer/$n > key; done
-                    as credence trust issue --name deputy --out deputy
-                    as credence client create portal --scope read
+                    as credence trust issue --name deputy --out deputy --admin
+                    as credence client create portal --scope read --audience @cluster
                     credence snapshot save backup --key-in-clear
                     works() { credence token verify - --audience api < key; }
                     undo() { bash -ec "$(sed -n 's/^To [^:]* as an administrator: //p' said)" 2> undone; }

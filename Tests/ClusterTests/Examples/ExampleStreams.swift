@@ -120,7 +120,8 @@ final class ExampleStreams {
 
     private func tokenOfClient(named name: String) async throws -> String {
         let member: Member = await cluster[0]
-        let created: String = try await operate(member, "client", "create", name, "--scope", "orders:read")
+        let created: String = try await operate(
+            member, "client", "create", name, "--scope", "orders:read", "--audience", "api.example")
         let form: [String] =
             created.split(separator: "\n").map(String.init) + [
                 "grant_type=client_credentials", "audience=api.example",

@@ -140,7 +140,7 @@ struct RecoverySite {
             let key = Files.text(file).filter { !$0.isWhitespace }
             let status: Int = try await eventually("\(member.name) decides") {
                 let options = ["--header", "Authorization: Bearer \(key)"]
-                let status = try await member.callLocally("GET", "/auth/verify", options: options).status
+                let status = try await member.callLocally("GET", "/auth/verify?audience=api", options: options).status
                 return status == 200 || status == 401 ? status : nil
             }
             if status == 200 { accepted.append(String(file.dropFirst(shell.directory.count + 1).dropLast(4))) }

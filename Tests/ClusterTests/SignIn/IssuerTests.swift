@@ -24,7 +24,7 @@ extension ClusterTests {
                     try #require(added.exitCode == 0, "\(added.transcript)")
                     try await operate(
                         first, "issuer", "rule", "add", "github", "--match", "repository=org/app", "--match",
-                        "ref=refs/heads/*", "--scope", "deploy")
+                        "ref=refs/heads/*", "--scope", "deploy", "--audience", "deploy.example")
                     let token = try await issuer.token()
                     for member in await cluster.members.dropFirst() {
                         _ = try await eventually("\(member.name) has applied the issuer and its rule") {
@@ -48,7 +48,7 @@ extension ClusterTests {
         }
 
         private static func status(_ member: Member, _ token: String) async throws -> Int {
-            try await member.call("GET", "/auth/verify?scope=deploy", token: token).status
+            try await member.call("GET", "/auth/verify?scope=deploy&audience=**", token: token).status
         }
 
         private static func exchange(_ member: Member, _ token: String) async throws -> Answer {
@@ -67,12 +67,12 @@ extension ClusterTests {
 
         @Test("a project-scoped admin token cannot administer the cluster, even after a token exchange")
         func projects() async throws {
-            try await Self.withIssuer { cluster, issuer in
+            try await Self.withIssuer(options: ["--client-id", "credence"]) { cluster, issuer in
                 let member = await cluster[0]
                 try await Self.operate(
                     member, "issuer", "rule", "add", "github", "--match", "repository=org/shop", "--scope", "admin",
                     "--project", "shop")
-                let token = try await issuer.token(["repository": "org/shop"])
+                let token = try await issuer.token(["repository": "org/shop", "aud": "credence"])
                 let exchanged = try #require(try await Self.exchange(member, token).json["access_token"]?.stringValue)
                 for token in [token, exchanged] {
                     let answer = try await member.call(
@@ -155,7 +155,8 @@ extension ClusterTests {
                 let members = await cluster.members
                 let token = try await issuer.token()
                 func fields(_ member: Member) async throws -> [String?] {
-                    let answer = try await member.call("GET", "/auth/verify?scope=deploy", token: token)
+                    let answer = try await member.call(
+                        "GET", "/auth/verify?scope=deploy&audience=credence.example", token: token)
                     return ["\(answer.status)"]
                         + ["x-auth-subject", "x-auth-scopes", "x-auth-method"].map { answer.fields[$0] }
                 }
@@ -213,7 +214,7 @@ extension ClusterTests {
             for number in range(10000):
                 header = base64.urlsafe_b64encode(json.dumps({"alg": "ES256", "kid": f"k{number}"}).encode()).rstrip(b"=").decode()
                 isgood = number % 100 == 0
-                connection.request("GET", "/auth/verify", headers={"Authorization": "Bearer " + (good if isgood else f"{header}.{rest}")})
+                connection.request("GET", "/auth/verify?audience=credence.example", headers={"Authorization": "Bearer " + (good if isgood else f"{header}.{rest}")})
                 answer = connection.getresponse()
                 answer.read()
                 name = f"{'good' if isgood else 'bad'} {answer.status}"

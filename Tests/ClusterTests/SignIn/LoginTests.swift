@@ -13,7 +13,8 @@ extension ClusterTests {
                 #expect(login.exitCode == 0 && login.errorOutput.contains("corp:248289761001"), "\(login.transcript)")
                 #expect(try await Files.permissions("\(person.home)/logins.json") == "600")
                 let made = try await person.run(
-                    "token", "create", "--subject", "by-alice", "--name", "by-alice", "--scope", "read")
+                    "token", "create", "--subject", "by-alice", "--name", "by-alice", "--scope", "read", "--audience",
+                    "@cluster")
                 #expect(made.exitCode == 0, "\(made.transcript)")
                 let changes = try await person.run("audit", "list", "--format", "json").output
                 #expect(changes.contains("corp:248289761001"), "\(changes)")
