@@ -6,14 +6,23 @@ extension Diagnosis {
     /// Checks one member's response to `GET /1.0/cluster/status`.
     package func cluster(_ status: JSON) -> [Finding] {
         let members = ListedMember.all(in: status)
-        // The other checks would take such members for offline, and advise a recovery or a removal.
-        if let finding: Finding = unsupportedVersions(members) { return [respondingMember(status), finding] }
-        var findings = [leader(status), respondingMember(status)]
+        let supported: [ListedMember] = members.filter { !$0.isUnsupported }
+        var findings = [advisingUpgrade(leader(status), members), respondingMember(status)]
         if let finding = clusterTime(status) { findings.append(finding) }
-        findings += [quorum(members), versions(members)]
-        for member in members { findings += memberFindings(member) }
-        findings += addressFindings(members)
+        findings += [advisingUpgrade(quorum(members), members), unsupportedVersions(members) ?? versions(members)]
+        for member in supported { findings += memberFindings(member) }
+        findings += addressFindings(supported)
         return findings
+    }
+
+    /// An unsupported voter counts as offline, but needs neither a recovery nor a removal.
+    private func advisingUpgrade(_ finding: Finding, _ members: [ListedMember]) -> Finding {
+        guard finding.outcome != .good, members.contains(where: { $0.isUnsupported && $0.isVoter }) else {
+            return finding
+        }
+        var copy: Finding = finding
+        copy.advice = "upgrade the voters that the check versions names, and start any that are offline"
+        return copy
     }
 
     private func leader(_ status: JSON) -> Finding {
@@ -72,7 +81,7 @@ extension Diagnosis {
         return Finding(
             check: "versions", outcome: .failure,
             detail:
-                "these members run an unsupported version, or hold an old feature level: \(names.joined(separator: ", "))",
+                "these members last ran an unsupported version, or held an old feature level: \(names.joined(separator: ", "))",
             advice: "upgrade them to the version of this member", alarm: "two-versions")
     }
 

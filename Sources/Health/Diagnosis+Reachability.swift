@@ -37,7 +37,9 @@ extension Diagnosis {
         let check: String = Self.linkCheckPrefix + query.name
         if case .status(let status) = query.result {
             // Replicas that share a join token come and go, so an offline one does not indicate a broken link.
-            let unlinked = ListedMember.all(in: status).filter { !$0.isReplaceable && !$0.isLinked }
+            let unlinked = ListedMember.all(in: status).filter {
+                !$0.isReplaceable && !$0.isLinked && !$0.isUnsupported
+            }
             guard unlinked.isEmpty else { return links(of: query.name, unreachable: unlinked.compactMap(\.name)) }
             // A replica also lists a member as online if it has only a relayed report of it.
             let broken: Finding? = hearing(status).first { $0.check == check && $0.outcome != .good }

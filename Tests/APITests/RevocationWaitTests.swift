@@ -7,21 +7,19 @@ struct RevocationWaitTests {
         try await served.operate("POST", "/1.0/revocations" + query, body)["members"]?.arrayValue?.count
     }
 
-    @Test("wait=everywhere applies from the body, and the query takes precedence")
+    @Test("wait=everywhere applies if either the query or the body has it")
     func everywhere() async throws {
         let requests: [(query: String, body: JSON)] = [
             ("?wait=everywhere", ["token_id": "a"]),
             ("?wait=everywhere", ["token_ids": ["b", "c"]]),
             ("?wait=everywhere", ["subject": "dora", "wait": "committed"]),
             ("?wait=committed&wait=everywhere", ["token_id": "e"]),
-            ("", ["token_id": "f", "wait": "everywhere"]),
+            ("?wait=committed", ["token_id": "f", "wait": "everywhere"]),
         ]
         try await ServedMember.with { served async throws in
             for (query, body) in requests {
                 #expect(try await awaitedCount(query, body, served) == 1, "\(query) \(body)")
             }
-            let overridden: JSON = ["token_id": "g", "wait": "everywhere"]
-            #expect(try await served.operate("POST", "/1.0/revocations?wait=committed", overridden)["members"] == nil)
         }
     }
 

@@ -36,7 +36,21 @@ struct MemberVersionTests {
         let status: JSON = ["members": .array(members)]
         let diagnosis = Diagnosis(now: 0)
         let problems = (diagnosis.cluster(status) + diagnosis.hearing(status)).filter { $0.outcome != .good }
-        #expect(problems.map(\.check) == ["versions"])
-        #expect(problems.first?.detail.hasSuffix("m2, m3") == true)
+        #expect(problems.map(\.check) == ["leader", "quorum", "versions"])
+        #expect(problems.allSatisfy { $0.advice.hasPrefix("upgrade") })
+        #expect(problems.last?.detail.hasSuffix("m2, m3") == true)
+        let direct = diagnosis.merging([], with: [DirectQuery(name: "m1", result: .status(status))])
+        #expect(direct.map(\.outcome) == [.good])
+    }
+
+    @Test("an unsupported verifier does not hide a lost quorum")
+    func lostQuorum() {
+        let members: [JSON] = [
+            ["name": "m1", "role": "voter", "state": "online", "hears": []],
+            ["name": "m2", "role": "voter", "state": "offline"],
+            ["name": "v3", "role": "replica", "verifier": true, "state": "offline", "unsupported": true],
+        ]
+        let quorum = Diagnosis(now: 0).cluster(["members": .array(members)]).first { $0.check == "quorum" }
+        #expect(quorum?.outcome == .failure && quorum?.advice.hasPrefix("start the offline voters") == true)
     }
 }

@@ -15,9 +15,11 @@ extension Exchange {
         }
     }
 
-    /// The query overrides the body.
+    /// The query overrides the body, but cannot skip a wait that the body asks for.
     func wait(inBody text: String?, default usual: PropagationWait) -> PropagationWait {
-        query.wait ?? text.flatMap(PropagationWait.init) ?? usual
+        let inBody: PropagationWait? = text.flatMap(PropagationWait.init)
+        if case .committed? = query.wait { return inBody ?? .committed }
+        return query.wait ?? inBody ?? usual
     }
 
     /// A view that has every change that was committed before this call.

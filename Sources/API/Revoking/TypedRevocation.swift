@@ -162,7 +162,7 @@ struct TypedRevocation: Sendable {
     private static func lastIndex(of results: [Committed]) -> LogIndex { results.map(\.index).max() ?? .zero }
 
     private func responseWithEffect(id: String, index: LogIndex) async -> Response {
-        let wait: PropagationWait = exchange.query.wait ?? request.wait.flatMap(PropagationWait.init) ?? .committed
+        let wait: PropagationWait = exchange.wait(inBody: request.wait, default: .committed)
         var response = Response()
         response.effect = await RevocationEffect.report(
             id: id, index: index, wait: wait, at: exchange.member)

@@ -109,7 +109,6 @@ package struct BootstrapClient: Sendable {
         case .ok: break
         case .forbidden:
             throw Failure(reason: "it has another cluster secret or none, or a proxy terminates TLS in front of it")
-        case .notFound: throw Failure(reason: "it does not support --cluster-secret-file; upgrade it")
         default: throw Failure(reason: "it responded with HTTP status \(response.status.code)")
         }
         guard let metadata = (try? JSON(parsing: response.body))?["metadata"],

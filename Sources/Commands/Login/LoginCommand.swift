@@ -69,9 +69,6 @@ struct LoginCommand: Verb {
     private func provider(at remote: Remote) async throws(CommandFailure) -> SignInProvider {
         let response = try await remote.send(
             ClientRequest(method: .get, target: "/1.0/providers"))
-        guard response.status != .notFound else {
-            throw .refused("\(remote.name) runs a version that does not support sign-in; upgrade it, or use a token")
-        }
         let list = try remote.metadata(of: response).arrayValue ?? []
         let providers = list.compactMap { try? SignInProvider(json: $0) }
         let names = Table.printable(providers.map(\.name).joined(separator: ", "))

@@ -26,9 +26,7 @@ extension Body<RotationResultFields> {
     /// Prints when the previous secrets expire. Call this after printing the new secret, which must not be lost if this
     /// method throws.
     func report() throws(CommandFailure) {
-        guard let secrets: [Body<PreviousSecretFields>] = self.previousSecrets else {
-            return Terminal.error("This member is too old to report when the previous secrets expire.")
-        }
+        let secrets: [Body<PreviousSecretFields>] = self.previousSecrets ?? []
         for secret in secrets {
             let name: String =
                 secret.lastFour.map { "The previous secret that ends in \(Table.printable($0))" } ?? "A previous secret"

@@ -112,13 +112,7 @@ extension CredenceClient {
     public func storedTokens(of subject: String) -> PagedList<StoredToken> {
         PagedList(
             api: api, path: "/1.0/tokens", query: [("subject", subject)], cursor: { $0.id },
-            read: { response in
-                let page: [StoredToken] = try response.metadata([StoredTokenBody].self).map(\.token)
-                guard page.allSatisfy({ $0.subject == subject }) else {
-                    throw MemberResponse.Unusable(description: "the member is too old to filter by subject")
-                }
-                return page
-            })
+            read: { response in try response.metadata([StoredTokenBody].self).map(\.token) })
     }
 
     /// Lists the stored tokens and API keys, oldest first. Tokens without a name or the admin scope are not stored.

@@ -165,7 +165,7 @@ struct Init: Verb {
     }
 
     /// The options in the configuration that do not apply to this command. It was asked for a new cluster, so
-    /// `create-cluster: false` does not stop it. `hold-feature-level` would keep a new cluster at level 1.
+    /// `create-cluster: false` does not stop it. `hold-feature-level` would keep a new cluster at the previous level.
     private func ignoredOptions(_ answers: InitAnswers, _ config: ConfigurationFile) throws(CommandFailure) -> Set<String> {
         var ignored: Set<String> = ["log-format", "console", "hold-feature-level"]
         let sources = try config.sources()
