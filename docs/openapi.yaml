@@ -184,7 +184,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -282,7 +282,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -382,7 +382,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -866,7 +866,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -966,7 +966,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -1185,7 +1185,7 @@ paths:
                   type:
                     - string
                     - "null"
-                  description: "Required audience (aud)."
+                  description: "Required audience (aud), or ** for any. Without it, verification rejects a token for a service."
                 project:
                   type:
                     - string
@@ -1310,7 +1310,7 @@ paths:
                   type:
                     - string
                     - "null"
-                  description: "Required audience (aud)."
+                  description: "Required audience (aud), or ** for any. Without it, verification rejects a token for a service."
                 project:
                   type:
                     - string
@@ -1395,7 +1395,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -1529,7 +1529,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -1559,7 +1559,7 @@ paths:
                   type:
                     - boolean
                     - "null"
-                  description: "Like update, and confirms that the entries come from the latest export. Their secrets then permanently replace the imported ones, even if nothing shows that they are newer."
+                  description: "Like update, and confirms that the entries come from the latest export. They can then give a key more access, and their secrets permanently replace the imported ones."
                 role:
                   type:
                     - string
@@ -1736,7 +1736,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -1868,7 +1868,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -2082,7 +2082,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -2340,7 +2340,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -2571,7 +2571,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -2656,6 +2656,12 @@ paths:
           schema:
             type: string
         -
+          name: audience
+          in: query
+          description: "Instead of an owner: list everything that has or can get a token for this audience, including the administrators."
+          schema:
+            type: string
+        -
           name: since
           in: query
           description: "Unix seconds. Omits descendants that the owner issued before this time."
@@ -2722,7 +2728,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -3532,7 +3538,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -3619,7 +3625,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -3715,14 +3721,18 @@ paths:
       operationId: importKey
       tags:
         - keys
-      summary: "Import a key, so that every member accepts tokens signed with it. Importing the same secret again has no effect"
+      summary: "Import a key, so that every member accepts tokens signed with it. Importing the same secret again changes only admin"
       x-credence-scope: admin
       security:
         -
           bearer: []
-      x-credence-exceptions:
-        effect: "It takes no access away."
       parameters:
+        -
+          name: wait
+          in: query
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          schema:
+            type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
@@ -3775,6 +3785,11 @@ paths:
                     - string
                     - "null"
                   description: "For a node's secret: a display name that identifies the node."
+                admin:
+                  type:
+                    - boolean
+                    - "null"
+                  description: "For a node's secret: whether its tokens can also call and administer the cluster's API. Default: false, or the stored value."
               additionalProperties: false
               required:
                 - kind
@@ -4922,7 +4937,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -5068,7 +5083,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -5321,7 +5336,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -5402,7 +5417,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -5497,7 +5512,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -5564,7 +5579,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -5631,7 +5646,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -5785,7 +5800,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -5908,7 +5923,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -6001,7 +6016,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -6133,7 +6148,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -6222,11 +6237,6 @@ paths:
                     - string
                     - "null"
                   description: "Whether a token needs the cluster's issuer URL as its audience to call the API. With optional, tokens without an audience can call it too."
-                client_audiences:
-                  type:
-                    - string
-                    - "null"
-                  description: "Whether OAuth clients, issuer rules and restricted certificates need a list of audiences. With required, those without one get tokens only for the cluster itself."
                 audit_tokens:
                   type:
                     - string
@@ -6585,7 +6595,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -6791,7 +6801,7 @@ paths:
                   type:
                     - boolean
                     - "null"
-                  description: "If true, the certificate has no administrative access."
+                  description: "False makes the client a cluster administrator. A new entry is restricted by default."
                 projects:
                   type:
                     - array
@@ -6982,7 +6992,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -7015,7 +7025,7 @@ paths:
                   type:
                     - boolean
                     - "null"
-                  description: "If true, the certificate has no administrative access."
+                  description: "False makes the client a cluster administrator. A new entry is restricted by default."
                 projects:
                   type:
                     - array
@@ -7129,7 +7139,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -7162,7 +7172,7 @@ paths:
                   type:
                     - boolean
                     - "null"
-                  description: "If true, the certificate has no administrative access."
+                  description: "False makes the client a cluster administrator. A new entry is restricted by default."
                 projects:
                   type:
                     - array
@@ -7277,7 +7287,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -7696,7 +7706,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -7730,7 +7740,7 @@ paths:
                   type:
                     - boolean
                     - "null"
-                  description: "If true, the CA's clients have no administrative access."
+                  description: "False makes the CA's clients cluster administrators. A new CA is restricted by default."
                 projects:
                   type:
                     - array
@@ -7935,7 +7945,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -7968,7 +7978,7 @@ paths:
                   type:
                     - boolean
                     - "null"
-                  description: "If true, the CA's clients have no administrative access."
+                  description: "False makes the CA's clients cluster administrators. A new CA is restricted by default."
                 projects:
                   type:
                     - array
@@ -8100,7 +8110,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -8216,7 +8226,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -8329,7 +8339,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -8513,7 +8523,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -8900,7 +8910,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -9066,7 +9076,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -9194,7 +9204,7 @@ paths:
                     - "null"
                   items:
                     type: string
-                  description: "Patterns for the audiences for which a matching token can be exchanged. If empty, the setting client_audiences decides."
+                  description: "Patterns for the audiences for which a matching token can be exchanged, or @cluster for the API. Required with the scopes read, write and sign."
               additionalProperties: false
               required:
                 - match
@@ -9397,7 +9407,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -9685,7 +9695,7 @@ paths:
                   type:
                     - boolean
                     - "null"
-                  description: "If true, the certificate has no administrative access."
+                  description: "False makes the client a cluster administrator. A new entry is restricted by default."
                 projects:
                   type:
                     - array
@@ -10133,7 +10143,7 @@ paths:
                     - "null"
                   items:
                     type: string
-                  description: "Patterns for the audiences of the client's tokens, as for roles. If empty, the setting client_audiences decides."
+                  description: "Patterns for the audiences of the client's tokens, as for roles, or @cluster. Required unless the client has the admin scope or a role, which imply @cluster."
                 exchange_from:
                   type:
                     - array
@@ -10286,7 +10296,7 @@ paths:
       operationId: updateClient
       tags:
         - clients
-      summary: "Update an OAuth client. Existing tokens with a scope or an audience that the client no longer has are rejected"
+      summary: "Update an OAuth client. Existing tokens with a scope, a claim or an audience that the client no longer has are rejected"
       x-credence-scope: admin
       security:
         -
@@ -10301,7 +10311,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -10338,7 +10348,7 @@ paths:
                     - "null"
                   items:
                     type: string
-                  description: "Patterns for the audiences of the client's tokens, as for roles. If empty, the setting client_audiences decides."
+                  description: "Patterns for the audiences of the client's tokens, as for roles, or @cluster. Required unless the client has the admin scope or a role, which imply @cluster."
                 exchange_from:
                   type:
                     - array
@@ -10442,7 +10452,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -10529,7 +10539,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -10915,7 +10925,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -11062,7 +11072,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
           schema:
             type: string
         -
@@ -18640,7 +18650,7 @@ components:
           type: array
           items:
             type: string
-          description: "If empty, the setting client_audiences decides."
+          description: "Patterns for the audiences of an exchange."
       description: "A rule that grants scopes to an issuer's tokens."
     IssuerRuleResult:
       type: object
@@ -18883,6 +18893,9 @@ components:
           items:
             "$ref": "#/components/schemas/MemberEffect"
           description: "Present if the response to a change waited for the members."
+        admin:
+          type: boolean
+          description: "For an imported secret: whether its tokens can call the cluster's API."
       description: "A signing key, or an imported secret that only verifies tokens."
     KeyListResponse:
       type: object
@@ -19666,7 +19679,7 @@ components:
           type: array
           items:
             type: string
-          description: "If empty, the setting client_audiences decides."
+          description: "Patterns for the audiences of its tokens."
         exchange_from:
           type: array
           items:
@@ -20975,7 +20988,7 @@ components:
           type: array
           items:
             type: string
-          description: "Known administrators whom the role's holders could revoke."
+          description: "Currently always empty."
         certificates:
           type: array
           items:
@@ -21337,7 +21350,6 @@ components:
         - forget_after_seconds
         - token_algorithm
         - api_audience
-        - client_audiences
         - audit_tokens
         - track_use
         - use_report_seconds
@@ -21397,9 +21409,6 @@ components:
         api_audience:
           type: string
           description: "Whether a token needs the cluster's issuer URL as its audience to call the API. With optional, tokens without an audience can call it too."
-        client_audiences:
-          type: string
-          description: "Whether OAuth clients, issuer rules and restricted certificates need a list of audiences. With required, those without one get tokens only for the cluster itself."
         audit_tokens:
           type: string
           description: "Which issued tokens the audit log records: only stored (named and admin) tokens, or all. With all, issuing any token writes a log entry."
@@ -21597,7 +21606,7 @@ components:
           type: array
           items:
             type: string
-          description: "Known administrators whom the role's holders can revoke."
+          description: "Currently always empty."
         invalidated_tokens:
           type: integer
           format: int64

@@ -42,7 +42,7 @@ struct KeyKit {
     }
 
     func works(_ secret: String) async throws -> Bool {
-        try await served.send("GET", "/auth/verify", token: secret).status == 200
+        try await served.send("GET", "/auth/verify?audience=**", token: secret).status == 200
     }
 
     func listed(_ query: String, by token: String? = nil) async throws -> Set<String> {

@@ -49,7 +49,7 @@ struct SpellingTests {
         #expect(try parsed("events --after 7", as: EventsCommand.self).followFrom == 7)
         let issue = try parsed(
             "cert issue --name n --out n --ttl 1h --project a --project b", as: TrustCommand.Issue.self)
-        #expect(issue.expiresIn == "1h" && issue.conditions.projects == "a,b")
+        #expect(issue.expiresIn == "1h" && issue.conditions.projectNames == ["a", "b"])
     }
 
     @Test(

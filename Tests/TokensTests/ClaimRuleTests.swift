@@ -153,6 +153,6 @@ struct ClaimRuleTests {
         #expect(Set(told) == [.malformed, .expired, .notYetValid, .unsupportedAlgorithm, .memberStale, .clockUnsure, .secretRequired, .subjectSuspended, .keyDisabled])
         #expect(RejectionReason.tokenRevoked.disclosed == "invalid_token")
         #expect(RejectionReason.expired.disclosed == "expired")
-        #expect(RejectionReason.allCases.count == 28)
+        #expect(RejectionReason.allCases.count == 29)
     }
 }

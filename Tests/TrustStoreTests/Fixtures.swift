@@ -44,10 +44,13 @@ enum Fixtures {
     }
 
     static func founding(keys: [NewSigningKey] = [key("k0")]) -> FoundCluster {
-        FoundCluster(
+        var founding = FoundCluster(
             id: "0123456789abcdef0123456789abcdef", name: "test", issuer: "https://auth.example",
             caCertificate: [7], sealedCAKey: [8], serverCertificate: [[9], [10]], sealedServerKey: [11],
             member: recordedMember(1), signingKeys: keys)
+        // The golden files have this value.
+        founding.settings.addTokenSeconds = 0
+        return founding
     }
 
     static func joinToken(_ id: String = "t1", for name: String = "m2", secret: UInt8 = 1, in seconds: Int64 = hour) -> AddJoinToken {
@@ -276,7 +279,13 @@ enum Fixtures {
     ] + renewals + ClientAudiencesTests.changes + RenewalSerialTests.changes + APIKeyCommandTests.changes + RestoredStateTests.changes + APIKeyCommandTests.edits + AdmissionTests.changes + RevocationListDifferenceTests.changes + ClientTokenFormatTests.changes
         + APIKeyCommandTests.conditions + ReversibleRevocationTests.changes + KeyReclamationTests.changes + SharedRevocationListTests.changes
         + RevocationListDifferenceTests.amendingChanges + RevocationListDifferenceTests.partialChanges + RestoredStateTests.reviews
-        + ImportedRotationTests.changes
+        + ImportedRotationTests.changes + [verifyingSecret]
+
+    static var verifyingSecret: ImportKey {
+        var secret = imported("i1")
+        secret.administers = false
+        return secret
+    }
 
     /// Each of these is granted, if they are applied in order and 20 seconds apart.
     static var renewals: [any Change] {

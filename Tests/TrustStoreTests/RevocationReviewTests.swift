@@ -299,6 +299,27 @@ struct RevocationReviewTests {
         #expect(key?.hash == Keys.hash(3) && key?.previousSecrets == [])
     }
 
+    @Test("an imported secret that lost its access to the API does not get it back")
+    func verifyingSecret() throws {
+        var world = try World()
+        try world.apply([Fixtures.verifyingSecret])
+        let (named, state, left) = try world.restore()
+        #expect(named == ["the imported key i1 lost its access to the API"] && left == [])
+        #expect(state.importedKeys["i1"]?.administers == false)
+    }
+
+    @Test("the lists of audiences that feature level 9 adds take no access away")
+    func listedAudiences() {
+        var log = Log.founded(level: 8)
+        log.apply(Fixtures.client(1))
+        log.apply(Fixtures.issuer())
+        let backup = log.state
+        log.apply(RaiseFeatureLevel(9))
+        #expect(log.state.oauthClients.values.map(\.audiences) == [["**"]])
+        let comparison = RevocationComparison(before: backup, after: log.state, sinceIndex: backup.lastCommandIndex)
+        #expect(comparison.missing(in: backup, now: 0).map(\.text) == [])
+    }
+
     @Test("every token of a large batch is named and applied")
     func batch() throws {
         var world = try World()
@@ -322,7 +343,7 @@ struct RevocationReviewTests {
             "remove_authority", "commit_revocation_list", "put_role", "remove_role", "change_issuer", "remove_issuer",
             "remove_issuer_rule", "set_issuer_keys", "retire_signing_key", "remove_imported_key", "change_member",
             "remove_member", "remove_join_token", "change_settings", "rotate_data_key", "rotate_authority",
-            "end_authority_overlap", "set_server_certificate", "rebuild_cluster",
+            "end_authority_overlap", "set_server_certificate", "rebuild_cluster", "import_key",
         ]
         // A restore deletes all enrollment tokens. The others affect only what has expired, or the log's time.
         let irrelevant: Set<String> = [

@@ -38,14 +38,18 @@ extension TrustState {
     package var allowsUnlistedAudiences: Bool {
         !supports(.namedAccess) && cluster?.settings.clientAudiences != ClusterSettings.audienceRequired
     }
+
+    /// The client's list, or the one that it has implicitly.
+    package func audiences(of client: OAuthClientRecord) -> [String] {
+        client.audiences ?? [allowsUnlistedAudiences ? Audiences.any : Audiences.cluster]
+    }
 }
 
 extension Step {
     /// Gives each client without a list the one that it has had implicitly. This precedes feature level 9.
     mutating func listAudiencesOfClients() {
-        let implied: String = state.allowsUnlistedAudiences ? Audiences.any : Audiences.cluster
         for var record in state.oauthClients.values.sorted(by: { $0.id < $1.id }) where record.audiences == nil {
-            record.client.audiences = [implied]
+            record.client.audiences = state.audiences(of: record)
             record.version = index
             put(record)
         }

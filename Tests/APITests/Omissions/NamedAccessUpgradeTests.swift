@@ -53,9 +53,11 @@ struct NamedAccessUpgradeTests {
             try await propose(removal, served)
             let token = try await kit.token(client, for: ["vault"])
             #expect(try await served.send("GET", "/auth/verify", token: token).status == 200, "as in 0.8.0")
-            if requiredLists { try await propose(SettingsChange([.clientAudiences: "required"]), served) }
+            if requiredLists {
+                try await propose(ChangeSettings(SettingsChange([.clientAudiences: "required"])), served)
+            }
             return (client: client, token: token)
-        } then: { served, stored in
+        } then: { served, stored async throws in
             let kit = AudienceKit(served: served)
             let shown = try await served.operate("GET", "/1.0/clients/\(stored.client.id)")
             #expect(shown["audiences"] == (requiredLists ? ["@cluster"] : ["**"]))
@@ -77,7 +79,7 @@ struct NamedAccessUpgradeTests {
             let open = IssuerRule(name: "open", match: [ClaimMatch("ref", ["main"])], scopes: ["all"], projects: [])
             try await propose(AddIssuerRule(open, to: "corp"), served)
             #expect(try await MockTokenIssuer.verdict(foreign, served)["scopes"] == ["all"])
-        } then: { served, _ in
+        } then: { served, _ async throws in
             #expect(try await AudienceKit(served: served).reason(foreign) == "no_rule_met")
             #expect(try await MockTokenIssuer.verdict(own, served)["scopes"] == ["deploy"])
         }
@@ -91,7 +93,7 @@ struct NamedAccessUpgradeTests {
             #expect(verifying.status == 409, "\(verifying)")
             let body = MockTokenIssuer.merged(node.importing().objectValue ?? [:], ["admin": true])
             return try await served.operate("POST", "/1.0/keys/import", body)["id"]?.stringValue ?? ""
-        } then: { served, id in
+        } then: { served, id async throws in
             #expect(try await served.operate("GET", "/1.0/keys/\(id)")["admin"] == true)
             #expect(try await served.send("GET", "/1.0/audit", token: node.adminToken).status == 200)
         }

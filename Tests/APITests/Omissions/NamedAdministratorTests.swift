@@ -1,4 +1,5 @@
 import Cluster
+import Crypto
 import HashTreeCollections
 import JOSE
 import Testing

@@ -36,7 +36,7 @@ enum APIKeyImportEndpoint {
         }
         if plan.updates, !plan.isLatest, plan.result.gainingAccess != nil {
             throw .conflict(
-                "nothing of this request was imported, because a key would gain access that an edit may have removed; if the entries are current, set latest: \(plan.result.differences?.first ?? "")"
+                "nothing of this request was imported, because a key would gain access that an edit may have removed; if the entries are current, pass --latest (\"latest\": true): \(plan.result.differences?.first ?? "")"
             )
         }
 

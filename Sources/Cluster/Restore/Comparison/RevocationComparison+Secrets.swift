@@ -131,7 +131,8 @@ extension RevocationComparison {
                 missing.append(
                     MissingRevocation("\(name) lost the scopes \(scopes.joined(separator: ", "))", change: edit))
             }
-            if !Self.haveSameAudiencesAndClaims(old, new), Self.haveSameAudiencesAndClaims(old, kept) {
+            if !hasSameAudiencesAndClaims(new, in: after, as: old), hasSameAudiencesAndClaims(kept, in: target, as: old)
+            {
                 missing.append(MissingRevocation("\(name) got other audiences or claims", .manual))
             }
             if Self.isLost(\.tokenType, old: old, new: new, kept: kept) {
@@ -155,7 +156,11 @@ extension RevocationComparison {
         return .changes([ChangeOAuthClient(id: kept.id, secret: secret)], trace: new.trace)
     }
 
-    private static func haveSameAudiencesAndClaims(_ one: OAuthClientRecord, _ other: OAuthClientRecord) -> Bool {
-        one.audiences == other.audiences && one.exchangeFrom == other.exchangeFrom && one.claims == other.claims
+    /// Feature level 9 lists the audiences that a client had implicitly, which takes no access away.
+    private func hasSameAudiencesAndClaims(_ client: OAuthClientRecord, in state: TrustState, as old: OAuthClientRecord)
+        -> Bool
+    {
+        let hasSameAudiences: Bool = state.audiences(of: client) == before.audiences(of: old)
+        return hasSameAudiences && client.exchangeFrom == old.exchangeFrom && client.claims == old.claims
     }
 }

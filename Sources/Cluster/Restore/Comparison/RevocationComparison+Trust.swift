@@ -71,9 +71,17 @@ extension RevocationComparison {
 
     func keyRemovals(in target: TrustState, now: Int64) -> [MissingRevocation] {
         var missing: [MissingRevocation] = []
-        for id in before.importedKeys.keys.sorted() + interim.importedKeyIDs
-        where after.importedKeys[id] == nil && target.importedKeys[id] != nil {
-            missing.append(MissingRevocation("the imported key \(id) was removed", change: RemoveImportedKey(id: id)))
+        for id in before.importedKeys.keys.sorted() + interim.importedKeyIDs {
+            guard let kept: ImportedKeyRecord = target.importedKeys[id] else { continue }
+            guard let new: ImportedKeyRecord = after.importedKeys[id] else {
+                missing.append(
+                    MissingRevocation("the imported key \(id) was removed", change: RemoveImportedKey(id: id)))
+                continue
+            }
+            guard kept.administers, !new.administers, before.importedKeys[id]?.administers != false else { continue }
+            var limit = ImportKey(id: id, origin: kept.origin, name: kept.name, sealedSecret: kept.sealedSecret)
+            limit.administers = false
+            missing.append(MissingRevocation("the imported key \(id) lost its access to the API", change: limit))
         }
         for old in before.signingKeys.values.sorted(by: { $0.kid < $1.kid }) where old.state != .retired {
             guard let end = after.retirementTime(of: old, now: now), let kept = target.signingKeys[old.kid],
