@@ -120,7 +120,7 @@ struct APIKeyRecordTests {
             #expect(try await run(["scopes": ["shop:a"]])["different"] == 1)
             for count: JSON in [1, 0] {
                 #expect(
-                    try await run(["scopes": ["shop:a"], "subject": "shop/2"], ["update": true])["updated"] == count)
+                    try await run(["scopes": ["shop:a"], "subject": "shop/2"], ["latest": true])["updated"] == count)
             }
             let claims = try await AudienceKit(served: served).claims(key)
             #expect(claims["scope"] == "shop:a" && claims["sub"] == "shop/2" && claims["metadata"] == ["a": 1])

@@ -41,7 +41,7 @@ struct APIKeyTests {
                 "GET", "/auth/verify?scope=orders&audience=api.example&claims=metadata", token: key)
             #expect(forwarded.fields["x-auth-subject"] == "customer/42" && forwarded.fields["x-auth-token-id"] == id)
             #expect(forwarded.fields["x-auth-claims"]?.contains("pro") == true)
-            for query in ["scope=billing", "audience=other.example"] {
+            for query in ["scope=billing&audience=api.example", "audience=other.example"] {
                 #expect(try await served.send("GET", "/auth/verify?\(query)", token: key).status == 403)
             }
             let claims = try await AudienceKit(served: served).claims(key)
@@ -212,7 +212,9 @@ struct APIKeyTests {
                 ("?from=cookie", [basic], 400),
             ]
             for (query, fields, status) in cases {
-                let response = try await served.send("GET", "/auth/verify" + query, fields: fields)
+                let separator: String = query.isEmpty ? "?" : "&"
+                let response = try await served.send(
+                    "GET", "/auth/verify\(query)\(separator)audience=api.example", fields: fields)
                 #expect(response.status == status, "\(query) \(response)")
                 if status == 401 {
                     #expect(response.challenge?.hasPrefix("Basic") == query.contains("basic"), "\(query)")

@@ -78,8 +78,10 @@ struct AccessRevocationTests {
     func clients() async throws {
         try await ServedMember.with { served in
             let client = try await served.operate("POST", "/1.0/clients", ["name": "ci", "scopes": ["admin"]])
-            let victim = try await served.operate("POST", "/1.0/clients", ["name": "app", "scopes": ["app"]])
-            _ = try await served.operate("POST", "/1.0/clients", ["name": "other", "scopes": ["app"]])
+            let victim = try await served.operate(
+                "POST", "/1.0/clients", ["name": "app", "scopes": ["app"], "audiences": ["app"]])
+            _ = try await served.operate(
+                "POST", "/1.0/clients", ["name": "other", "scopes": ["app"], "audiences": ["app"]])
             let granted = try await grant(client, served)
             let issued = try await mint("other-admin", "admin", with: granted, served)
             let rotated = try await served.send(

@@ -107,7 +107,7 @@ struct AgedClusterTests {
             #expect(try await names(by: backend) == ["production"])
             _ = try await served.operate(
                 "POST", "/1.0/tokens/import",
-                ["keys": [KeyKit.entry(key.secret, subject: "billing/1")], "update": true])
+                ["keys": [KeyKit.entry(key.secret, subject: "billing/1")], "latest": true])
             #expect(try await kit.listed("subject=billing/1") == [key.id])
             #expect(try await names(by: backend) == [JSON?.none])
         }

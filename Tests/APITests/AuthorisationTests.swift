@@ -170,7 +170,7 @@ struct AuthorisationTests {
     func foreignSite() async throws {
         try await ServedMember.with { served async throws in
             let client = try TestClient()
-            _ = try await served.operate("POST", "/1.0/certificates", ["type": "client", "certificate": .string(client.certificate.pem)])
+            _ = try await served.operate("POST", "/1.0/certificates", ["type": "client", "certificate": .string(client.certificate.pem), "restricted": false])
             let ofPages = ["Sec-Fetch-Site: cross-site", "Sec-Fetch-Site: same-site", "Origin: https://evil.example", "Origin: null"]
             let own = [["Sec-Fetch-Site: same-origin", "Origin: https://proxied.example"], ["Sec-Fetch-Site: none"], ["Origin: https://test"], []]
             for endpoint in EndpointTable.all.endpoints where !endpoint.path.template.hasPrefix("/auth/") {

@@ -29,7 +29,7 @@ struct AuthorityTests {
     }
 
     private func add(_ pki: PKI, _ served: ServedMember, _ more: JSONObject = [:]) async throws {
-        var body: JSONObject = ["certificate": .string(pki.authority.pem)]
+        var body: JSONObject = ["certificate": .string(pki.authority.pem), "restricted": false]
         for member in more.members { body[member.name] = member.value }
         let answer = try await served.send("POST", "/1.0/authorities", .object(body), over: ServedMember.root)
         try #require(answer.status == 201, "\(answer)")
@@ -66,7 +66,7 @@ struct AuthorityTests {
             #expect(refused.status == 403 && refused.error == "Certificate is restricted")
             #expect(try await served.send("GET", "/1.0/authorities", over: own).status == 403)
             #expect(try await served.send("GET", "/1.0", over: .tlsWith(metrics.client)).metadata["auth"] == "untrusted")
-            _ = try await served.operate("POST", "/1.0/certificates", ["type": "client", "certificate": .string(restricted.client.pem)])
+            _ = try await served.operate("POST", "/1.0/certificates", ["type": "client", "certificate": .string(restricted.client.pem), "restricted": false])
             #expect(try await served.send("POST", "/1.0/keys", ["algorithm": "EdDSA"], over: own).status == 201)
             _ = try await served.operate("POST", "/1.0/revocations", ["certificate": .string(restricted.client.fingerprint)])
             #expect(try await served.send("GET", "/1.0", over: own).metadata["auth"] == "untrusted")

@@ -52,7 +52,7 @@ struct BadInputTests {
             }
         case .integer: 1
         case .boolean: true
-        case .array(.string): field.name == "allow" ? ["audit"] : ["read"]
+        case .array(.string): field.name == "allow" ? ["audit"] : ["reports"]
         case .array: .array([])
         default: .object([:])
         }

@@ -118,7 +118,7 @@ struct BroadRevocationTests {
             #expect(try await verdict(try await served.mint("bob", ["read"]), served) == "valid")
             let later = WallClock.nowSeconds() + 300
             _ = try await served.operate("POST", "/1.0/revocations", ["subject": "carol", "before": .integer(later)])
-            let refused = try await served.send("POST", "/1.0/tokens", ["subject": "carol", "scopes": ["read"]], over: ServedMember.root)
+            let refused = try await served.send("POST", "/1.0/tokens", ["subject": "carol", "scopes": ["read"], "audience": "@cluster"], over: ServedMember.root)
             #expect(refused.status == 409 && refused.error.contains("try again after that time"), "\(refused)")
             #expect(try await verdict(try await served.mint("dave", ["read"]), served) == "valid")
             _ = try await served.operate("POST", "/1.0/revocations", ["before": .integer(later)])
@@ -132,7 +132,7 @@ struct BroadRevocationTests {
         try await ServedMember.with { served async throws in
             for form in ["fingerprint", "pem"] {
                 let client = try TestClient()
-                _ = try await served.operate("POST", "/1.0/certificates", ["type": "client", "certificate": .string(client.certificate.pem)])
+                _ = try await served.operate("POST", "/1.0/certificates", ["type": "client", "certificate": .string(client.certificate.pem), "restricted": false])
                 let bound = try await served.mint("bob", ["read"], ["certificate_fingerprint": .string(client.fingerprint)])
                 let channel = ServedMember.Channel.tlsWith(client.certificate)
                 #expect(try await served.send("GET", "/auth/verify", token: bound, over: channel).status == 200)

@@ -75,7 +75,8 @@ struct CallerDetailsTests {
             ]
             _ = try await served.operate("POST", "/1.0/certificates", entry)
             let token: String = try client.token(["tenant": "other", "projects": ["other"]])
-            let response = try await served.send("GET", "/auth/verify?claims=tenant+projects+exp", token: token)
+            let response = try await served.send(
+                "GET", "/auth/verify?claims=tenant+projects+exp&project=plant", token: token)
             let claims = try JSON(parsing: response.fields["x-auth-claims"] ?? "")
             #expect(claims.objectValue?.members.map(\.name) == ["exp"], "\(response)")
             #expect(response.fields["x-auth-projects"] == "plant")
@@ -93,7 +94,8 @@ struct CallerDetailsTests {
                 "POST", "/1.0/issuers/corp/rules",
                 ["match": ["sub": "app"], "scopes": ["deploy"], "projects": ["blue", "green"]])
             let token: String = try issuer.token(["repository": "shop", "projects": ["red"]])
-            let response = try await served.send("GET", "/auth/verify?claims=repository", token: token)
+            let response = try await served.send(
+                "GET", "/auth/verify?claims=repository&audience=credence.example", token: token)
             #expect(response.fields["x-auth-projects"] == "blue green", "\(response)")
             #expect(response.fields["x-auth-claims"] == #"{"repository":"shop"}"#)
         }

@@ -24,7 +24,9 @@ struct CertificateAuthTests {
 
     private static func trusted(_ served: ServedMember, _ more: JSONObject = [:]) async throws -> Certificate {
         let certificate = try selfSigned()
-        var body: JSONObject = ["type": "client", "name": "sensor 7", "certificate": .string(certificate.pem)]
+        var body: JSONObject = [
+            "type": "client", "name": "sensor 7", "certificate": .string(certificate.pem), "restricted": false,
+        ]
         for member in more.members { body[member.name] = member.value }
         _ = try await served.operate("POST", "/1.0/certificates", .object(body))
         return certificate

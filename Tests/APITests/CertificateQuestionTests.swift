@@ -89,7 +89,8 @@ struct CertificateQuestionTests {
                 _ = try await served.trustNew(name, ["restricted": .bool(!isAdministrator)])
                 _ = try await served.mint(name, [scope], ["name": .string(name)])
                 _ = try await served.operate(
-                    "POST", "/1.0/clients", ["name": .string(name), "scopes": .strings([scope])])
+                    "POST", "/1.0/clients",
+                    ["name": .string(name), "scopes": .strings([scope]), "audiences": ["@cluster"]])
                 let enrollment: JSON = [
                     "type": "client", "token": true, "name": .string(name), "restricted": .bool(!isAdministrator),
                 ]

@@ -12,7 +12,7 @@ struct CertificateTests {
     private func path(_ client: TestClient) -> String { "/1.0/certificates/\(client.fingerprint)" }
 
     private func add(_ client: TestClient, _ served: ServedMember, _ more: JSONObject = [:]) async throws {
-        var body: JSONObject = ["type": "client", "certificate": .string(client.certificate.pem)]
+        var body: JSONObject = ["type": "client", "certificate": .string(client.certificate.pem), "restricted": false]
         for member in more.members { body[member.name] = member.value }
         let answer = try await served.send("POST", "/1.0/certificates", .object(body), over: ServedMember.root)
         try #require(answer.status == 201, "\(answer)")
@@ -194,7 +194,7 @@ struct CertificateTests {
         }
     }
 
-    @Test("PUT replaces all but certificate and name, PATCH what it names; the type never changes")
+    @Test("PUT replaces all but certificate, name and restricted, PATCH what it names; the type never changes")
     func changes() async throws {
         try await ServedMember.with { served async throws in
             let client = try TestClient()
@@ -204,7 +204,7 @@ struct CertificateTests {
             #expect(now["name"] == "two" && now["description"] == "d" && now["restricted"] == true)
             _ = try await served.operate("PUT", path(client), ["name": "three", "type": "client"])
             now = try await served.operate("GET", path(client))
-            #expect(now["name"] == "three" && now["description"] == "" && now["restricted"] == false && now["projects"] == [])
+            #expect(now["name"] == "three" && now["description"] == "" && now["restricted"] == true && now["projects"] == [])
             #expect(now["certificate"]?.stringValue == client.certificate.pem)
             for body in [["name": "x"], ["name": "x", "type": "metrics"]] as [JSON] {
                 let answer = try await served.send("PUT", path(client), body, over: ServedMember.root)
@@ -349,7 +349,9 @@ extension CertificateTests {
         try await ServedMember.with { served async throws in
             let (client, thief) = try (TestClient(), TestClient())
             let (operation, text) = try await addToken(served, ["restricted": true, "projects": ["p1"]])
-            #expect(operation["class"] == "token" && operation["status_code"] == 103 && operation["metadata"]?["expiresAt"] == nil)
+            #expect(operation["class"] == "token" && operation["status_code"] == 103)
+            let expiresAt = try #require(operation["metadata"]?["expiresAt"]?.stringValue.flatMap(RFC3339.seconds))
+            #expect((86_000...86_410).contains(expiresAt - WallClock.nowSeconds()))
             #expect(operation["metadata"]?["secret"]?.stringValue?.count == 64)
             let none = try await redeem(text, nil, served, by: member)
             #expect(none.status == 400 && none.error == "No client certificate provided")

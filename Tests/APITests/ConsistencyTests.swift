@@ -141,7 +141,7 @@ struct IdempotencyTests {
     @Test("a named token is not made twice, and the second text never leaves")
     func namedToken() async throws {
         try await ServedMember.with { served async throws in
-            let body = #"{"subject":"a","scopes":["read"],"name":"n"}"#
+            let body = #"{"subject":"a","scopes":["read"],"audience":"@cluster","name":"n"}"#
             let fields = ["Idempotency-Key: k"]
             #expect(try await served.send("POST", "/1.0/tokens", body: body, fields: fields, over: ServedMember.root).status == 201)
             let again = try await served.send("POST", "/1.0/tokens", body: body, fields: fields, over: ServedMember.root)

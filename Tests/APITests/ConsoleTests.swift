@@ -131,7 +131,8 @@ struct ConsoleSignInTests {
                 #expect(try await browser.status("GET", "/1.0/keys", token: token) == 200)
                 #expect(
                     try await browser.status(
-                        "POST", "/1.0/tokens", #"{"subject":"b","scopes":["read"],"name":"b"}"#, token: token)
+                        "POST", "/1.0/tokens", #"{"subject":"b","scopes":["read"],"audience":"@cluster","name":"b"}"#,
+                        token: token)
                         == (mayChange ? 201 : 403))
                 // The cookie's value grants no API access, either as a bearer token or as a cookie.
                 let held = try #require(browser.cookie?.split(separator: "=").last.map(String.init))
@@ -188,7 +189,7 @@ struct ConsoleSignInTests {
                 }
                 return Browser(served: served, channel: .tlsWith(client.certificate))
             }
-            var owner = try await browser([:])
+            var owner = try await browser(["restricted": false])
             let offered = try await owner.ask("GET")
             #expect(
                 offered.json["token"] == .null
@@ -215,7 +216,8 @@ struct ConsoleSignInTests {
         try await ServedMember.with { served async throws in
             let client = try TestClient()
             _ = try await served.operate(
-                "POST", "/1.0/certificates", ["type": "client", "certificate": .string(client.certificate.pem)])
+                "POST", "/1.0/certificates",
+                ["type": "client", "certificate": .string(client.certificate.pem), "restricted": false])
             let browser = Browser(served: served, channel: .tlsWith(client.certificate))
             #expect(try await browser.status("GET", "/1.0/keys", token: "nonsense") == 403)
             #expect(
@@ -302,7 +304,8 @@ struct ConsoleSignInTests {
             _ = try await browser.ask("POST", token: served.adminToken)
             let token = try await browser.token()
             #expect(
-                try await browser.status("POST", "/1.0/tokens", #"{"subject":"b","scopes":["read"]}"#, token: token)
+                try await browser.status(
+                    "POST", "/1.0/tokens", #"{"subject":"b","scopes":["read"],"audience":"@cluster"}"#, token: token)
                     == 400)
             let call = try await served.send(
                 "POST", "/rpc/v1", body: #"{"jsonrpc":"2.0","id":1,"method":"Filecoin.AuthNew","params":[["read"]]}"#,

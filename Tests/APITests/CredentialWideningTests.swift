@@ -25,7 +25,8 @@ struct CredentialWideningTests {
         try await ServedMember.with { served async throws in
             func exchange(_ token: String, scope: JSON, _ more: String) async throws -> Reception {
                 let client = try await served.operate(
-                    "POST", "/1.0/clients", ["name": .string("c\(served.member.view.index)"), "scopes": [scope]])
+                    "POST", "/1.0/clients",
+                    ["name": .string("c\(served.member.view.index)"), "scopes": [scope], "audiences": ["**"]])
                 let credentials =
                     "client_id=\(client["client_id"]?.stringValue ?? "")&client_secret=\(client["client_secret"]?.stringValue ?? "")"
                 let body =

@@ -50,7 +50,7 @@ struct EventTests {
             _ = try await served.mint("before", ["read"], ["name": "before"])
             let stream = try await served.events("?type=lifecycle", over: ServedMember.root)
             #expect(try await served.send("DELETE", "/1.0/revocations/nobody", over: ServedMember.root).status == 404)
-            let body: JSON = ["subject": "a", "scopes": ["read"], "name": "once"]
+            let body: JSON = ["subject": "a", "scopes": ["read"], "audience": "@cluster", "name": "once"]
             for _ in 0..<2 { _ = try await served.send("POST", "/1.0/tokens", body: body.encodedString, fields: ["Idempotency-Key: k"], over: ServedMember.root) }
             _ = try await served.mint("last", ["read"], ["name": "last"])
             var names: [String] = []
@@ -183,7 +183,7 @@ struct EventTests {
         try await ServedMember.with { served async throws in
             for change in ["delete", "restrict", "expire"] {
                 let client = try TestClient()
-                _ = try await served.operate("POST", "/1.0/certificates", ["type": "client", "certificate": .string(client.certificate.pem)])
+                _ = try await served.operate("POST", "/1.0/certificates", ["type": "client", "certificate": .string(client.certificate.pem), "restricted": false])
                 let stream: EventReader
                 if change == "expire" {
                     stream = try await served.events("?type=lifecycle", token: client.token(seconds: 2))

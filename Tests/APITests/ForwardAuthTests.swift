@@ -46,9 +46,11 @@ struct ForwardAuthTests {
         try await ServedMember.with { served async throws in
             let token = try await served.mint("alice", ["write", "reports"], ["audience": ["a", "b"]])
             let cases: [(query: String, status: Int)] = [
-                ("scope=read", 200), ("scope=write", 200), ("scope=reports", 200), ("scope=write+reports", 200),
-                ("scope=write%20reports&audience=b", 200), ("audience=a", 200), ("scope=", 400), ("projects=x", 400), ("project=x", 403),
-                ("scope=admin", 403), ("scope=report", 403), ("scope=write+admin", 403), ("scope=%20", 403),
+                ("scope=read&audience=a", 200), ("scope=write&audience=a", 200), ("scope=reports&audience=a", 200),
+                ("scope=write+reports&audience=a", 200), ("scope=read", 403),
+                ("scope=write%20reports&audience=b", 200), ("audience=a", 200), ("scope=", 400), ("projects=x", 400), ("project=x&audience=a", 403),
+                ("scope=admin&audience=a", 403), ("scope=report&audience=a", 403), ("scope=write+admin&audience=a", 403),
+                ("scope=%20&audience=a", 403),
                 ("audience=c", 403), ("audience=A", 403), ("scope=read&audience=c", 403),
                 ("audience=a&audience=c", 400), ("scope=read&scope=admin", 400), ("scope=%4", 400),
             ]
@@ -56,7 +58,7 @@ struct ForwardAuthTests {
                 let answer = try await served.send("GET", "/auth/verify?\(query)", token: token)
                 #expect(answer.status == status, "\(query): \(answer)")
             }
-            let scope = try await served.send("GET", "/auth/verify?scope=admin", token: token)
+            let scope = try await served.send("GET", "/auth/verify?scope=admin&audience=a", token: token)
             #expect(scope.challenge == #"Bearer error="insufficient_scope", scope="admin""#)
         }
     }
@@ -84,7 +86,7 @@ struct ForwardAuthTests {
                 #expect(try await served.send("GET", target, token: "x.y.z").status == 401)
             }
             let refused = [
-                (["Credence-Scope: admin"], 403), (["Credence-Audience: b"], 403), (["Credence-Scope:"], 400), (["Credence-Audience:  "], 400),
+                (["Credence-Scope: admin", "Credence-Audience: a"], 403), (["Credence-Audience: b"], 403), (["Credence-Scope:"], 400), (["Credence-Audience:  "], 400),
                 (["Credence-Scope: read", "credence-scope: admin"], 400),
             ]
             for (fields, status) in refused {

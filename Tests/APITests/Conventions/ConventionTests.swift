@@ -17,7 +17,7 @@ struct ConventionTests {
     private static let withoutEffect: Set<String> = [
         "createJoinToken", "createCertificate", "createIssuer", "createIssuerRule",
         "issueCertificate",
-        "createClient", "createRole", "createKey", "importKey", "joinCluster", "bootstrapCluster", "findSuccessor",
+        "createClient", "createRole", "createKey", "joinCluster", "bootstrapCluster", "findSuccessor",
         "rehearseChanges", "downloadBackupWithPassphrase", "transferLeadership", "healMember", "declareMembersGone",
         "renameMember",
         "renewCertificate", "previewRoleChange", "exportAPIKeys", "explainCertificate",

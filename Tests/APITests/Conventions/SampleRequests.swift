@@ -56,7 +56,8 @@ struct SampleRequests {
     private func ofCreation(_ id: String) async throws -> Sample? {
         let name = Self.unique()
         switch id {
-        case "createClient": return Sample(target: "/1.0/clients", body: ["name": name, "scopes": ["a"]])
+        case "createClient":
+            return Sample(target: "/1.0/clients", body: ["name": name, "scopes": ["a"], "audiences": ["a"]])
         case "createRole":
             return Sample(target: "/1.0/roles", body: MockTokenIssuer.merged(RoleKit.shop, ["name": name]))
         case "createKey": return Sample(target: "/1.0/keys", body: ["algorithm": "EdDSA"])
@@ -223,7 +224,7 @@ struct SampleRequests {
     }
 
     private func client() async throws -> String {
-        try await create("/1.0/clients", ["name": Self.unique(), "scopes": ["a"]])
+        try await create("/1.0/clients", ["name": Self.unique(), "scopes": ["a"], "audiences": ["a"]])
     }
 
     private func role() async throws -> String {
