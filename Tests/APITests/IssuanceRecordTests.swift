@@ -41,7 +41,7 @@ struct IssuanceRecordTests {
     func audience() async throws {
         try await ServedMember.with { served in
             let issuer = try await served.operate("GET", "/1.0/cluster/settings")["issuer"] ?? .null
-            let plain = try await served.mint("forest", ["read"])
+            let plain = try await served.mint("forest", ["admin"])
             let addressed = try await served.mint("ops", ["read"], ["audience": issuer])
             #expect(try await served.send("GET", "/1.0/tokens", token: plain).status == 200)
             let required: JSON = ["api_audience": "required"]
@@ -52,7 +52,8 @@ struct IssuanceRecordTests {
             #expect(try await served.send("GET", "/1.0/tokens", token: addressed).status == 200)
             #expect(try await served.send("GET", "/auth/verify", token: plain).status == 200)
 
-            let client = try await served.operate("POST", "/1.0/clients", ["name": "app", "scopes": ["read"]])
+            let client = try await served.operate(
+                "POST", "/1.0/clients", ["name": "app", "scopes": ["read"], "audiences": ["@cluster"]])
             let body = [
                 "grant_type=\(OAuthName.tokenExchange)", "subject_token=\(plain)",
                 "subject_token_type=\(OAuthName.jwtType)",

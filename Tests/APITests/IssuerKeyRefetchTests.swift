@@ -40,7 +40,11 @@ struct IssuerKeyRefetchTests {
         await #expect(throws: Never.self) {
             try await ServedMember.with { served async throws in
                 try await old.add(
-                    to: served, ["keys": .null, "keys_url": .string(url), "refresh_seconds": 86_400],
+                    to: served,
+                    [
+                        "keys": .null, "keys_url": .string(url), "refresh_seconds": 86_400,
+                        "client_id": "credence.example",
+                    ],
                     match: ["sub": "app"])
                 #expect(try await MockTokenIssuer.exchange(try old.token(), served).status == 200)
                 keys.state.withLock { $0.key = newKey }

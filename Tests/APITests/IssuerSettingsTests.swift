@@ -33,7 +33,7 @@ struct IssuerSettingsTests {
                 try await MockTokenIssuer.verdict(try issuer.token(claims), served)["reason"]?.stringValue
             }
             let claims: JSONObject = ["aud": .null, "sub": "", "client_id": "credence.example", "common_name": "robot"]
-            try await issuer.add(to: served, match: ["iss": "**"])
+            try await issuer.add(to: served, ["client_id": "credence.example"], match: ["iss": "**"])
             #expect(try await reason(claims) == "missing_claim")
             #expect(try await reason(["aud": .null, "client_id": "credence.example"]) == "audience_mismatch")
 
@@ -87,7 +87,7 @@ struct IssuerSettingsTests {
         try await ServedMember.with { served async throws in
             try await issuer.add(to: served, match: ["sub": "other"])
             let token: JSON = .string(try issuer.token(["exp": 1, "ci.example/project": "p1"]))
-            let rule: JSON = ["match": ["ci.example/project": "p*"], "scopes": ["read"]]
+            let rule: JSON = ["match": ["ci.example/project": "p*"], "scopes": ["read"], "audiences": ["@cluster"]]
             let result: JSON = try await served.operate(
                 "POST", "/1.0/issuers/corp/test", ["token": token, "rule": rule])
             let rules: [JSON] = result["rules"]?.arrayValue ?? []
@@ -108,7 +108,7 @@ struct IssuerSettingsTests {
     func tokenEndpoint() async throws {
         let issuer = try MockTokenIssuer()
         try await ServedMember.with(strangers: Self.unlimited) { served async throws in
-            try await issuer.add(to: served, match: ["sub": "app"])
+            try await issuer.add(to: served, ["client_id": "credence.example"], match: ["sub": "app"])
             let token: String = try issuer.token()
             #expect(try await MockTokenIssuer.exchange(token, served, "&expires_in=30").json["expires_in"] == 30)
             #expect(
@@ -189,7 +189,7 @@ struct IssuerSettingsTests {
         let pieces: [String] = ["a", "b", "/", ":", " ", "é", "\u{301}", "\u{85}", "😀", "\"", "\\"]
         try await ServedMember.with(strangers: Self.unlimited) { served async throws in
             // A token with the admin scope is also stored, so the limits of the log apply too.
-            try await issuer.add(to: served, match: ["sub": "**"], scopes: ["admin"])
+            try await issuer.add(to: served, ["client_id": "credence.example"], match: ["sub": "**"], scopes: ["admin"])
             var verified: Int = 0
             for seed in UInt64(0)..<40 {
                 var random = SplitMix64(seed: seed)

@@ -38,7 +38,9 @@ struct IssuerTokenAPITests {
         let spki = try #require(issuer.key.verificationKey.publicKey?.spki)
         let keys = [IssuerKey(keyID: issuer.key.keyID, algorithm: .es256, publicKey: spki)]
         try await propose(
-            NewIssuer(name: "corp", issuer: issuer.iss, audiences: ["credence.example"], source: .file, keys: keys),
+            NewIssuer(
+                name: "corp", issuer: issuer.iss, audiences: ["credence.example"], clientID: "credence.example",
+                source: .file, keys: keys),
             served)
         try await propose(
             AddIssuerRule(

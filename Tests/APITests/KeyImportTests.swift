@@ -65,7 +65,7 @@ struct KeyImportTests {
     func revoked() async throws {
         let node = Node(1)
         try await ServedMember.with { served async throws in
-            _ = try await served.operate("POST", "/1.0/keys/import", node.importing())
+            _ = try await served.operate("POST", "/1.0/keys/import", MockTokenIssuer.merged(node.importing().objectValue ?? [:], ["admin": true]))
             #expect(try await served.send("GET", "/1.0/keys", token: node.adminToken).status == 200)
             try await served.revoke(node.adminToken)
             let list = try await served.operate("GET", "/1.0/revocations").arrayValue ?? []
@@ -83,7 +83,7 @@ struct KeyImportTests {
         let node = Node(1)
         let token = node.token(#"{"Allow":["admin"],"sub":"alice","iss":"https://elsewhere"}"#)
         try await ServedMember.with { served async throws in
-            let key = try await served.operate("POST", "/1.0/keys/import", node.importing())
+            let key = try await served.operate("POST", "/1.0/keys/import", MockTokenIssuer.merged(node.importing().objectValue ?? [:], ["admin": true]))
             let forward = try await served.send("GET", "/auth/verify", token: token)
             let subject = "imported:\(key["id"]?.stringValue ?? "")"
             #expect(forward.fields["x-auth-subject"] == subject && forward.fields["x-auth-method"] == "imported", "\(forward)")

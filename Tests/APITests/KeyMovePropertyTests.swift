@@ -72,7 +72,7 @@ struct KeyMovePropertyTests {
                 expectAgreement(on: keys, source, target, "older exports in round \(round)")
                 // An update from an older export reverts edits, but does nothing that the latest one cannot correct.
                 try await attempt(olderExports[olderExports.count - 1], update: true, in: target)
-                try await target.importLines(lines, update: true)
+                try await target.importLines(lines, latest: true)
                 expectAgreement(on: keys, source, target, "older update in round \(round)")
             }
             for kit in [source, target] {

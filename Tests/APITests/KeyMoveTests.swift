@@ -216,7 +216,7 @@ struct KeyMoveTests {
             _ = try await source.served.operate("PATCH", key.path, ["expires_at": .null])
             _ = try await source.rotate(key, overlap: 0)
             #expect(try await target.importLines(source.export(), dryRun: true) == Self.unapplied)
-            try await target.importLines(source.export(), update: true)
+            try await target.importLines(source.export(), latest: true)
             #expect(try await target.export() == source.export())
         }
     }

@@ -107,7 +107,7 @@ extension KindOfCaller {
 
     private static func trusted(_ served: ServedMember, _ more: JSONObject = [:]) async throws -> TestClient {
         let client = try TestClient()
-        var body: JSONObject = ["type": "client", "certificate": .string(client.certificate.pem)]
+        var body: JSONObject = ["type": "client", "certificate": .string(client.certificate.pem), "restricted": false]
         for member in more.members { body[member.name] = member.value }
         _ = try await served.operate("POST", "/1.0/certificates", .object(body))
         return client
@@ -155,7 +155,7 @@ extension KindOfCaller {
         async throws -> KindOfCaller
     {
         let made = try await served.operate(
-            "POST", "/1.0/clients", ["name": .string(name), "scopes": .strings(scopes)])
+            "POST", "/1.0/clients", ["name": .string(name), "scopes": .strings(scopes), "audiences": ["@cluster"]])
         let pair = (made["client_id"]?.stringValue ?? "") + ":" + (made["client_secret"]?.stringValue ?? "")
         return KindOfCaller(
             name: name, holds: holds.union(["client-secret"]),
@@ -165,11 +165,13 @@ extension KindOfCaller {
     private static func others(_ served: ServedMember) async throws -> [KindOfCaller] {
         let office = try TestAuthority("Office")
         let shop = try TestAuthority("Shop")
-        _ = try await served.operate("POST", "/1.0/authorities", ["certificate": .string(office.certificate.pem)])
+        _ = try await served.operate(
+            "POST", "/1.0/authorities", ["certificate": .string(office.certificate.pem), "restricted": false])
         _ = try await served.operate(
             "POST", "/1.0/authorities", ["certificate": .string(shop.certificate.pem), "restricted": true])
         let node = Node(9)
-        _ = try await served.operate("POST", "/1.0/keys/import", node.importing())
+        _ = try await served.operate(
+            "POST", "/1.0/keys/import", MockTokenIssuer.merged(node.importing().objectValue ?? [:], ["admin": true]))
         let joining = try await served.operate("POST", "/1.0/cluster/members", ["server_name": "n4"])["metadata"]?[
             "secret"]?.stringValue
         let adding = try await served.operate(

@@ -76,7 +76,7 @@ struct LastUseAPITests {
     func auditLog() async throws {
         try await withMember { served in
             let made: JSON = try await served.operate(
-                "POST", "/1.0/tokens", ["subject": "ann", "scopes": ["read"], "name": "busy"])
+                "POST", "/1.0/tokens", ["subject": "ann", "scopes": ["read"], "name": "busy", "audience": "@cluster"])
             let unnamed: String = try await served.mint("bob", ["read"])
             for _ in 0..<2 {
                 for _ in 0..<20 {
@@ -117,8 +117,10 @@ struct LastUseAPITests {
         try await withMember { served in
             let holder = try TestClient("laptop")
             _ = try await served.operate(
-                "POST", "/1.0/certificates", ["type": "client", "certificate": .string(holder.certificate.pem)])
-            let client: JSON = try await served.operate("POST", "/1.0/clients", ["name": "app", "scopes": ["read"]])
+                "POST", "/1.0/certificates",
+                ["type": "client", "certificate": .string(holder.certificate.pem), "restricted": false])
+            let client: JSON = try await served.operate(
+                "POST", "/1.0/clients", ["name": "app", "scopes": ["read"], "audiences": ["@cluster"]])
             let id: String = try #require(client["client_id"]?.stringValue)
             _ = try await served.operate("POST", "/1.0/clients/\(id)/secret", ["overlap_seconds": 600])
             let targets: [String] = ["/1.0/certificates/\(holder.certificate.fingerprint)", "/1.0/clients/\(id)"]
@@ -156,7 +158,10 @@ struct LastUseAPITests {
                 let certificate: Certificate = try TestClient(name).certificate
                 _ = try await served.operate(
                     "POST", "/1.0/certificates",
-                    ["type": "client", "name": .string(name), "certificate": .string(certificate.pem)])
+                    [
+                        "type": "client", "name": .string(name), "certificate": .string(certificate.pem),
+                        "restricted": false,
+                    ])
                 let token: String = try await served.mint(
                     "device", ["read"], ["certificate_fingerprint": .string(certificate.fingerprint)])
                 let answer: Reception =
@@ -183,7 +188,7 @@ struct LastUseAPITests {
         try await withMember { served in
             for (name, overlap) in [("replaced", 0), ("overlapping", 600)] as [(String, Int64)] {
                 let client: JSON = try await served.operate(
-                    "POST", "/1.0/clients", ["name": .string(name), "scopes": ["read"]])
+                    "POST", "/1.0/clients", ["name": .string(name), "scopes": ["read"], "audiences": ["@cluster"]])
                 let id: String = try #require(client["client_id"]?.stringValue)
                 let secret: String = try #require(client["client_secret"]?.stringValue)
                 let grant: Reception = try await served.send(
@@ -211,7 +216,8 @@ struct LastUseAPITests {
                 ["type": "client", "certificate": .string(try TestClient("laptop").certificate.pem)])
             for (name, scope) in [("app", "admin"), ("shop", "orders")] {
                 _ = try await served.operate(
-                    "POST", "/1.0/clients", ["name": .string(name), "scopes": [.string(scope)]])
+                    "POST", "/1.0/clients",
+                    ["name": .string(name), "scopes": [.string(scope)], "audiences": ["@cluster"]])
             }
             _ = try await served.send("GET", "/auth/verify", token: used)
             try await waitUntilRecorded(served)

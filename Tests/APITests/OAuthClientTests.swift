@@ -27,7 +27,9 @@ struct OAuthClientTests {
     }
 
     private func made(_ served: ServedMember, _ scopes: [String]) async throws -> Client {
-        try Client(try await served.operate("POST", "/1.0/clients", ["name": "app", "scopes": .strings(scopes)]))
+        try Client(
+            try await served.operate(
+                "POST", "/1.0/clients", ["name": "app", "scopes": .strings(scopes), "audiences": ["**"]]))
     }
 
     private func ask(_ served: ServedMember, _ path: String, _ body: String, as client: Client? = nil) async throws
@@ -43,7 +45,7 @@ struct OAuthClientTests {
     }
 
     private func reason(_ token: String, _ served: ServedMember) async throws -> JSON? {
-        let verdict = try await served.operate("POST", "/1.0/tokens/verify", ["token": .string(token)])
+        let verdict = try await MockTokenIssuer.verdict(token, served)
         let explained = try await served.operate("POST", "/1.0/tokens/explain", ["token": .string(token)])
         #expect(explained["reason"] == verdict["reason"], "\(explained.encodedString)")
         return verdict["reason"]
@@ -200,9 +202,11 @@ struct OAuthClientTests {
             // A repeated request cannot get the original response, because the secret is not stored.
             let repeated = ["Idempotency-Key: once"]
             let first = try await served.send(
-                "POST", "/1.0/clients", body: #"{"name":"a","scopes":[]}"#, fields: repeated, over: ServedMember.root)
+                "POST", "/1.0/clients", body: #"{"name":"a","scopes":[],"audiences":["a"]}"#, fields: repeated,
+                over: ServedMember.root)
             let second = try await served.send(
-                "POST", "/1.0/clients", body: #"{"name":"a","scopes":[]}"#, fields: repeated, over: ServedMember.root)
+                "POST", "/1.0/clients", body: #"{"name":"a","scopes":[],"audiences":["a"]}"#, fields: repeated,
+                over: ServedMember.root)
             #expect(first.status == 201 && second.status == 409, "\(second)")
         }
     }

@@ -34,7 +34,7 @@ struct OAuthTokenTests {
     }
 
     private func verdict(_ token: String, _ served: ServedMember) async throws -> JSON {
-        try await served.operate("POST", "/1.0/tokens/verify", ["token": .string(token)])
+        try await MockTokenIssuer.verdict(token, served)
     }
 
     private func assertion(_ client: TestClient, _ served: ServedMember, _ changes: JSONObject = [:]) throws -> String {
@@ -161,7 +161,7 @@ struct OAuthTokenTests {
             let exchanged = try await ask(served, exchange(plain, jwt), client)
             #expect(exchanged.json["issued_token_type"] == .string(OAuthName.jwtType))
             #expect(try header(try #require(exchanged.json["access_token"]?.stringValue))["typ"] == "JWT")
-            let minted = try await served.mint("alice", ["read"], ["type": "at+jwt"])
+            let minted = try await served.mint("alice", ["admin"], ["type": "at+jwt"])
             let claims = try await verdict(minted, served)["claims"]
             #expect(try header(minted)["typ"] == "at+jwt" && claims?["aud"] == .string(issuer) && claims?["client_id"] == "alice")
             #expect(try header(try await served.mint("alice", ["read"]))["typ"] == "JWT")

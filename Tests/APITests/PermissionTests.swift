@@ -167,10 +167,12 @@ struct PermissionTests {
 
     private static func checkVouching(_ kind: KindOfCaller, _ served: ServedMember) async throws {
         let isGood = kind.token != nil && (!kind.isRefusedToken || kind.isMeantForOthers)
+        // These checks name neither an audience nor a project.
+        let statusIfGood: Int = kind.isMeantForOthers || kind.holds.contains("restricted") ? 403 : 200
         for (method, path) in [("GET", ForwardAuth.path), ("PUT", ForwardAuth.path), ("POST", "/auth/envoy/page")] {
             let answer = try await served.send(method, path, token: kind.token, over: kind.channel)
             #expect(
-                answer.status == (isGood ? 200 : 401),
+                answer.status == (isGood ? statusIfGood : 401),
                 "\(kind.name) at \(served.member.name): \(method) \(path): \(answer)")
         }
     }

@@ -120,7 +120,12 @@ struct ProviderRecipeTests {
                 settings["issuer"] = .string(recipe.issuer)
                 settings["keys"] = ["keys": .array(keys)]
                 claims["iss"] = .string(recipe.issuer)
-                try await signer.add(to: served, settings, match: recipe.match)
+                // Only the token of a sign-in can be exchanged for the cluster. The others get the service's audience.
+                let rule: JSON = [
+                    "match": recipe.match, "scopes": ["deploy"], "audiences": ["deploy.example", "@cluster"],
+                ]
+                _ = try await served.operate("POST", "/1.0/issuers", try signer.settings(settings))
+                _ = try await served.operate("POST", "/1.0/issuers/corp/rules", rule)
 
                 let token: String = try signer.token(header: recipe.header, claims)
                 let exchanged: Reception = try await MockTokenIssuer.exchange(token, served)

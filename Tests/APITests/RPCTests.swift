@@ -122,7 +122,7 @@ struct RPCTests {
     func staleMember() async throws {
         try await ThreeMembers.with { members async throws in
             let served = members.served[0], client = try TestClient()
-            _ = try await served.operate("POST", "/1.0/certificates", ["type": "client", "certificate": .string(client.certificate.pem)])
+            _ = try await served.operate("POST", "/1.0/certificates", ["type": "client", "certificate": .string(client.certificate.pem), "restricted": false])
             _ = try await served.operate("PATCH", "/1.0/cluster/settings", ["max_staleness_milliseconds": 1000])
             for position in 1...2 { await members.end(position) }
             while try await served.send("GET", "/readyz").status == 200 { try await Task.sleep(for: .milliseconds(20)) }
@@ -155,7 +155,7 @@ struct RPCTests {
     func emptyAllow() async throws {
         let node = Node(1)
         try await ServedMember.with { served async throws in
-            _ = try await served.operate("POST", "/1.0/keys/import", node.importing())
+            _ = try await served.operate("POST", "/1.0/keys/import", MockTokenIssuer.merged(node.importing().objectValue ?? [:], ["admin": true]))
             let empty = node.token(#"{"Allow":[]}"#)
             let answer = try await send(served, Self.call("Filecoin.Version"), token: empty)
             #expect(answer.json["error"]?["message"] == "missing permission to invoke 'Filecoin.Version' (need 'read')", "\(answer)")

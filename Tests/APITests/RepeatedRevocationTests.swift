@@ -30,7 +30,8 @@ struct RepeatedRevocationTests {
     private func create(_ namesake: Namesake, _ served: ServedMember) async throws -> String? {
         switch namesake {
         case .client:
-            _ = try await served.operate("POST", "/1.0/clients", ["name": "vpn", "scopes": ["app"]])
+            _ = try await served.operate(
+                "POST", "/1.0/clients", ["name": "vpn", "scopes": ["app"], "audiences": ["@cluster"]])
         case .enrollmentToken:
             _ = try await served.operate("POST", "/1.0/certificates", ["name": "vpn", "type": "client", "token": true])
         case .joinToken:

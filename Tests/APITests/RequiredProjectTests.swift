@@ -9,7 +9,7 @@ extension ServedMember {
     /// Adds a new client to the trust store.
     func trustNew(_ name: String, _ fields: JSONObject = [:]) async throws -> TestClient {
         let client = try TestClient(name)
-        let usual: JSONObject = ["type": "client", "certificate": .string(client.certificate.pem)]
+        let usual: JSONObject = ["type": "client", "certificate": .string(client.certificate.pem), "restricted": false]
         _ = try await operate("POST", "/1.0/certificates", MockTokenIssuer.merged(usual, fields))
         return client
     }
@@ -22,15 +22,17 @@ struct RequiredProjectTests {
     /// Asks in every way that can require a project.
     private func expect(_ token: String, passes: Bool, _ what: String, _ served: ServedMember) async throws {
         let responses = [
-            try await served.send("GET", "/auth/verify?project=orders", token: token),
-            try await served.send("GET", "/auth/envoy-project/x", token: token, fields: ["Credence-Project: orders"]),
+            try await served.send("GET", "/auth/verify?project=orders&audience=**", token: token),
+            try await served.send(
+                "GET", "/auth/envoy-project/x", token: token,
+                fields: ["Credence-Project: orders", "Credence-Audience: **"]),
         ]
         for response in responses {
             #expect(response.status == (passes ? 200 : 403), "\(what): \(response)")
             #expect(response.fields["credence-reason"] == (passes ? nil : "project_mismatch"), "\(what)")
         }
         for route in ["verify", "explain"] {
-            let body: JSON = ["token": .string(token), "project": "orders"]
+            let body: JSON = ["token": .string(token), "project": "orders", "audience": "**"]
             let result = try await served.operate("POST", "/1.0/tokens/\(route)", body)
             #expect(result["valid"] == .bool(passes), "\(what), \(route)")
             #expect(result["reason"] == (passes ? nil : "project_mismatch"), "\(what), \(route)")

@@ -90,7 +90,7 @@ struct ResourceTests {
         "what cannot be minted is refused by name",
         arguments: [
             (#"{"subject":"","scopes":[]}"#, "subject"), (#"{"subject":"a","scopes":["a b"]}"#, "scopes"),
-            (#"{"subject":"a","scopes":["read","read"]}"#, "scopes"),
+            (#"{"subject":"a","scopes":["read","read"],"audience":"x"}"#, "scopes"),
             (#"{"subject":"a","scopes":[],"expires_in":0}"#, "expires_in"),
             (#"{"subject":"a","scopes":[],"expires_in":99999999999}"#, "expires_in"),
             (#"{"subject":"a","scopes":[],"algorithm":"none"}"#, "algorithm"),
@@ -195,7 +195,7 @@ struct ResourceTests {
             let made = try await served.send("POST", "/1.0/keys", ["algorithm": .string(name)], over: ServedMember.root)
             #expect(made.status == 201, "\(made)")
             let id = made.metadata["id"] ?? .null
-            let request: JSON = ["subject": "a", "scopes": ["read"], "algorithm": .string(name)]
+            let request: JSON = ["subject": "a", "scopes": ["read"], "audience": "@cluster", "algorithm": .string(name)]
             var minted = JSON.null
             for _ in 0..<10_000 {
                 // The leader activates it as soon as every member has it.

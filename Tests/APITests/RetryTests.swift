@@ -100,7 +100,7 @@ struct RetryTests {
         try await ServedMember.with { served async throws in
             let owner = try await served.mint("owner", ["admin"])
             for number in 0...500 {
-                let body: JSON = ["name": .string("c\(number)"), "scopes": ["a"]]
+                let body: JSON = ["name": .string("c\(number)"), "scopes": ["a"], "audiences": ["api.example"]]
                 try #require(try await served.send("POST", "/1.0/clients", body, token: owner).status == 201)
             }
             let body: JSON = ["text": "owner", "with_descendants": true]

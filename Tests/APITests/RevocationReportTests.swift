@@ -83,7 +83,8 @@ struct RevocationReportTests {
             let roles = RoleKit(served: served)
             let holder = try await roles.holder(of: RoleKit.shop)
             _ = try await roles.token(by: holder, ["subject": "shop/cart", "name": "cart"])
-            let client = try await served.operate("POST", "/1.0/clients", ["name": "shop/cart", "scopes": ["read"]])
+            let client = try await served.operate(
+                "POST", "/1.0/clients", ["name": "shop/cart", "scopes": ["read"], "audiences": ["@cluster"]])
             let body: JSON = route == "/1.0/revoke" ? ["text": "shop/cart"] : ["subject": "shop/cart"]
             let result = try await served.send("POST", route, body, token: holder).metadata
             let summaries = result["still_works"]?.arrayValue?.compactMap { $0["summary"]?.stringValue }
@@ -139,7 +140,10 @@ struct RevocationReportTests {
             _ = try await served.operate("POST", "/1.0/tokens/import", ["keys": entries([[:], [:], [:], [:]])])
             _ = try await served.operate("POST", "/1.0/subjects/suspend", ["subject": "c2"])
             let changed = entries([["scopes": ["a"]], ["scopes": ["a", "c"]], ["subject": "free"], [:]])
-            for options in [[:], ["update": true, "dry_run": true], ["update": true]] as [JSONObject] {
+            let refused = try await served.send(
+                "POST", "/1.0/tokens/import", ["keys": changed, "update": true], over: ServedMember.root)
+            #expect(refused.status == 409 && refused.error.contains("--latest"), "\(refused)")
+            for options in [[:], ["update": true, "dry_run": true], ["latest": true]] as [JSONObject] {
                 let result = try await served.operate(
                     "POST", "/1.0/tokens/import", MockTokenIssuer.merged(options, ["keys": changed]))
                 #expect(result["gaining_access"] == 2, "\(result.encodedString)")

@@ -34,7 +34,7 @@ struct RevokeTests {
         "keys that are named after their subject are ambiguous only if the owner has another credential",
         arguments: [
             ("/1.0/tokens", ["subject": "acme", "name": "other", "scopes": ["app"]]),
-            ("/1.0/clients", ["name": "acme", "scopes": ["app"]]),
+            ("/1.0/clients", ["name": "acme", "scopes": ["app"], "audiences": ["api"]]),
         ] as [(String, JSON)])
     func namedAfterSubject(path: String, other: JSON) async throws {
         try await ServedMember.with { served in

@@ -69,12 +69,14 @@ struct RoleHolderTests {
         try await withKit { kit, served in
             let holder: String = try await kit.holder(of: RoleKit.shop)
             let token: String = try await kit.token(by: holder, ["name": "cart", "expires_in": 600])
-            let gateway: String = try await kit.client(scopes: ["shop:read", "shop:write", "admin"])
+            let gateway: String = try await AudienceKit(served: served).client(
+                "portal", ["scopes": ["shop:read", "shop:write", "admin"]]
+            ).form
             let exchanged: String = try #require(
-                try await MockTokenIssuer.exchange(token, served, "&\(gateway)").json["access_token"]?.stringValue)
+                try await MockTokenIssuer.exchange(token, served, gateway).json["access_token"]?.stringValue)
             for more in ["&scope=shop:write", "&scope=admin", "&audience=other"] {
                 #expect(
-                    try await MockTokenIssuer.exchange(token, served, "&\(gateway)\(more)").status == 400, "\(more)")
+                    try await MockTokenIssuer.exchange(token, served, gateway + more).status == 400, "\(more)")
             }
             func expect(_ reason: String?, saying words: String) async throws {
                 for text in [token, exchanged] {
@@ -173,7 +175,8 @@ struct RoleHolderTests {
         try await withKit { kit, served in
             _ = try await kit.holder(of: RoleKit.shop)
             let issuer = try MockTokenIssuer()
-            try await issuer.add(to: served, match: ["sub": "app"], scopes: ["role:shop"])
+            try await issuer.add(
+                to: served, ["client_id": "credence.example"], match: ["sub": "app"], scopes: ["role:shop"])
             _ = try await served.operate(
                 "POST", "/1.0/issuers/corp/rules",
                 ["match": ["sub": "guest"], "scopes": ["role:shop"], "projects": ["p"]])
@@ -264,7 +267,7 @@ struct RoleHolderTests {
         try await withKit { kit, served in
             let holder: String = try await kit.holder(of: RoleKit.plant)
             let refused: [JSONObject] = [
-                ["restricted": false], ["restricted": .null], ["projects": ["plant", "office"]], ["name": "laptop"],
+                ["restricted": false, "projects": .null], ["projects": ["plant", "office"]], ["name": "laptop"],
                 ["days": 11], ["days": 11, "renewable": true],
             ]
             for changes in refused {
@@ -276,7 +279,7 @@ struct RoleHolderTests {
             ]
             #expect(try await served.send("POST", "/1.0/certificates", existing, token: holder).status == 403)
 
-            let issued: Reception = try await kit.issueCertificate(by: holder)
+            let issued: Reception = try await kit.issueCertificate(by: holder, ["restricted": .null])
             let own = try Certificate(
                 pem: #require(issued.metadata["certificate"]?.stringValue, "\(issued)"))
             #expect(own.notAfterAt <= WallClock.nowSeconds() + 10 * Self.day + 5)
@@ -286,6 +289,7 @@ struct RoleHolderTests {
             let listed: [JSON] =
                 try await served.send("GET", "/1.0/certificates?recursion=1", token: holder).metadata.arrayValue ?? []
             #expect(listed.map { $0["name"] } == ["sensor1"] && listed.first?["role"] == "plant")
+            #expect(listed.first?["restricted"] == true)
             #expect(try await served.send("GET", "/1.0/certificates/\(other)", token: holder).status == 404)
             #expect(try await served.send("DELETE", "/1.0/certificates/\(other)", token: holder).status == 403)
             #expect(
@@ -327,7 +331,8 @@ struct RoleHolderTests {
                 .metadata
             let others: [JSON] = [
                 try await served.operate(
-                    "POST", "/1.0/certificates", ["type": "client", "token": true, "name": "sensor-admin"]),
+                    "POST", "/1.0/certificates",
+                    ["type": "client", "token": true, "name": "sensor-admin", "restricted": false]),
                 try await served.operate("POST", "/1.0/cluster/members", ["server_name": "n4"]),
             ]
             let listed: JSON? = try await served.send("GET", "/1.0/operations?recursion=1", token: holder).metadata[

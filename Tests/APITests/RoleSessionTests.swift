@@ -87,8 +87,9 @@ struct RoleSessionTests {
             let kit = RoleKit(served: served)
             let issuer = try MockTokenIssuer()
             _ = try await kit.holder(of: RoleKit.shop)
-            try await issuer.add(to: served, match: ["sub": "app"], scopes: ["read"])
+            _ = try await served.operate("POST", "/1.0/issuers", try issuer.settings(["client_id": "credence.example"]))
             let rules: [JSON] = [
+                ["match": ["sub": "app"], "scopes": ["read"], "audiences": ["@cluster"]],
                 ["name": "team", "match": ["sub": "app"], "scopes": ["role:shop"]],
                 ["match": ["sub": "guest"], "scopes": ["role:shop"], "projects": ["p"]],
             ]

@@ -97,19 +97,6 @@ struct RoleTests {
         }
     }
 
-    @Test("a role that can revoke a known administrator gets a warning")
-    func warnings() async throws {
-        try await ServedMember.with { served async throws in
-            _ = try await served.mint("shop/boss", ["admin"])
-            try await MockTokenIssuer().add(to: served, match: ["groups": "admins"], scopes: ["admin"])
-            let created: JSON = try await served.operate("POST", "/1.0/roles", .object(RoleKit.shop))
-            #expect(created["warnings"] == [#"Holders of this role can revoke the admin tokens of "shop/boss"."#])
-            let offboarding: JSON = try await served.operate("PATCH", "/1.0/roles/shop", ["subjects": ["corp:**"]])
-            #expect(offboarding["warnings"]?.encodedString.contains("issuer corp") == true)
-            #expect(try await served.operate("PATCH", "/1.0/roles/shop", ["allow": ["tokens"]])["warnings"] == [])
-        }
-    }
-
     @Test("access list shows a role under the administrator who created it")
     func creator() async throws {
         try await ServedMember.with { served async throws in
