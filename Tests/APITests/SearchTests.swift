@@ -102,13 +102,19 @@ struct SearchTests {
             for (name, isRestricted, project) in [
                 ("till", true, "shop"), ("pump", true, "shops"), ("root", false, "shop"),
             ] {
-                let pem = try TestClient(name).certificate.pem
+                let client = try TestClient(name)
+                let pem = client.certificate.pem
                 _ = try await served.operate(
                     "POST", "/1.0/certificates",
                     [
                         "type": "client", "name": .string("entry-\(name)"), "certificate": .string(pem),
-                        "restricted": .bool(isRestricted), "projects": [.string(project)],
+                        "restricted": true, "projects": [.string(project)],
                     ])
+                // An administrator has projects only if it was restricted before.
+                if !isRestricted {
+                    _ = try await served.operate(
+                        "PATCH", "/1.0/certificates/\(client.fingerprint)", ["restricted": false])
+                }
             }
             let page = try await served.operate("GET", "/1.0/expiries?with_project=shop&issuers=true")
             let items = page["items"]?.arrayValue ?? []

@@ -30,7 +30,8 @@ struct SignInRejectionTests {
             _ = try await served.operate("DELETE", "/1.0/issuers/corp/rules/\(rule.name)")
         }
         _ = try await served.operate(
-            "POST", "/1.0/issuers/corp/rules", ["match": ["groups": "hidden-group"], "scopes": ["read"]])
+            "POST", "/1.0/issuers/corp/rules",
+            ["match": ["groups": "hidden-group"], "scopes": ["read"], "audiences": ["@cluster"]])
     }
 
     private func groups(_ count: Int) -> JSON {

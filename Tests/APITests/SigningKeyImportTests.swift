@@ -37,7 +37,7 @@ struct SigningKeyImportTests {
             #expect(verdict["valid"] == true && verdict["method"] == "cluster", "\(verdict)")
             while served.member.view.state.signingKeys["2024-05"]?.state != .active { try await served.betweenQuestions() }
             let minted = try await served.operate(
-                "POST", "/1.0/tokens", ["subject": "a", "scopes": ["read"], "algorithm": .string(algorithm.rawValue)])
+                "POST", "/1.0/tokens", ["subject": "a", "scopes": ["read"], "audience": "@cluster", "algorithm": .string(algorithm.rawValue)])
             #expect(minted["key_id"] == "2024-05")
             let text = try #require(minted["token"])
             #expect(try await served.operate("POST", "/1.0/tokens/verify", ["token": text])["valid"] == true)
@@ -55,7 +55,7 @@ struct SigningKeyImportTests {
             // Nothing holds it back, so it may be active by the time of the answer.
             #expect(named["id"] == "shared" && ["pending", "active"].contains(named["state"]?.stringValue), "\(named)")
             while served.member.view.state.signingKeys["shared"]?.state != .active { try await served.betweenQuestions() }
-            let minted = try await served.operate("POST", "/1.0/tokens", ["subject": "a", "scopes": ["read"], "algorithm": "HS256"])
+            let minted = try await served.operate("POST", "/1.0/tokens", ["subject": "a", "scopes": ["read"], "audience": "@cluster", "algorithm": "HS256"])
             #expect(minted["key_id"] == "shared")
             let node = Node(9).readToken
             #expect(try await served.operate("POST", "/1.0/tokens/verify", ["token": .string(node)])["reason"] == "unknown_key")
@@ -111,7 +111,8 @@ struct SigningKeyImportTests {
             #expect(shown.metadata["jwk"]?["kid"] == "e" && shown.metadata["jwk"]?["d"] == nil && !shown.text.contains("PRIVATE"))
             let node = try await served.operate("POST", "/1.0/keys/import", Node(1).importing())
             let secret = try await served.operate("GET", "/1.0/keys/\(node["id"]?.stringValue ?? "")")
-            #expect(secret["jwk"] == nil && secret["pem"] == nil && secret == node)
+            let imported: JSON = MockTokenIssuer.merged(node.objectValue ?? [:], ["effective_everywhere": .null])
+            #expect(secret["jwk"] == nil && secret["pem"] == nil && secret == imported)
             #expect(try await served.send("GET", "/1.0/keys/none", over: ServedMember.root).status == 404)
             #expect(try await served.send("GET", "/1.0/keys/e").status == 403)
         }

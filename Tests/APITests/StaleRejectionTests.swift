@@ -30,7 +30,7 @@ struct StaleRejectionTests {
             let member = served.member
             let stale = StaleMember.stale(before)
             let question: JSON = MockTokenIssuer.merged(
-                ["token": .string(token)], ["scope": scope.map(JSON.string) ?? .null])
+                ["token": .string(token), "audience": "**"], ["scope": scope.map(JSON.string) ?? .null])
             let current: JSON = try await served.operate("POST", "/1.0/tokens/verify", question)
             #expect(current["valid"] == true, "\(current)", sourceLocation: sourceLocation)
             let old: RejectionReason? = TokenVerifier.verify(
@@ -77,7 +77,7 @@ struct StaleRejectionTests {
             try await Self.setPolicy(policy, on: served)
             let issuer = try MockTokenIssuer()
             let added = MissedChanges(served)
-            try await issuer.add(to: served, match: ["sub": "app"])
+            try await issuer.add(to: served, ["client_id": "credence.example"], match: ["sub": "app"])
             try await added.expectUndecided(try issuer.token(), .unknownKey)
             try await added.expectUndecided(try issuer.token(header: ["kid": .null]), .issuerMismatch)
             try await added.expectUndecided(try issuer.token(header: ["typ": "JOSE"]), .malformed)
@@ -121,8 +121,8 @@ struct StaleRejectionTests {
         } check: { served, tokens in
             let cases: [(token: String, query: String, status: Int)] = [
                 (tokens.ofClient, "", 503), (tokens.revoked, "", 401), ("x.y.z", "", 401),
-                (String(tokens.valid.dropLast(4)) + "AAAA", "", 401), (tokens.valid, "?scope=admin", 403),
-                (tokens.valid, "?audience=b", 403), (tokens.valid, "", policy == "serve" ? 200 : 503),
+                (String(tokens.valid.dropLast(4)) + "AAAA", "", 401), (tokens.valid, "?audience=a&scope=admin", 403),
+                (tokens.valid, "?audience=b", 403), (tokens.valid, "?audience=a", policy == "serve" ? 200 : 503),
             ]
             for (token, query, status) in cases {
                 let response: Reception = try await served.send("GET", "/auth/verify" + query, token: token)

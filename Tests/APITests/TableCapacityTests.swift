@@ -15,7 +15,7 @@ struct TableCapacityTests {
                 (try await served.operate("GET", "/1.0/doctor").arrayValue ?? []).compactMap(Finding.init(json:)).filter
                 { $0.check == "capacity" }
             }
-            let rule: JSON = ["match": ["sub": "a"], "scopes": ["read"]]
+            let rule: JSON = ["match": ["sub": "a"], "scopes": ["read"], "audiences": ["@cluster"]]
             for _ in 1..<51 { _ = try await served.operate("POST", "/1.0/issuers/corp/rules", rule) }
             #expect(try await capacity().map(\.outcome) == [.good])
             _ = try await served.operate("POST", "/1.0/issuers/corp/rules", rule)

@@ -24,7 +24,9 @@ struct ValidityTests {
 
     private static func trusted(_ served: ServedMember, seconds: Int64 = 86_400) async throws -> TestClient {
         let client = try TestClient(through: seconds)
-        let entry: JSON = ["type": "client", "name": "sensor", "certificate": .string(client.certificate.pem)]
+        let entry: JSON = [
+            "type": "client", "name": "sensor", "certificate": .string(client.certificate.pem), "restricted": false,
+        ]
         _ = try await served.operate("POST", "/1.0/certificates", entry)
         return client
     }

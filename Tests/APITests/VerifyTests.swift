@@ -55,7 +55,8 @@ struct VerifyTests {
         try await ServedMember.with { served async throws in
             let token = try await served.mint("alice", ["write"], ["audience": "a"])
             let cases: [(JSONObject, String?)] = [
-                (["scope": "read"], nil), (["audience": "a"], nil), (["scope": "admin"], "insufficient_scope"),
+                (["scope": "read", "audience": "a"], nil), (["audience": "a"], nil), (["audience": "**"], nil),
+                (["scope": "admin", "audience": "a"], "insufficient_scope"), (["scope": "read"], "audience_mismatch"),
                 (["audience": "b"], "audience_mismatch"),
             ]
             for (question, reason) in cases {

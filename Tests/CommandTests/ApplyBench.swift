@@ -152,7 +152,7 @@ struct ApplyBench {
 
     static func issuer(keys: [IssuerKey], rules: [JSON] = [adminRule], audience: String = "credence") -> JSON {
         [
-            "name": "ci", "issuer": .string(issuerURL), "audiences": [.string(audience)],
+            "name": "ci", "issuer": .string(issuerURL), "client_id": .string(audience),
             "keys": ["keys": .array(keys.map(\.jwk))], "rules": .array(rules),
         ]
     }

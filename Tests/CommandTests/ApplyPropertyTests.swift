@@ -133,9 +133,11 @@ private struct RandomConfiguration {
     private mutating func issuers() -> JSON {
         let limit: JSON = [
             "name": "limit", "match": ["sub": one(of: ["x", "**"])], "scopes": ["read"], "projects": ["p"],
+            "audiences": ["@cluster"],
         ]
         let team: JSON = [
             "name": "team", "match": ["groups": ["b", "a"]], "scopes": one(of: [["read"], ["role:bank"]]),
+            "audiences": ["@cluster"],
         ]
         let rules: [JSON] = subset(of: [ApplyBench.adminRule, limit, team])
         let choices: [[Int]] = [[0], [0], [0, 2], [2, 0], [1], [2]]
@@ -159,10 +161,14 @@ private struct RandomConfiguration {
     }
 
     private mutating func clients() -> JSON {
-        let pipeline: JSON = ["name": "pipeline", "scopes": one(of: [["admin"], ["admin", "deploy"], ["read"]])]
-        let portal: JSON = ["name": "portal", "scopes": one(of: [["read"], ["role:shop"]])]
-        return .array(
-            subset(of: [pipeline, portal, ["name": "twin", "scopes": ["a"]], ["name": "twin", "scopes": ["b"]]]))
+        let pipeline: JSON = [
+            "name": "pipeline", "scopes": one(of: [["admin"], ["admin", "deploy"], ["read"]]),
+            "audiences": ["@cluster"],
+        ]
+        let portal: JSON = ["name": "portal", "scopes": one(of: [["read"], ["role:shop"]]), "audiences": ["@cluster"]]
+        let twin: JSON = ["name": "twin", "scopes": ["a"], "audiences": ["shop.example"]]
+        let otherTwin: JSON = ["name": "twin", "scopes": ["b"], "audiences": ["shop.example"]]
+        return .array(subset(of: [pipeline, portal, twin, otherTwin]))
     }
 
     /// Brings the member into a random state in which the returned caller is an administrator.

@@ -18,7 +18,8 @@ struct ApplyTests {
             let stolen = try Holder("stolen")
             _ = try await bench.root.post("/1.0/revocations", ["certificate": .string(stolen.certificate.fingerprint)])
             let file: JSON = [
-                "certificates": [stolen.entry("stolen")], "clients": [["name": "c", "scopes": ["read"]]],
+                "certificates": [stolen.entry("stolen")],
+                "clients": [["name": "c", "scopes": ["read"], "audiences": ["@cluster"]]],
             ]
             let plan: ConfigurationPlan = try await bench.plan(file)
             #expect(plan.changes.map(\.title) == [#"create client "c""#])
@@ -43,7 +44,7 @@ struct ApplyTests {
                     ["name": "far", "issuer": "https://far.example", "audiences": ["a"], "keys_url": keysURL],
                 ],
                 "authorities": [["name": "own", "certificate": ownCA]],
-                "clients": [["name": "fine", "scopes": ["read"]]],
+                "clients": [["name": "fine", "scopes": ["read"], "audiences": ["@cluster"]]],
             ]
             let message: String = try await bench.refusal(of: file)
             for title in [#"role "shop""#, #"issuer "own""#, #"issuer "far""#, #"trusted CA "own""#] {
@@ -81,7 +82,7 @@ struct ApplyTests {
             try await bench.apply(["issuers": [ApplyBench.issuer(keys: [key], rules: [])]])
             _ = try await bench.root.post("/1.0/issuers/ci/rules", rule)
             let caller: Remote = try bench.remote(token: try await bench.exchange(try key.token()))
-            let more: JSON = ["name": "more", "match": ["sub": "other"], "scopes": ["read"]]
+            let more: JSON = ["name": "more", "match": ["sub": "other"], "scopes": ["read"], "audiences": ["@cluster"]]
             try await bench.apply(
                 ["issuers": [ApplyBench.issuer(keys: [key], rules: [.object(rule), more])]], as: caller)
             #expect(await bench.isAdministrator(caller))
@@ -102,10 +103,47 @@ struct ApplyTests {
         }
     }
 
+    @Test("an omitted restricted restricts a new entry and keeps an existing one, and an export spells it out")
+    func omittedRestriction() async throws {
+        try await ApplyBench.with { bench in
+            for section in ["certificates", "authorities"] {
+                func file(_ entry: JSON) -> JSON { .object(JSONObject([(section, JSON.array([entry]))])) }
+                let holder = try Holder(section, isAuthority: section == "authorities")
+                let omitting: JSON = file(["name": "c", "certificate": .string(holder.certificate.pem)])
+                try await bench.apply(omitting)
+                let created: JSON = try await bench.exported()
+                #expect(created[section]?.arrayValue?.first?["restricted"] == true, "\(section)")
+
+                for isRestricted in [false, true] {
+                    try await bench.apply(file(holder.entry("c", restricted: isRestricted)))
+                    let exported: JSON = try await bench.exported()
+                    #expect(
+                        exported[section]?.arrayValue?.first?["restricted"]?.boolValue == isRestricted, "\(section)")
+                    #expect(try await bench.plan(omitting).changes.isEmpty, "\(section)")
+                }
+            }
+        }
+    }
+
+    @Test("a file that omits a client's audiences keeps the list that an earlier version implied")
+    func omittedAudiences() async throws {
+        try await ApplyBench.with { bench in
+            let omitting: JSON = ["clients": [["name": "c", "scopes": ["read"]]]]
+            for audience in ["**", "@cluster"] {
+                let client: JSON = ["name": "c", "scopes": ["read"], "audiences": [.string(audience)]]
+                try await bench.apply(["clients": [client]])
+                #expect(try await bench.plan(omitting).changes.isEmpty, "\(audience)")
+            }
+            try await bench.apply(["clients": [["name": "c", "scopes": ["read"], "audiences": ["shop.example"]]]])
+            #expect(try await bench.refusal(of: omitting).contains("audiences"))
+        }
+    }
+
     @Test("a dry run with the read scope shows the plan, and says that the member has not checked it")
     func readOnlyCaller() async throws {
         try await ApplyBench.with { bench in
-            let issued: JSON = try await bench.root.post("/1.0/tokens", ["subject": "review", "scopes": ["read"]])
+            let issued: JSON = try await bench.root.post(
+                "/1.0/tokens", ["subject": "review", "scopes": ["read"], "audience": "@cluster"])
             let plan: ConfigurationPlan = try await bench.plan(
                 ["roles": [["name": "r", "allow": ["audit"]]]],
                 as: try bench.remote(token: issued["token"]?.stringValue))

@@ -138,9 +138,13 @@ struct ConfigurationPlanTests {
         let pem: String = JSON.string(try ApplyBench.Holder("c", isAuthority: true).certificate.pem).encodedString
         for section in ["certificates", "authorities"] {
             func entry(_ more: String) -> String { "\(section): [{name: c, certificate: \(pem), \(more)}]" }
-            #expect(try marks(entry("")) == [true] && marks(entry(""), on: entry("restricted: true")) == [true])
-            #expect(try marks(entry("restricted: true")) == [false] && marks(entry("type: metrics")) == [false])
-            #expect(try marks(entry("description: d"), on: entry("")) == [false])
+            let open: String = entry("restricted: false")
+            #expect(try marks(open) == [true] && marks(open, on: entry("restricted: true")) == [true])
+            #expect(try marks(entry("")) == [false])
+            #expect(
+                try marks(entry("restricted: true")) == [false]
+                    && marks(entry("type: metrics, restricted: false")) == [false])
+            #expect(try marks(entry("description: d"), on: open) == [false])
         }
         let client: String = "clients: [{name: c, scopes: [admin]}]"
         #expect(try marks(client, on: client.replacing("admin", with: "read")) == [true])
@@ -187,7 +191,7 @@ struct ConfigurationPlanTests {
         #expect(try bodies(file(""), on: full) == [["claims": [:], "token_type": "at+jwt"]])
         #expect(try bodies(ConfigurationText.yaml(ConfigurationReader.read(full)), on: full).isEmpty)
         #expect(try Self.plan(full, on: file("")).notices.isEmpty)
-        #expect(try Self.plan(file(""), on: full).notices.first?.contains("--unseen \(Self.firstID)`") == true)
+        #expect(try Self.plan(file(""), on: full).notices.isEmpty)
         #expect(Self.problem { try Self.plan(file("claims: {sub: x}"), on: full) }.contains("reserves"))
         #expect(Self.problem { try Self.plan(file("claims: {role: }"), on: full) }.contains("must have a value"))
     }

@@ -46,7 +46,7 @@ final class ModelCaller {
 
     func describe(token: String?, name: String? = nil, source: String? = nil) async throws -> [ModelCredential] {
         guard let token else { return [] }
-        let headers = try await served.send("GET", "/auth/verify", token: token).fields
+        let headers = try await served.send("GET", "/auth/verify?audience=**", token: token).fields
         guard let id = headers["x-auth-token-id"],
             let subject = try await MockTokenIssuer.verdict(token, served)["subject"]?.stringValue
         else { return [] }
@@ -166,7 +166,8 @@ final class ModelCaller {
 
     func importedSecret() async throws -> [ModelCredential] {
         let node = Node(.random(in: 0...255, using: &random))
-        guard let id = try await send("POST", "/1.0/keys/import", node.importing())?["id"]?.stringValue else {
+        let body = MockTokenIssuer.merged(node.importing().objectValue ?? [:], ["admin": true])
+        guard let id = try await send("POST", "/1.0/keys/import", body)?["id"]?.stringValue else {
             return []
         }
         return try await describe(token: node.adminToken, source: id)

@@ -103,7 +103,8 @@ struct RevocationModelTests {
     static func setUp(_ caller: ModelCaller) async throws -> [ModelCredential] {
         _ = try await RoleKit(served: caller.served).holder(
             of: RoleKit.shop, ["allow": ["tokens", "certificates", "revoke"]])
-        try await caller.issuer.add(to: caller.served, match: ["sub": "alice"], scopes: ["admin"])
+        try await caller.issuer.add(
+            to: caller.served, ["client_id": "credence.example"], match: ["sub": "alice"], scopes: ["admin"])
         var external = try await caller.describe(token: caller.issuer.token(["sub": "alice"]))
         external[0].identifiers.append("corp")
         var imported = try await caller.importedSecret()
