@@ -19,7 +19,7 @@ enum PermissionPage {
         | any other local user who can open the socket | `unix-socket` |
         | a token | its scopes. `admin` includes `sign`, `sign` includes `write`, and `write` includes `read` |
         | a token or an OAuth client with the scope `role:NAME` | what [that role](../guides/roles.md) allows, within its limits |
-        | a Forest or Lotus token signed with an imported key | the scopes in its `Allow` claim |
+        | a Forest or Lotus token signed with a key that was imported with `--admin` | the scopes in its `Allow` claim |
         | a trusted TLS client certificate of type `client` | `admin`, `client-certificate` |
         | a restricted certificate of type `client` | `restricted`, `client-certificate` |
         | a trusted certificate of type `metrics` | `metrics` |

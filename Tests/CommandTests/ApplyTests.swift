@@ -125,17 +125,17 @@ struct ApplyTests {
         }
     }
 
-    @Test("a file that omits a client's audiences keeps the list that an earlier version implied")
+    @Test("a file that omits a client's audiences keeps its list, and an empty list is rejected")
     func omittedAudiences() async throws {
         try await ApplyBench.with { bench in
             let omitting: JSON = ["clients": [["name": "c", "scopes": ["read"]]]]
-            for audience in ["**", "@cluster"] {
+            for audience in ["**", "@cluster", "shop.example"] {
                 let client: JSON = ["name": "c", "scopes": ["read"], "audiences": [.string(audience)]]
                 try await bench.apply(["clients": [client]])
                 #expect(try await bench.plan(omitting).changes.isEmpty, "\(audience)")
             }
-            try await bench.apply(["clients": [["name": "c", "scopes": ["read"], "audiences": ["shop.example"]]]])
-            #expect(try await bench.refusal(of: omitting).contains("audiences"))
+            let emptying: JSON = ["clients": [["name": "c", "scopes": ["admin"], "audiences": []]]]
+            #expect(try await bench.refusal(of: emptying).contains("audiences"))
         }
     }
 

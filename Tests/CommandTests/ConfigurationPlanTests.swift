@@ -148,7 +148,9 @@ struct ConfigurationPlanTests {
         }
         let client: String = "clients: [{name: c, scopes: [admin]}]"
         #expect(try marks(client, on: client.replacing("admin", with: "read")) == [true])
-        #expect(try marks(client, on: client.replacing("}", with: ", audiences: [a]}")) == [true])
+        func listing(_ audience: String) -> String { client.replacing("}", with: ", audiences: ['\(audience)']}") }
+        #expect(try marks(listing("@cluster"), on: listing("a")) == [true] && marks(client, on: listing("a")) == [])
+        #expect(try marks(listing("a"), on: listing("**")) == [false])
         #expect(try marks(client.replacing("admin", with: "read")) == [false])
 
         let admin: String = Self.issuer("me=admin")
@@ -207,7 +209,7 @@ struct ConfigurationPlanTests {
         #expect(
             try bodies(limited) == [["name": "c", "scopes": ["a"], "audiences": ["z", "b"], "exchange_from": ["g"]]])
         #expect(try bodies(limited.replacing("z, b", with: "b, z"), on: limited) == [["audiences": ["b", "z"]]])
-        #expect(try bodies(open, on: limited) == [["audiences": [], "exchange_from": []]])
+        #expect(try bodies(open, on: limited) == [["exchange_from": []]])
         #expect(!ConfigurationText.yaml(try ConfigurationReader.read(open)).contains("audiences"))
         #expect(ConfigurationText.yaml(try ConfigurationReader.read(limited)).contains("audiences: [z, b]"))
 

@@ -11,7 +11,7 @@ enum SettingReference {
             "",
             "| name | type | default | values | meaning |", "| --- | --- | --- | --- | --- |",
         ]
-        for setting in ClusterSetting.allCases {
+        for setting in ClusterSetting.current {
             let value = usual[setting]
             let type = setting.bounds == .boolean ? "boolean" : value.stringValue == nil ? "integer" : "string"
             lines.append("| `\(setting.rawValue)` | \(type) | \(setting == .issuer ? "the first address of the first member" : value.stringValue ?? value.encodedString) | \(setting.bounds.text) | \(setting.summary). |")

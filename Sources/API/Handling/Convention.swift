@@ -47,6 +47,6 @@ extension EndpointDocument.Parameter {
     fileprivate static let wait = Self(
         name: "wait",
         summary:
-            "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+            "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
     )
 }

@@ -15,11 +15,9 @@ extension Exchange {
         }
     }
 
-    /// The query overrides the body, but cannot skip a wait that the body asks for.
+    /// The query overrides the body.
     func wait(inBody text: String?, default usual: PropagationWait) -> PropagationWait {
-        let inBody: PropagationWait? = text.flatMap(PropagationWait.init)
-        if case .committed? = query.wait { return inBody ?? .committed }
-        return query.wait ?? inBody ?? usual
+        query.wait ?? text.flatMap(PropagationWait.init) ?? usual
     }
 
     /// A view that has every change that was committed before this call.

@@ -162,7 +162,9 @@ struct TypedRevocation: Sendable {
     private static func lastIndex(of results: [Committed]) -> LogIndex { results.map(\.index).max() ?? .zero }
 
     private func responseWithEffect(id: String, index: LogIndex) async -> Response {
-        let wait: PropagationWait = exchange.wait(inBody: request.wait, default: .committed)
+        var wait: PropagationWait = exchange.wait(inBody: request.wait, default: .committed)
+        // A caller that asks for both must not get a success while some members still accept the token.
+        if case .committed = wait, let inBody = request.wait.flatMap(PropagationWait.init) { wait = inBody }
         var response = Response()
         response.effect = await RevocationEffect.report(
             id: id, index: index, wait: wait, at: exchange.member)

@@ -89,7 +89,7 @@ extension Member {
         var key = view.state.clusterImportedKey
         if key == nil {
             key = try await importKey(
-                SecretBytes(count: HMAC(.sha256).byteCount), from: .cluster, name: nil, by: actor, timeout: timeout)
+                SecretBytes(count: HMAC(.sha256).byteCount), from: .cluster, name: nil, administers: true, by: actor, timeout: timeout)
         }
         guard let key, settledImportedKey.withLock({ $0 != key.version }) else { return }
         _ = try await untilEverywhere(key.version)

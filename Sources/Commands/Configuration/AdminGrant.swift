@@ -5,7 +5,7 @@ import TrustStore
 enum AdminGrant {
     /// The fields of an issuer that decide which tokens reach its rules.
     private static let issuerTrustFields: [String] = [
-        "keys", "keys_url", "discovery_url", "ca", "audience_claim", "subject_claim",
+        "keys", "keys_url", "discovery_url", "ca", "audience_claim", "subject_claim", "client_id",
     ]
 
     /// Whether the change can grant administrator access. For a resource that already grants it, this is true if more
@@ -19,7 +19,9 @@ enum AdminGrant {
         case .roles, .certificates: return false
         // With `refuse`, the clients of a CA are rejected while its CRL is overdue. Any other policy admits them.
         case .authorities: return old.values["crl_overdue"] == "refuse" && new.values["crl_overdue"] != "refuse"
-        case .clients: return !Set(new.texts("audiences")).isSubset(of: old.texts("audiences"))
+        case .clients:
+            let audiences: [String] = old.texts("audiences")
+            return !audiences.contains(Audiences.any) && !Set(new.texts("audiences")).isSubset(of: audiences)
         case .issuers: return issuerAdmitsMore(changing: old, to: new)
         }
     }

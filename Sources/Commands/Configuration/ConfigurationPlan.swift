@@ -296,14 +296,11 @@ struct ConfigurationPlan {
 }
 
 extension ConfigurationEntry {
-    /// Exports before version 0.9.0 omit these fields for an administrator and for a client without a list of audiences.
+    /// No default of these fields suits every stored entry, and exports before version 0.9.0 can omit them.
     fileprivate func keepingOmittedGrants(of old: ConfigurationEntry) -> ConfigurationEntry {
         var copy: ConfigurationEntry = self
         if fieldLines["restricted"] == nil { copy.values["restricted"] = old.values["restricted"] }
-        let wasImplied: Bool = [[Audiences.any], [Audiences.cluster]].contains(old.texts("audiences"))
-        if kind == .clients, fieldLines["audiences"] == nil, wasImplied {
-            copy.values["audiences"] = old.values["audiences"]
-        }
+        if kind == .clients, fieldLines["audiences"] == nil { copy.values["audiences"] = old.values["audiences"] }
         return copy
     }
 

@@ -1,5 +1,6 @@
 import Cluster
 import Crypto
+import HashTreeCollections
 import JOSE
 import Notation
 import Testing
@@ -30,12 +31,15 @@ struct CreationWay: Sendable, CustomTestStringConvertible {
     let kind: Kind
     let create: @Sendable (_ name: String, ServedMember, _ audiences: [String?], Send) async throws -> Holder?
 
+    var isImport: Bool { operationID == "importAPIKeys" }
+
     private static let scopes: JSON = ["read", "write"]
     private static let audiences: JSON = [.string(Names.audience)]
     private static let projects: JSON = [.string(Names.project)]
 
     static let all: [CreationWay] = [
-        token("a JWT", [:]), token("an access token", ["type": "at+jwt"]), token("an API key", ["api_key": true]),
+        token("a JWT", [:]), token("an access token", ["type": "at+jwt"]),
+        token("an API key", ["api_key": true, "scopes": ["orders"]]),
         importedKey, client, certificate, issuedCertificate, enrollment, authority, nodeSecret, rule,
     ]
 
@@ -54,11 +58,11 @@ struct CreationWay: Sendable, CustomTestStringConvertible {
         testDescription: "an imported API key", operationID: "importAPIKeys", kind: .token
     ) { name, served, _, send in
         let secret = "an-imported-key-of-some-length-\(name)"
-        let key: JSON = [
+        let key: JSONObject = [
             "sha256": .string(Hex.encode(SHA256.hash(Array(secret.utf8)))), "subject": .string(name),
-            "scopes": scopes, "audience": audiences,
+            "scopes": ["orders"], "audience": audiences,
         ]
-        guard try await send("/1.0/tokens/import", ["keys": [key]]) != nil else { return nil }
+        guard try await send("/1.0/tokens/import", key) != nil else { return nil }
         let stored = try await served.operate("GET", "/1.0/tokens?subject=\(name)").arrayValue?.first
         return Holder(id: stored?["id"]?.stringValue, tokens: [secret])
     }
@@ -123,8 +127,12 @@ struct CreationWay: Sendable, CustomTestStringConvertible {
 
     private static let nodeSecret = CreationWay(
         testDescription: "a node's secret", operationID: "importKey", kind: .secret
-    ) { name, _, audiences, send in
-        let node = Node(SHA256.hash(Array(name.utf8))[0])
+    ) { name, served, audiences, send in
+        // A cluster has room for only a few secrets.
+        for id in served.member.view.state.importedKeys.keys {
+            _ = try await served.operate("DELETE", "/1.0/keys/\(id)")
+        }
+        let node = Node(try #require(UInt8(name.dropFirst())))
         guard let created = try await send("/1.0/keys/import", node.importing().objectValue ?? [:]) else { return nil }
         let tokens = audiences.map { audience in
             node.token(#"{"Allow":["read","write","sign","admin"]\#(audience.map { #","aud":"\#($0)""# } ?? "")}"#)

@@ -2,6 +2,7 @@ import Cluster
 import Crypto
 import HashTreeCollections
 import JOSE
+import Notation
 import Testing
 import TrustStore
 
@@ -55,6 +56,16 @@ struct NamedAdministratorTests {
             }
             let rejection = try await served.send("GET", "/1.0/keys", token: node.adminToken)
             #expect(rejection.error.contains("--admin"), "\(rejection)")
+        }
+    }
+
+    @Test("the cluster's own tokens for nodes call the API at both feature levels", arguments: [false, true])
+    func ownSecret(holdsLevel: Bool) async throws {
+        try await ServedMember.with(holdsFeatureLevel: holdsLevel) { served async throws in
+            let call: JSON = ["jsonrpc": "2.0", "id": 1, "method": "Filecoin.AuthNew", "params": [["admin"]]]
+            let response = try await served.send("POST", "/rpc/v1", call, over: ServedMember.root)
+            let bytes = try #require(response.json["result"]?.stringValue.flatMap { Base64.decode($0) }, "\(response)")
+            #expect(try await administers(served, token: String(decoding: bytes, as: UTF8.self)))
         }
     }
 

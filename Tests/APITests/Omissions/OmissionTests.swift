@@ -14,18 +14,28 @@ struct OmissionTests {
     /// The fields to replace. A nil value omits its field.
     private typealias Variant = [String: JSON?]
 
-    private static func variants(of operation: PublishedOperation) -> [Variant] {
-        let optional = operation.bodyFields.members.filter { operation.nullableFields.contains($0.name) }
+    /// The fields of the request, or of each entry of an import.
+    private static func fields(of way: CreationWay) throws -> JSONObject {
+        guard !way.isImport else {
+            let schema = OpenAPIDocument.document["components"]?["schemas"]?["ImportedAPIKey"]
+            return try #require(schema?["properties"]?.objectValue)
+        }
+        return try #require(PublishedOperation.all.first { $0.id == way.operationID }).bodyFields
+    }
+
+    private static func variants(of way: CreationWay) throws -> [Variant] {
+        let fields = try fields(of: way)
+        let optional = fields.members.filter { way.isImport || $0.value["type"]?.arrayValue?.contains("null") == true }
         let single: [Variant] = optional.flatMap { field in
             ([nil, .null, emptyValue(of: field.value)] as [JSON?]).map { [field.name: $0] }
         }
-        let confining = ["audience", "audiences", "projects", "restricted"].filter { operation.bodyFields[$0] != nil }
+        let confining = ["audience", "audiences", "projects", "restricted"].filter { fields[$0] != nil }
         return [[:]] + single + [Variant(uniqueKeysWithValues: confining.map { ($0, nil) })]
     }
 
     /// False is a choice, and not an empty value.
     private static func emptyValue(of schema: JSON) -> JSON {
-        switch schema["type"]?.arrayValue?.first?.stringValue {
+        switch (schema["type"]?.arrayValue?.first ?? schema["type"])?.stringValue {
         case "array": []
         case "object": [:]
         case "string": ""
@@ -52,19 +62,21 @@ struct OmissionTests {
     func omissions(way: CreationWay) async throws {
         let unlimited = RequestRateLimit.Settings(perSecond: 1e9, burst: 1e9, sourcesMax: 16)
         try await ServedMember.with(strangers: unlimited) { served async throws in
-            let operation = try #require(PublishedOperation.all.first { $0.id == way.operationID })
             let audiences = [nil, Names.audience, Names.otherAudience, served.member.view.state.cluster?.issuer]
             let accomplice = try TestClient("accomplice").certificate
             _ = try await served.operate(
                 "POST", "/1.0/certificates", ["certificate": .string(accomplice.pem), "restricted": true])
 
-            for (number, variant) in Self.variants(of: operation).enumerated() {
+            for (number, variant) in try Self.variants(of: way).enumerated() {
                 var request = JSON.null
                 let created = try await way.create("c\(number)", served, audiences) { path, complete in
                     var body = complete
                     for (name, value) in variant { body[name] = value }
                     request = .object(body)
-                    let response = try await served.send("POST", path, request, over: ServedMember.root)
+                    let sent: JSON = way.isImport ? ["keys": [request]] : request
+                    let response = try await served.send("POST", path, sent, over: ServedMember.root)
+                    // Any other failure would let a variant pass without being tried.
+                    try #require(response.status < 300 || response.status == 400, "\(variant): \(response)")
                     return response.status < 300 ? response : nil
                 }
                 guard let created else {
@@ -75,7 +87,7 @@ struct OmissionTests {
                 let opened = try await Doors(served: served).opened(by: holder)
                 #expect(opened.filter { !Self.isNamed($0, in: request, kind: way.kind) } == [], "\(variant)")
                 #expect(!variant.isEmpty || !opened.isEmpty, "the complete request opens nothing")
-                if request["name"]?.stringValue?.isEmpty == false || way.kind != .token {
+                if request["name"]?.stringValue?.isEmpty == false || way.kind != .token || way.isImport {
                     try await expectListed(holder, opening: opened, served, "\(variant)")
                 }
             }

@@ -51,7 +51,9 @@ enum ClientEndpoints {
         .post(path, creation, reading: NewOAuthClientFields.self) { (exchange, body) async throws in
             let requestID = try exchange.requestID
             var client = NewOAuthClient(name: body.name, scopes: body.scopes)
-            client.audiences = try audiences(body.limits.audiences ?? [], scopes: body.scopes, in: exchange.state)
+            // The admin scope and roles exist only in the cluster, so they imply it as the audience.
+            let implied: [String] = body.scopes.contains(where: RoleScope.isNeverDelegated) ? [Audiences.cluster] : []
+            client.audiences = try stored(audiences: body.limits.audiences?.unlessEmpty ?? implied, in: exchange.state)
             client.exchangeFrom = body.limits.exchangeFrom?.unlessEmpty
             client.claims = body.format.clientClaims?.unlessEmpty
             client.tokenType = body.format.clientTokenType?.unlessDefault
@@ -65,7 +67,7 @@ enum ClientEndpoints {
             let condition = try VersionCondition(exchange, version: client.version)
             var change = ChangeOAuthClient(id: client.id, name: body.name, scopes: body.scopes)
             if let requested: [String] = body.limits.audiences {
-                change.audiences = try audiences(requested, scopes: body.scopes ?? client.scopes, in: exchange.state)
+                change.audiences = try stored(audiences: requested, in: exchange.state)
             }
             change.exchangeFrom = body.limits.exchangeFrom
             change.claims = body.format.clientClaims
@@ -127,17 +129,14 @@ enum ClientEndpoints {
         id: "rotateClientSecret", tag: .clients, access: .admin, result: OAuthClientSecretFields.schema,
         summary: "Rotate an OAuth client's secret", statuses: [200, 412], effect: .added(defaultWait: .everywhere))
 
-    /// The list to store. The admin scope and roles exist only in the cluster, so they imply it as the audience.
-    private static func audiences(_ requested: [String], scopes: [String], in state: TrustState) throws(Problem)
-        -> [String]
-    {
-        guard !requested.isEmpty || scopes.contains(where: RoleScope.isNeverDelegated) else {
+    private static func stored(audiences: [String], in state: TrustState) throws(Problem) -> [String] {
+        guard !audiences.isEmpty else {
             throw .field(
                 "audiences",
                 "is required; name the services that the client calls or protects, or \(Audiences.cluster) for Credence's own API"
             )
         }
-        return state.stored(audiences: requested.isEmpty ? [Audiences.cluster] : requested)
+        return state.stored(audiences: audiences)
     }
 
     private static func named(_ exchange: Exchange) throws(Problem) -> OAuthClientRecord {

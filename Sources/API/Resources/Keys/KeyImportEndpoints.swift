@@ -34,7 +34,8 @@ private struct KeyImporter {
 
     func importSecret(_ secret: SecretBytes, from origin: ImportedKeyOrigin, name: String?, administers: Bool?) async throws -> Answer {
         let requestID = try exchange.requestID
-        let known = Set(exchange.state.importedKeys.keys)
+        // Whether the secret is new decides its access, so this member must know of every removal.
+        let known = Set(try await exchange.latestView().state.importedKeys.keys)
         let record: ImportedKeyRecord = try await exchange.member.importKey(
             secret, from: origin, name: name, administers: administers, by: exchange.actor, requestID: requestID, timeout: exchange.conditions.timeout)
         let answer = KeyEndpoints.json(record)

@@ -268,8 +268,9 @@ struct ImportPlan: Sendable {
             return "the secret may be older than the stored one (if no export is newer, pass --latest)"
         }
         guard secret == .newer, !updates else { return nil }
-        if edit.newSubject != nil { return "the key has another subject here (pass --update)" }
-        if edit.expiresAt != nil { return "the key has another expiry here (pass --update)" }
+        let option: String = edit.givesAccess(in: state) ? "--latest" : "--update"
+        if edit.newSubject != nil { return "the key has another subject here (pass \(option))" }
+        if edit.expiresAt != nil { return "the key has another expiry here (pass \(option))" }
         return nil
     }
 
