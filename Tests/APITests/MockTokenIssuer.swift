@@ -1,4 +1,3 @@
-import Bodies
 import Crypto
 import EventLoop
 import JOSE
@@ -59,11 +58,7 @@ struct MockTokenIssuer {
 
     /// The verdict of `credence token verify`, which requires no audience.
     static func verdict(_ token: String, _ served: ServedMember) async throws -> JSON {
-        let response: Reception = try await served.send(
-            "POST", "/1.0/tokens/verify", body: JSON.object(["token": .string(token)]).encodedString,
-            fields: ["User-Agent: \(TokenCheckFields.inspectingAgent)"], over: ServedMember.root)
-        try #require(response.status == 200, "\(response)")
-        return response.metadata
+        try await served.operate("POST", "/1.0/tokens/verify?inspect=true", ["token": .string(token)])
     }
 
     static func exchange(_ token: String, _ served: ServedMember, _ more: String = "") async throws -> Reception {

@@ -49,9 +49,8 @@ final class Caller {
 
     func verify(_ token: TrackedToken, input: String = "", at member: Int, seconds: Double) {
         call(
-            .verify, key: token.id, input: input, at: member, "POST", "/1.0/tokens/verify", ["token": .string(token.text)],
-            // As `credence token verify` does, this accepts any audience. The API keys are for a service.
-            headers: ["User-Agent: credence-cli"], seconds: seconds
+            .verify, key: token.id, input: input, at: member, "POST", "/1.0/tokens/verify?inspect=true", ["token": .string(token.text)],
+            seconds: seconds
         ) { call, reply in
             let answer = reply.metadata
             guard reply.status == 200, let isValid = answer["valid"]?.boolValue else { return call.failed(reply) }

@@ -161,6 +161,14 @@ struct ConfigurationPlanTests {
         #expect(try marks(Self.issuer("you", "me=admin"), on: admin) == [false] && marks(limited, on: admin) == [false])
     }
 
+    @Test("an export lists the cluster for a rule that reads the API without a list, and changes nothing")
+    func ruleWithoutAudiences() throws {
+        let stored: String = Self.issuer("me=read")
+        let exported: String = ConfigurationText.yaml(try ConfigurationReader.read(stored))
+        #expect(exported.contains("@cluster"))
+        for file in [stored, exported] { #expect(try Self.plan(file, on: stored).changes.isEmpty) }
+    }
+
     @Test("the plan shows the fingerprints of keys, and an unchecked plan keeps the keys of the caller's issuer")
     func issuerKeys() throws {
         let holders: [ApplyBench.Holder] = [try ApplyBench.Holder("old"), try ApplyBench.Holder("new")]

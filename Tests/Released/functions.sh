@@ -31,7 +31,7 @@ eventually() { # command...
 }
 
 is_rejected() { # token
-    credence token verify "$1" >/dev/null
+    credence token verify "$1" --audience api >/dev/null
     [ "$?" = 4 ]
 }
 
@@ -40,7 +40,8 @@ imports() { # label line...
     local hash
     hash="$(hash_of "$1")"
     printf '%s\n' "${@:2}" | sed "s/HASH/$hash/" | credence token import - --audience api >/dev/null &&
-        credence token verify "$(legacy_key "$1")" --format json | jq --compact-output '[.subject, .scopes, .claims.aud, .claims.metadata]'
+        api POST 'tokens/verify?inspect=true' "{\"token\":\"$(legacy_key "$1")\"}" |
+        jq --compact-output '[.subject, .scopes, .claims.aud, .claims.metadata]'
 }
 
 # Pipes a text in which SECRET stands for the token into `credence revoke -`, and checks the effect.

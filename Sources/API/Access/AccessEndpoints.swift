@@ -121,6 +121,9 @@ enum AccessEndpoints {
             throw .badRequest("query parameters administrators and audience cannot be combined with any other")
         }
         let audience: String? = try exchange.query.value("audience")
+        if exchange.query.isGiven("audience"), audience == nil || audience == Audiences.any {
+            throw .badRequest("query parameter audience must name one service, or \(Audiences.cluster)")
+        }
         let view: TokenView = exchange.view.tokens
         let now: Int64 = exchange.member.time.roughSeconds
         return try await exchange.lookUp {

@@ -84,9 +84,6 @@ package struct TokenCheckFields: Fields {
     package static let projectSummary: String =
         "Required project. The token must have it, or come from an unrestricted certificate."
 
-    /// The `User-Agent` of the CLI, whose checks only inspect a token.
-    package static let inspectingAgent: String = "credence-cli"
-
     package let token = Field("token", .string(max: RequestLimits.tokenBytesMax), "The token to check.")
     package let scope = OptionalField("scope", .string(min: 1), "Required scopes, separated by spaces.")
     package let audience = OptionalField(

@@ -227,7 +227,7 @@ struct ConfigurationPlan {
         }
         var new: ConfigurationEntry = entry.keepingOmittedGrants(of: old)
         if new.kind == .clients { new.values["client_id"] = .string(old.id) }
-        if new.kind == .issuers { new.values["rules"] = .array(rules(of: old, updatedBy: entry)) }
+        if new.kind == .issuers { new.values["rules"] = .array(rules(of: old, updatedBy: new)) }
         guard new.values != old.values else { return }
         for field in new.kind.fields where field.isImmutable && new.values[field.name] != old.values[field.name] {
             report(
@@ -301,7 +301,26 @@ extension ConfigurationEntry {
         var copy: ConfigurationEntry = self
         if fieldLines["restricted"] == nil { copy.values["restricted"] = old.values["restricted"] }
         if kind == .clients, fieldLines["audiences"] == nil { copy.values["audiences"] = old.values["audiences"] }
+        if kind == .issuers {
+            let stored: [JSON] = rules.map { rule in old.rules.first { Self.listingAudiences(of: $0) == rule } ?? rule }
+            copy.values["rules"] = .array(stored)
+        }
         return copy
+    }
+
+    /// The values for an export, which another cluster must accept.
+    var withListedRuleAudiences: JSONObject {
+        var listed: JSONObject = values
+        if kind == .issuers { listed["rules"] = .array(rules.map(Self.listingAudiences)) }
+        return listed
+    }
+
+    /// A stored rule without a list is for the cluster. With the API's scopes, a new rule must say so.
+    private static func listingAudiences(of rule: JSON) -> JSON {
+        let needsList: Bool = rule["audiences"] == [] && Audiences.areRequired(forScopes: rule["scopes"]?.texts ?? [])
+        guard needsList, var fields: JSONObject = rule.objectValue else { return rule }
+        fields["audiences"] = .strings([Audiences.cluster])
+        return .object(fields)
     }
 
     /// The cluster assigns the ID of a new client.

@@ -10,7 +10,7 @@ enum ConfigurationText {
         for kind in ResourceKind.allCases {
             let entries: [ConfigurationEntry] = configuration[kind].filter { $0.unmanagedReason == nil }.sorted(
                 by: precedes)
-            file[kind.rawValue] = .array(entries.map { withoutDefaults($0.values, kind.fields) })
+            file[kind.rawValue] = .array(entries.map { withoutDefaults($0.withListedRuleAudiences, kind.fields) })
         }
         return .object(file)
     }

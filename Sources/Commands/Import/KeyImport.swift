@@ -46,6 +46,9 @@ extension KeyCommand {
         }
 
         func perform() async throws(CommandFailure) {
+            guard admin == nil || !existing.ifNotExists else {
+                throw .usage("--admin and --no-admin also change a stored secret, so omit --if-not-exists; importing a secret again is no error")
+            }
             let remote = try connection.remote()
             do throws(CommandFailure) {
                 connection.format.show(try await remote.post("/1.0/keys/import", try body().object))

@@ -129,7 +129,7 @@ package struct Remote: Sendable {
         if bearer == nil, let login { bearer = try await self.bearer(of: login) }
         var request = request
         // A member of 0.8.0 takes the value "credence" for an older CLI, and then imports keys differently.
-        request.fields[.userAgent] = TokenCheckFields.inspectingAgent
+        request.fields[.userAgent] = "credence-cli"
         if let bearer { request.fields[.authorization] = "Bearer \(bearer)" }
         return request
     }
@@ -193,7 +193,7 @@ package struct Remote: Sendable {
         let challenge = response.fields[.wwwAuthenticate] ?? ""
         if Self.code(of: response) == .roleForbids { return "" }
         if [.enrollmentTokenUnknown, .enrollmentTokenExpired].contains(Self.code(of: response)) {
-            return "; an enrollment token works once and can expire, so get a new one with `credence trust add NAME` on a member"
+            return "; an enrollment token works once and can expire, so get a new one with `credence trust add NAME` on a member, with --admin or --project"
         }
         if challenge.contains("insufficient_scope") {
             return login.map { "; you are signed in as \(Table.printable($0.user)), and an administrator can grant you more scopes with `credence issuer rule add`" }

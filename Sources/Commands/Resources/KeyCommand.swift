@@ -23,7 +23,7 @@ extension KeyCommand {
                 columns: [
                     .init("ID", \.id), .init("ALGORITHM", \.algorithm), .init("STATE", \.state),
                     .init("CREATED", \.createdAt).shortened(to: .date).optional(priority: 2), .init("RETIRED FROM", \.retireAfter, heading: "RETIRE AFTER").shortened(to: .date).optional(priority: 3), .init("ORIGIN", \.origin).optional(), .init("NAME", \.name).optional(priority: 1),
-                    .init("DEFAULT", \.isDefault).optional(priority: 2),
+                    .init("DEFAULT", \.isDefault).optional(priority: 2), .init("ADMIN", \.admin).optional(priority: 4),
                 ])
         }
     }

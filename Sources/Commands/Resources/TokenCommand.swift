@@ -116,7 +116,7 @@ extension TokenCommand {
 
         @Argument(help: "The token, or - to read it from standard input.") var token: String
         @Option(help: "Scope that the token must have. Can be repeated.") var scope: [String] = []
-        @Option(help: "Audience (aud) that the token must have.") var audience: String?
+        @Option(help: "Audience (aud) that the token must have. Without it, any audience passes.") var audience: String?
         @Option(help: TokenCommand.projectHelp) var project: [String] = []
         @OptionGroup var connection: ConnectionOptions
 
@@ -126,7 +126,7 @@ extension TokenCommand {
             if !scope.isEmpty { body.scope = scope.joined(separator: " ") }
             body.audience = audience
             body.project = try TokenCommand.single(project)
-            let verdict = try await connection.remote().post(TokenCommand.verifyPath, body.object).decoded(as: TokenVerificationFields.self)
+            let verdict = try await connection.remote().post(TokenCommand.verifyPath + "?inspect=true", body.object).decoded(as: TokenVerificationFields.self)
             connection.format.show(verdict.json)
             try Verdict.requireDecided(verdict.reason)
             if !verdict.valid {

@@ -63,7 +63,7 @@ extension TrustCommand {
         /// certificate file, and warns if it may be one.
         private func checkNameIsNotAFile() throws(CommandFailure) {
             let advice: String =
-                "to trust a certificate, run `credence trust add-certificate \(ShellWord.quoted(name))`"
+                "to trust a certificate, run `credence trust add-certificate \(ShellWord.quoted(name))` with the same options"
             let isCertificate: Bool = PrivateFile.exists(name) && (try? FileArgument.chain(name)) != nil
             // A script may keep a client's certificate in a file that has the client's name.
             if isCertificate, name.contains(".") || name.contains("/") {

@@ -26,8 +26,11 @@ extension TokenView {
     }
 
     private func reaches(_ token: NamedTokenRecord, _ audience: String) -> Bool {
-        guard isOwnAudience(audience) else { return has(audience: audience, among: token.audiences ?? []) }
-        return token.apiKey == nil && (token.audiences?.contains(where: isOwnAudience) ?? true)
+        let audiences: [String] = token.audiences ?? []
+        guard isOwnAudience(audience) else { return has(audience: audience, among: audiences) }
+        guard token.apiKey == nil else { return false }
+        if audiences.isEmpty { return state.settings.apiAudience != ClusterSettings.audienceRequired }
+        return has(audience: Audiences.cluster, among: audiences)
     }
 
     /// The owner of a certificate signs its own JWT for any audience, but a service accepts it only for a project.

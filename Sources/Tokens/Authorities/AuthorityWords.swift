@@ -28,8 +28,7 @@ package struct AuthorityWords {
         return "`\(words.joined(separator: " "))`"
     }
 
-    /// The command that adds a CA certificate with the settings of a trusted one, in backticks. Without them, the clients
-    /// of the new certificate could be administrators.
+    /// The command that adds a CA certificate with the settings of a trusted one, in backticks.
     func commandToAdd(like fingerprint: String?) -> String {
         guard let record: AuthorityRecord = fingerprint.flatMap({ view.state.authorities[$0] }) else {
             return "`credence authority add FILE --restricted`"
@@ -42,6 +41,8 @@ package struct AuthorityWords {
             words += record.projects.filter { !$0.contains(",") }.map {
                 "--project=\(ShellWord.quoted(PrintableText.of($0)))"
             }
+        } else if record.access == .administrator {
+            words.append("--admin")
         }
         if record.overdue == .warn { words.append("--crl-overdue warn") }
         return "`\(words.joined(separator: " "))`"

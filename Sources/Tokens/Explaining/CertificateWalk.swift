@@ -40,7 +40,7 @@ struct CertificateWalk {
             add(
                 .list, .fail,
                 "certificate \(certificate.fingerprint.prefix(12)) is not in the trust store, and no CAs are trusted",
-                hint: namesakeHint ?? "to trust it, run: credence trust add-certificate FILE")
+                hint: namesakeHint ?? "to trust it, run: credence trust add-certificate FILE --restricted")
             skip([.authority, .validity, .revocation, .crl])
         } else {
             add(.list, .skipped, "not in the trust store, so the trusted CAs are checked", hint: namesakeHint)
@@ -163,10 +163,11 @@ struct CertificateWalk {
             // `openssl req -x509` creates a self-signed CA certificate by default.
             let selfSignedHint: String =
                 certificate.isSelfSigned
-                ? "to trust this certificate directly, run `credence trust add-certificate FILE`; " : ""
+                ? "to trust this certificate directly, run `credence trust add-certificate FILE --restricted`; " : ""
             add(
                 .authority, .fail, "this is a CA certificate, not a client certificate",
-                hint: selfSignedHint + "to trust the certificates that it issues, run `credence authority add FILE`")
+                hint: selfSignedHint
+                    + "to trust the certificates that it issues, run `credence authority add FILE --restricted`")
             skip([.validity, .revocation, .crl])
         case .anybodysKey(let depth)?:
             let key = depth == 0 ? "the certificate's key" : "the key of the CA at depth \(depth)"
@@ -204,7 +205,7 @@ struct CertificateWalk {
         add(
             .authority, .pass, detail + ", but only on a direct connection: behind a proxy, the client gets 401",
             hint:
-                "the routes for proxies read no intermediate certificates; add each intermediate CA with `credence authority add FILE`, and give it the same restrictions as its root"
+                "the routes for proxies read no intermediate certificates; add each intermediate CA with `credence authority add`, and give it the same access as its root"
         )
     }
 
@@ -261,11 +262,11 @@ struct CertificateWalk {
         switch defect {
         case .unknownIssuer:
             renewalHint
-                ?? "\(issuer) is not a trusted CA; add it with `credence authority add FILE`. If it is an intermediate of a trusted CA, the client must send the intermediate certificate after its own, in the same file. Behind a proxy, the intermediate must be a trusted CA too"
+                ?? "\(issuer) is not a trusted CA; add it with `credence authority add FILE --restricted`. If it is an intermediate of a trusted CA, the client must send the intermediate certificate after its own, in the same file. Behind a proxy, the intermediate must be a trusted CA too"
         case .selfSigned where depth == 0:
-            "the certificate is self-signed; to trust it directly, run: credence trust add-certificate FILE"
+            "the certificate is self-signed; to trust it directly, run: credence trust add-certificate FILE --restricted"
         case .selfSigned:
-            "the chain ends in a root CA that is not trusted; add it with `credence authority add FILE`"
+            "the chain ends in a root CA that is not trusted; add it with `credence authority add FILE --restricted`"
         case .wrongPurpose where depth == 0:
             "this is a server certificate: its extendedKeyUsage does not include clientAuth. Issue a client certificate"
         case .wrongPurpose:

@@ -55,6 +55,24 @@ struct ConfinedAudienceTests {
         }
     }
 
+    @Test("the list for the cluster has the stored tokens that the API accepts", arguments: ["optional", "required"])
+    func listForCluster(setting: String) async throws {
+        try await ServedMember.with { served async throws in
+            _ = try await served.operate("PATCH", "/1.0/cluster/settings", ["api_audience": .string(setting)])
+            for (name, audiences): (JSON, JSON) in [("none", []), ("own", ["@cluster"]), ("other", ["shop"])] {
+                let token = try await served.mint("ann", ["orders"], ["name": name, "audience": audiences])
+                let isAccepted = try await served.send("GET", "/1.0", token: token).metadata["auth"] == "trusted"
+                let items = try await served.operate("GET", "/1.0/access?audience=@cluster")["items"]?.arrayValue
+                #expect(items?.contains { $0["name"] == name } == isAccepted, "\(name)")
+            }
+            for query in ["", "**"] {
+                #expect(
+                    try await served.send("GET", "/1.0/access?audience=\(query)", over: ServedMember.root).status == 400
+                )
+            }
+        }
+    }
+
     @Test("a rule for a shared issuer must name an owner")
     func sharedIssuer() async throws {
         try await ServedMember.with { served async throws in

@@ -66,9 +66,9 @@ extension Member {
     /// TLS by `caller`: a stranger is told less. With `index` the member answers once it has applied that entry.
     /// Like `credence token verify`, it accepts any audience.
     func verdict(on token: String, from index: Int64? = nil, by caller: String? = nil) async throws -> JSON {
-        var options: [String] = ["--header", "User-Agent: credence-cli"]
+        var options: [String] = []
         if let index { options += ["--header", "Credence-Min-Index: \(index)"] }
-        let path = "/1.0/tokens/verify", body: JSON = ["token": .string(token)]
+        let path = "/1.0/tokens/verify?inspect=true", body: JSON = ["token": .string(token)]
         let answer =
             if let caller {
                 try await call("POST", path, body, token: caller, options: options)

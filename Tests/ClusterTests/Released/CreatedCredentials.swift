@@ -22,7 +22,9 @@ struct CreatedCredentials {
         let secrets = words.filter { word in ["eyJ", "crd_", "sk_live_"].contains(where: word.hasPrefix) }
         for (index, secret) in secrets.enumerated() {
             let kind = secret.hasPrefix("eyJ") ? "token" : "API key"
-            add("\(kind) \(index + 1) of \(origin)", path: "tokens/verify", body: ["token": .string(String(secret))])
+            add(
+                "\(kind) \(index + 1) of \(origin)", path: "tokens/verify?inspect=true",
+                body: ["token": .string(String(secret))])
         }
     }
 
@@ -35,13 +37,11 @@ struct CreatedCredentials {
         }
     }
 
-    /// The request has the CLI's user agent, so that it gets a verdict on a token for any audience.
     private mutating func add(_ label: String, path: String, body: JSON) {
         let request = """
             url = http://localhost/1.0/\(path)
             unix-socket = \(JSON.string(member.socket).encodedString)
             json = \(JSON.string(body.encodedString).encodedString)
-            user-agent = credence-cli
             write-out = "\\n"
 
             """

@@ -45,8 +45,7 @@ actor UpgradeLoad {
                 let restart = restarts[member.name]
                 let token = good[questions % good.count]
                 let answer = try await member.callLocally(
-                    "POST", "/1.0/tokens/verify", ["token": .string(token)],
-                    options: ["--header", "User-Agent: credence-cli"])
+                    "POST", "/1.0/tokens/verify?inspect=true", ["token": .string(token)])
                 questions += 1
                 if answer.metadata["valid"] != true, !away.contains(member.name), restarts[member.name] == restart {
                     complaints.append("\(member.name) refused a good token: \(answer.summary)")

@@ -101,7 +101,7 @@ struct AuthorityImpactTests {
         #expect(effects.map(\.isNote) == [true])
         #expect(effects.allSatisfy { $0.text.contains("intermediate CAs") && !$0.text.contains("--crl-overdue") })
         let hint = try listStep(for: client(of: issuing), sent: [authority(issuing, serial: 2)])?.hint ?? ""
-        for command in ["`credence authority add FILE`", "`credence authority edit root --crl-overdue warn`"] {
+        for command in ["`credence authority add FILE --admin`", "`credence authority edit root --crl-overdue warn`"] {
             #expect(hint.contains(command))
         }
         #expect(cluster.status(of: top)?.limits.count == 1)

@@ -2,7 +2,6 @@ import Bodies
 import Cluster
 import EventLoop
 import HTTP
-import HTTPTypes
 import JOSE
 import Notation
 import Raft
@@ -17,8 +16,7 @@ extension TokenEndpoints {
     /// a bound token is good for nothing here (RFC 8705 §3).
     static func verify(_ exchange: Exchange, _ request: Body<TokenCheckFields>) throws(Problem) -> Answer {
         try exchange.limitStrangers()
-        // `credence token verify` admits no one and shows the audience, so it need not name one.
-        let isInspection: Bool = exchange.request.head.value(of: .userAgent) == TokenCheckFields.inspectingAgent
+        let isInspection: Bool = exchange.query.isGiven("inspect", as: "true")
         let expectation: Expectation =
             isInspection ? request.expectation : .ofService(scope: request.scope, audience: request.audience, project: request.project)
         let verdict = exchange.member.verify(

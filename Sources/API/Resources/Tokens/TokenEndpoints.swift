@@ -106,6 +106,11 @@ enum TokenEndpoints {
         id: "verifyToken", tag: .tokens, access: .open, availability: [.inPlaintext, .whileJoining], result: TokenVerificationFields.schema,
         summary: "Verify a token. Unauthenticated callers are rate-limited, and any reason that cannot be derived from the token itself "
             + "is reported to them as invalid_token",
+        query: [
+            EndpointDocument.Parameter(
+                name: "inspect", schema: .boolean,
+                summary: "Set to true to report the token's audience and projects, even if the body requires none. Do not use it to admit a caller.")
+        ],
         statuses: [200, 429])
 
     private static let explanation = EndpointDocument(
@@ -139,6 +144,7 @@ private struct TokenIssuance {
             throw Problem.field(body.prefix == nil ? "metadata" : "prefix", "applies only to an API key; set api_key")
         }
         if !isAPIKey, body.expiresAt != nil { throw body.problem(\.expiresAt, "applies only to an API key; use expires_in for a JWT") }
+        if request.audiences.contains(Audiences.any) { throw body.problem(\.audience, "must name a service; \(Audiences.any) is only for checks and lists of patterns") }
         if !isAPIKey, request.audiences.isEmpty, Audiences.areRequired(forScopes: request.scopes) {
             throw body.problem(\.audience, Audiences.requirement)
         }
