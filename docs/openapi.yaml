@@ -184,7 +184,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -282,7 +282,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -382,7 +382,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -866,7 +866,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -966,7 +966,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -1161,6 +1161,12 @@ paths:
       x-credence-scope: none
       security: []
       parameters:
+        -
+          name: inspect
+          in: query
+          description: "Set to true to report the token's audience and projects, even if the body requires none. Do not use it to admit a caller."
+          schema:
+            type: boolean
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -1395,7 +1401,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -1529,7 +1535,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -1736,7 +1742,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -1868,7 +1874,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -2082,7 +2088,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -2340,7 +2346,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -2571,7 +2577,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -2728,7 +2734,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -3538,7 +3544,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -3625,7 +3631,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -3730,7 +3736,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -4937,7 +4943,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -5083,7 +5089,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -5336,7 +5342,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -5417,7 +5423,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -5512,7 +5518,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -5579,7 +5585,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -5646,7 +5652,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -5800,7 +5806,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -5923,7 +5929,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -6016,7 +6022,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -6148,7 +6154,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -6595,7 +6601,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -6992,7 +6998,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -7139,7 +7145,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -7287,7 +7293,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -7706,7 +7712,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -7945,7 +7951,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -8110,7 +8116,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -8226,7 +8232,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -8339,7 +8345,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -8523,7 +8529,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -8910,7 +8916,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -9076,7 +9082,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -9407,7 +9413,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -10311,7 +10317,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -10452,7 +10458,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -10539,7 +10545,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -10925,7 +10931,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -
@@ -11072,7 +11078,7 @@ paths:
         -
           name: wait
           in: query
-          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. Except for committed, it overrides wait in the body."
+          description: "When to respond: committed, everywhere, or after at most a duration such as 2s. It overrides wait in the body."
           schema:
             type: string
         -

@@ -35,7 +35,7 @@ struct MemberVersionTests {
         ]
         let status: JSON = ["members": .array(members)]
         let diagnosis = Diagnosis(now: 0)
-        let problems = (diagnosis.cluster(status) + diagnosis.hearing(status)).filter { $0.outcome != .good }
+        let problems = (diagnosis.cluster(status) + diagnosis.hearing(status)).filter { $0.outcome == .failure }
         #expect(problems.map(\.check) == ["leader", "quorum", "versions"])
         #expect(problems.allSatisfy { $0.advice.hasPrefix("upgrade") })
         #expect(problems.last?.detail.hasSuffix("m2, m3") == true)

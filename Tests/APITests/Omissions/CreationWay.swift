@@ -130,7 +130,7 @@ struct CreationWay: Sendable, CustomTestStringConvertible {
     ) { name, served, audiences, send in
         // A cluster has room for only a few secrets.
         for id in served.member.view.state.importedKeys.keys {
-            _ = try await served.operate("DELETE", "/1.0/keys/\(id)")
+            _ = try await served.operate("DELETE", "/1.0/keys/\(id)?force=true")
         }
         let node = Node(try #require(UInt8(name.dropFirst())))
         guard let created = try await send("/1.0/keys/import", node.importing().objectValue ?? [:]) else { return nil }
