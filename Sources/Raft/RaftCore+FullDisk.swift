@@ -77,7 +77,7 @@ extension RaftCore {
     private static let outpacingFactor: UInt64 = 8
 
     /// True if this leader's disk is stuck, and a majority could work without it.
-    private var isOutpaced: Bool {
+    var isOutpaced: Bool {
         guard isDiskStuck else { return false }
         return (isDiskHanging && othersCommitFaster) || quorumWaitsForOwnDisk
     }

@@ -47,6 +47,13 @@ extension RaftCore {
             reign.peers[slot].match == lastIndex else { return }
         self.transfer?.isTold = true
         send(to: transfer.target, .timeoutNow(last: log.last))
+        guard isOutpaced else { return }
+        // The target's disk may be slow too. It requests votes only after it has written its term, and loses if this
+        // leader has appended an entry by then.
+        let deadline: UInt64 = clock.now + UInt64(2 * settings.electionTicks)
+        // The time for reads between two attempts stays the same.
+        reign.handOverDueAt += deadline - transfer.deadline
+        self.transfer?.deadline = deadline
     }
 
     /// Resumes when nothing came of it within E, or when the target may not lead any more.

@@ -2,7 +2,7 @@
 struct Transfer: Equatable, Sendable {
     let target: MemberID
     /// By the leader's clock; past it this leader goes on as if nothing had been asked.
-    let deadline: UInt64
+    var deadline: UInt64
     /// The target has been told to campaign.
     var isTold = false
 }
