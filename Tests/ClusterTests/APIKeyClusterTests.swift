@@ -18,7 +18,7 @@ extension ClusterTests {
             var statuses: Set<Int> = []
             for member in members {
                 let header = ["--header", "Authorization: Bearer \(key)"]
-                statuses.insert(try await member.callLocally("GET", "/auth/verify", options: header).status)
+                statuses.insert(try await member.callLocally("GET", "/auth/verify?audience=**", options: header).status)
             }
             return statuses
         }

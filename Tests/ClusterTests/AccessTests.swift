@@ -11,6 +11,9 @@ extension ClusterTests {
             try await withCluster { cluster in
                 let members = await cluster.members
                 let base = "\(cluster.directory)/alice"
+                // A member that joined in the second in which an administrator was added counts as possibly theirs.
+                let joined = ContinuousClock.now
+                _ = try await eventually("the next second") { joined.duration(to: .now) > .seconds(2) ? true : nil }
                 let issued = try await members[0].operate("trust", "issue", "--name", "alice", "--out", base, "--admin")
                 #expect(issued.exitCode == 0, "\(issued.transcript)")
                 #expect(try await Files.permissions(base + ".key") == "600")

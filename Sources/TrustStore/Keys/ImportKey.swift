@@ -52,6 +52,7 @@ package struct ImportKey: AppliedChange {
                 existing.imported.administers = administers
                 // The version dates the secret's tokens for revocations.
                 step.putKeepingVersion(existing)
+                return step.done(existing.id)
             }
             return CommandResult(id: existing.id, index: existing.version)
         }

@@ -57,7 +57,8 @@ struct ScriptStep {
     }
 
     private func movedColumns(_ before: [String], in now: [String]) -> [String] {
-        now.starts(with: before) ? [] : ["the columns were \(before), and are \(now)"]
+        let kept = [before, now].map { $0.filter { !AnswerComparison.removed.contains($0) } }
+        return kept[1].starts(with: kept[0]) ? [] : ["the columns were \(before), and are \(now)"]
     }
 
     private static func header(_ csv: String) -> [String] {
