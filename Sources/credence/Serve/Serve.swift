@@ -181,8 +181,7 @@ struct Serve: Verb {
             Terminal.writeError((JSONLog.line(notice, .notice) ?? notice) + "\n")
             Terminal.out(token)
         } else if let path = started.adminTokenPath {
-            let notice = "The admin token of the new cluster is in \(path), readable only by this user."
-            Terminal.writeError((JSONLog.line(notice, .notice) ?? notice) + "\n")
+            Terminal.error("The admin token of the new cluster is in \(path), readable only by this user.")
         } else if let path = options.member.saveToken {
             Terminal.error(
                 "--save-token wrote nothing to \(path), because the cluster already exists. To get an admin token, run this on the machine of a running voter: credence token create --subject NAME --scope admin --data DIRECTORY")
