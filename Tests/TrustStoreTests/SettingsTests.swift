@@ -10,7 +10,7 @@ struct SettingsTests {
     func change() throws {
         var log = Log.founded()
         #expect(log.apply(ChangeSettings(SettingsChange([.nbfLeewaySeconds: 7, .votersMax: 5]))).refusal == nil)
-        #expect(log.state.settings == ClusterSettings([.nbfLeewaySeconds: 7, .votersMax: 5]))
+        #expect(log.state.settings == ClusterSettings([.nbfLeewaySeconds: 7, .votersMax: 5, .addTokenSeconds: 0]))
         #expect(try log.reloaded() == log.state)
     }
 
@@ -25,7 +25,7 @@ struct SettingsTests {
             SettingsChange([.nbfLeewaySeconds: 7, .tokenSecondsMax: 60]),
         ]
         for change in wrong { #expect(log.apply(ChangeSettings(change)).refusal == .invalid) }
-        #expect(log.state.settings == ClusterSettings())
+        #expect(log.state.settings == Fixtures.founding().settings)
         #expect(log.apply(ChangeSettings(SettingsChange([.tokenSecondsDefault: 60, .tokenSecondsMax: 60]))).refusal == nil)
     }
 
