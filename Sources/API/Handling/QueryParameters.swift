@@ -44,6 +44,13 @@ struct QueryParameters: Sendable {
         guard values.count == 1 else { throw .badRequest("query parameter \(name) is given more than once") }
         return first.isEmpty ? nil : first
     }
+
+    /// Nil if the parameter is absent or empty.
+    func flag(_ name: String) throws(Problem) -> Bool? {
+        guard let text: String = try value(name) else { return nil }
+        guard let flag = Bool(text.lowercased()) else { throw .badRequest("query parameter \(name) must be true or false") }
+        return flag
+    }
 }
 
 /// A request target fit for a log line.

@@ -11,12 +11,12 @@ enum ExpiryEndpoint {
         .getWaiting("/1.0/expiries", document) { (exchange) async throws(Problem) in
             let page = try Page(exchange.query)
             let last: ExpiringItem.Place? = try cursor(of: page)
-            let hasTotals: Bool = try flag("totals", in: exchange.query) ?? true
-            let namesIssuers: Bool = try flag("issuers", in: exchange.query) ?? false
+            let hasTotals: Bool = try exchange.query.flag("totals") ?? true
+            let namesIssuers: Bool = try exchange.query.flag("issuers") ?? false
             let filter = ExpiryList.Filter(
                 kind: try kind(in: exchange.query), about: try exchange.query.value("about")?.lowercased(),
                 roleIDs: RoleAccess(exchange: exchange).visibleRoles(.certificates, unless: .read).ids,
-                includesEnded: try flag("include_ended", in: exchange.query) ?? false,
+                includesEnded: try exchange.query.flag("include_ended") ?? false,
                 project: try exchange.query.value("with_project"))
             let list = ExpiryList(
                 filter: filter, view: exchange.view.tokens, now: exchange.member.time.roughSeconds,
@@ -71,14 +71,6 @@ enum ExpiryEndpoint {
             throw .badRequest("query parameter kind must be one of \(names.joined(separator: ", "))")
         }
         return kind
-    }
-
-    private static func flag(_ name: String, in query: QueryParameters) throws(Problem) -> Bool? {
-        guard let text: String = try query.value(name) else { return nil }
-        guard let value = Bool(text.lowercased()) else {
-            throw .badRequest("query parameter \(name) must be true or false")
-        }
-        return value
     }
 
     private static func cursor(of page: Page) throws(Problem) -> ExpiringItem.Place? {

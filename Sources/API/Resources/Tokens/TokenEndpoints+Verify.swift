@@ -16,7 +16,7 @@ extension TokenEndpoints {
     /// a bound token is good for nothing here (RFC 8705 §3).
     static func verify(_ exchange: Exchange, _ request: Body<TokenCheckFields>) throws(Problem) -> Answer {
         try exchange.limitStrangers()
-        let isInspection: Bool = exchange.query.isGiven("inspect", as: "true")
+        let isInspection: Bool = try exchange.query.flag("inspect") ?? false
         let expectation: Expectation =
             isInspection ? request.expectation : .ofService(scope: request.scope, audience: request.audience, project: request.project)
         let verdict = exchange.member.verify(
