@@ -42,7 +42,7 @@ extension OAuthGrant {
         if let limit { try require(audiences, within: limit, of: "the client") }
         if let origin = view.limitingCertificate(of: token)?.limit {
             if origin.isOfRole { try require(audiences, within: origin, of: "the role behind subject_token") }
-            // The certificate's owner may sign a JWT for any service, but the cluster does not vouch for that audience.
+            // The certificate's owner may sign a JWT for any service, but cannot get a cluster token for it.
             if token.method == .certificate {
                 try require(token.audiences ?? [], within: origin, of: "the exchange of a restricted certificate's JWT")
             }
