@@ -7,7 +7,7 @@ extension Exchange {
     /// The values of `NoteRequest`, or the ID in the result of a change, if an earlier attempt of this request succeeded.
     /// The member's view then contains the changes of that attempt.
     func earlierResult() async throws(Problem) -> [String]? {
-        guard Rehearsal.current == nil, let ownID: RequestID = try requestID else { return nil }
+        guard rehearsal == nil, let ownID: RequestID = try requestID else { return nil }
         // The earlier attempt may have acted through any of the caller's roles.
         var requestIDs: [RequestID?] = [ownID]
         for role in caller.roles(in: view.tokens) { requestIDs.append(try requestID(actingAs: role)) }

@@ -35,11 +35,13 @@ final class Exchange: Sendable {
     let hasMetCondition: Bool
     /// The value for `Actor.request`. Nil if the request changes nothing.
     let link: String?
+    /// Set if the request's changes go to a copy of the state instead of the log.
+    let rehearsal: Rehearsal?
 
     init(
         member: Member, view: MemberView, caller: Caller, access: Access, request: IncomingRequest, parameters: [String: String],
         query: QueryParameters, conditions: Conditions, workspace: LoopBound<Workspace>, settings: APISettings, hasMetCondition: Bool = false,
-        link: String? = nil
+        link: String? = nil, rehearsal: Rehearsal? = nil
     ) {
         self.member = member
         self.view = view
@@ -53,14 +55,15 @@ final class Exchange: Sendable {
         self.settings = settings
         self.hasMetCondition = hasMetCondition
         self.link = link
+        self.rehearsal = rehearsal
     }
 
     /// The same request, with the given values replaced.
-    func with(view: MemberView? = nil, caller: Caller? = nil, hasMetCondition: Bool? = nil) -> Exchange {
+    func with(view: MemberView? = nil, caller: Caller? = nil, hasMetCondition: Bool? = nil, rehearsal: Rehearsal? = nil) -> Exchange {
         Exchange(
             member: member, view: view ?? self.view, caller: caller ?? self.caller, access: access, request: request, parameters: parameters,
             query: query, conditions: conditions, workspace: workspace, settings: settings, hasMetCondition: hasMetCondition ?? self.hasMetCondition,
-            link: link)
+            link: link, rehearsal: rehearsal ?? self.rehearsal)
     }
 
     /// The value of `If-Match`, if it remains to be checked.
@@ -68,9 +71,9 @@ final class Exchange: Sendable {
 
     var state: TrustState { view.tokens.state }
     /// The view that contains the changes which this request has made so far, also in a rehearsal.
-    var newestView: MemberView { Rehearsal.current?.view ?? member.view }
+    var newestView: MemberView { rehearsal?.view ?? member.view }
     /// Where this request's changes go.
-    var destination: any ChangeDestination { member.destination(for: Rehearsal.current) }
+    var destination: ChangeDestination { member.destination(for: rehearsal) }
 
     var isRecursive: Bool {
         get throws(Problem) {
@@ -169,7 +172,7 @@ final class Exchange: Sendable {
     /// One part of a long list.
     func propose(part: any Change) async throws(Problem) -> Committed {
         do throws(ProposeError) {
-            return try await member.propose(part: part, by: actor, timeout: conditions.timeout)
+            return try await destination.commit(part: part, by: actor, timeout: conditions.timeout)
         } catch {
             throw Problem(error)
         }
@@ -184,7 +187,7 @@ final class Exchange: Sendable {
 
     func propose(_ body: any Change, _ requestID: RequestID?) async throws(Problem) -> Committed {
         do throws(ProposeError) {
-            return try await member.propose(body, by: actor, requestID: requestID, timeout: conditions.timeout)
+            return try await destination.commit(body, by: actor, requestID: requestID, timeout: conditions.timeout)
         } catch {
             throw Problem(error)
         }

@@ -44,9 +44,6 @@ extension MemberDriver {
     nonisolated func propose(
         _ change: any Change, by actor: TrustStore.Actor, requestID: RequestID, timeout: Duration
     ) async throws(ProposeError) -> Committed {
-        // Every change from a route passes through here, so no mistake in a route can put a rehearsed change into the
-        // log. The leader's duties send most of their changes directly to the core, and are never rehearsed.
-        guard Rehearsal.current == nil else { throw .refused(Rehearsal.unsupportedChange) }
         let proposal = TrustStore.Proposal(
             requestID: requestID, proposedAfter: shared.view.index, actor: actor, change: change)
         let encoded = try EncodedProposal(proposal)

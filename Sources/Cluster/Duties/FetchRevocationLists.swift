@@ -35,7 +35,7 @@ struct FetchRevocationLists: Duty {
             let isSent: Bool = round.send("fetch \(source.name)") { context in
                 // The fetch records its own failure.
                 let fetched = try? await context.fetches.fetchRevocationList(
-                    of: source.name, into: RaftLogDestination(driver: context.fetches.driver), by: .system, cache: cache
+                    of: source.name, into: ChangeDestination(driver: context.fetches.driver), by: .system, cache: cache
                 )
                 let succeeded: Bool = fetched != nil && fetched?.deltaError == nil
                 return { duties, now in

@@ -8,7 +8,7 @@ import TrustStore
 extension Fetches {
     /// A fetch that a user asks for. It is never conditional, and does not wait for the leader's scheduled fetch.
     /// Each member runs one at a time for each CA.
-    func fetchRevocationList(of fingerprint: String, into destination: any ChangeDestination, by actor: TrustStore.Actor) async throws(RevocationListFetchError) -> FetchedRevocationList {
+    func fetchRevocationList(of fingerprint: String, into destination: ChangeDestination, by actor: TrustStore.Actor) async throws(RevocationListFetchError) -> FetchedRevocationList {
         guard shared.fetchRecords.lists.withLock({ $0.begin(fingerprint) }) else { throw .underWay }
         defer { shared.fetchRecords.lists.withLock { $0.end(fingerprint) } }
         return try await fetchRevocationList(of: fingerprint, into: destination, by: actor, cache: RevocationListCache())
@@ -16,7 +16,7 @@ extension Fetches {
 
     /// Fetches a CA's CRL and its delta CRL from this member, and activates what is new.
     func fetchRevocationList(
-        of fingerprint: String, into destination: any ChangeDestination, by actor: TrustStore.Actor, cache: RevocationListCache
+        of fingerprint: String, into destination: ChangeDestination, by actor: TrustStore.Actor, cache: RevocationListCache
     ) async throws(RevocationListFetchError) -> FetchedRevocationList {
         guard let authority = shared.view.state.authorities[fingerprint] else { throw .noAuthority }
         guard authority.listURL != nil else { throw .noURL }
@@ -30,8 +30,8 @@ extension Fetches {
     /// Records the result of a fetch on this member, and replicates it if it differs from the previous one.
     func note(_ fetch: RevocationListFetch) async {
         let authority: AuthorityRecord = fetch.authority
-        let destination: any ChangeDestination = fetch.importer.destination
-        if !destination.isRehearsal {
+        let destination: ChangeDestination = fetch.importer.destination
+        if destination.rehearsal == nil {
             log(fetch)
             noteEnd(of: authority.fingerprint, error: fetch.error?.description)
         }

@@ -90,7 +90,7 @@ extension Member {
 
     /// Makes a token that adds one certificate, once, through any member.
     package func createAddToken(
-        name: String, isRestricted: Bool, projects: [String], by actor: TrustStore.Actor, requestID: RequestID? = nil
+        name: String, isRestricted: Bool, projects: [String], into destination: ChangeDestination, by actor: TrustStore.Actor, requestID: RequestID? = nil
     ) async throws(ProposeError) -> AddTokenGrant {
         let secret = Hex.encode(SecureRandom.bytes(AddSecret.bytes))
         let now = time.roughSeconds
@@ -99,7 +99,7 @@ extension Member {
         let token = NewAddToken(
             id: id, secretHash: AddSecret.hash(of: secret), name: name, isRestricted: isRestricted, projects: projects,
             expiresAt: lifetime == 0 ? nil : now + lifetime, sealedSecret: identity.custody.sealToken(secret, for: .addToken(id: id)))
-        let committed = try await propose(token, by: actor, requestID: requestID)
+        let committed = try await destination.commit(token, by: actor, requestID: requestID)
         // A client's retry finds its first token on record, with another secret.
         guard committed.result.id == token.id else {
             throw .refused(
@@ -115,7 +115,7 @@ extension Member {
 
     /// Trusts the certificate, and uses the token up. The same use again succeeds again.
     package func redeemAddToken(
-        secret: String, certificate: Certificate, from address: String?
+        secret: String, certificate: Certificate, from address: String?, into destination: ChangeDestination
     ) async throws(ProposeError) {
         let hash = AddSecret.hash(of: secret)
         // The token may be younger than this view, and a stranger's guess must not reach the log.
@@ -125,7 +125,7 @@ extension Member {
         }
         var use = RedeemAddToken(secretHash: hash, fingerprint: certificate.fingerprint, certificate: certificate.der)
         if view.state.addTokens[AddSecret.tokenID(of: secret)]?.roleID != nil { use.expiresAt = certificate.notAfterAt }
-        _ = try await propose(
+        try await destination.commit(
             use, by: TrustStore.Actor(id: certificate.fingerprint, method: "add_token", address: address))
     }
 }

@@ -29,7 +29,8 @@ extension Member {
     }
 
     package func createClient(
-        _ client: NewOAuthClient, by actor: TrustStore.Actor, requestID: RequestID? = nil
+        _ client: NewOAuthClient, into destination: ChangeDestination, by actor: TrustStore.Actor,
+        requestID: RequestID? = nil
     ) async throws(ProposeError) -> ClientGrant {
         let grant = ClientGrant(
             id: OAuthClientID.of(random: Hex.encode(SecureRandom.bytes(OAuthClientID.randomByteCount))),
@@ -37,7 +38,7 @@ extension Member {
         var new = client
         new.id = grant.id
         new.secretHash = ClientSecretHash.of(grant.secret)
-        let committed = try await propose(new, by: actor, requestID: requestID)
+        let committed = try await destination.commit(new, by: actor, requestID: requestID)
         // On a retry, the first request has already been applied, and its secret cannot be recovered.
         guard committed.result.id == grant.id else {
             throw .refused(

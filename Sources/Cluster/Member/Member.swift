@@ -219,20 +219,7 @@ package final class Member: Sendable {
         _ body: any Change, by actor: TrustStore.Actor, requestID: RequestID? = nil,
         timeout: Duration = defaultTimeout
     ) async throws(ProposeError) -> Committed {
-        let start = MonotonicInstant.now()
-        let body = body.withSubject(in: view.tokens.state)
-        let actor = actor.recorded(for: body)
-        if let rehearsal = Rehearsal.current { return try rehearsal.apply(body, by: actor, at: time.roughSeconds) }
-        let committed = try await driver.propose(body, by: actor, requestID: requestID ?? .random(), timeout: timeout)
-        shared.commits.add(.now() - start)
-        return committed
-    }
-
-    /// As `propose`, for one part of a long list: it waits first while the replicas are behind.
-    package func propose(part: any Change, by actor: TrustStore.Actor, timeout: Duration) async throws(ProposeError) -> Committed {
-        let part = part is RevokeTokens ? part.withSubject(in: view.tokens.state) : part
-        let actor = actor.recorded(for: part)
-        return try await driver.propose(part: part, by: actor, timeout: timeout)
+        try await destination(for: nil).commit(body, by: actor, requestID: requestID, timeout: timeout)
     }
 
     @discardableResult package func waitUntilApplied(

@@ -6,14 +6,9 @@ package import TrustStore
 
 /// A private copy of the replicated state, to which changes are applied instead of to the log.
 ///
-/// While `current` is set, `Member.propose` writes to the rehearsal only, and the driver rejects every other proposal.
 /// Its view must never be used with a signature cache or a path cache, because it gives its records the same versions
 /// that real changes will have.
 package final class Rehearsal: Sendable {
-    @TaskLocal package static var current: Rehearsal?
-
-    static let unsupportedChange = CommandRefusal(.invalid, "this change cannot be rehearsed, so nothing was changed")
-
     private let latest: Mutex<MemberView>
     private let refusal = Mutex<RefusalCode?>(nil)
 

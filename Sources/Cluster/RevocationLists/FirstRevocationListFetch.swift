@@ -17,7 +17,7 @@ package struct FirstRevocationListFetch: Sendable {
     /// Downloads and verifies the CRL.
     ///
     /// - Parameter authority: The record as it will be after the request.
-    package init(for authority: AuthorityRecord, into destination: any ChangeDestination, by member: Member) async {
+    package init(for authority: AuthorityRecord, into destination: ChangeDestination, by member: Member) async {
         fetches = member.driver.fetches
         let importer = RevocationListImporter(destination: destination, driver: member.driver)
         fetch = await RevocationListFetch(of: authority, into: importer, timeout: RevocationListFetch.firstTimeout)

@@ -10,14 +10,14 @@ extension Member {
     /// - Parameter additions: The CAs that the caller is about to trust. A CRL of one of them takes effect together with it.
     package func importRevocationList(
         _ file: RevocationListFile, of authority: String, from source: RevocationListImport.Source = .request, additions: [NewAuthority] = [],
-        into destination: any ChangeDestination, by actor: TrustStore.Actor
+        into destination: ChangeDestination, by actor: TrustStore.Actor
     ) async throws(RevocationListFetchError) -> FetchedRevocationList {
         try await RevocationListImporter(destination: destination, driver: driver, additions: additions).run(file, of: authority, from: source, by: actor)
     }
 
     /// Fetches an authority's CRL from its `crl_url` now, from this member.
     package func fetchRevocationList(
-        of authority: String, into destination: any ChangeDestination, by actor: TrustStore.Actor
+        of authority: String, into destination: ChangeDestination, by actor: TrustStore.Actor
     ) async throws(RevocationListFetchError) -> FetchedRevocationList {
         try await driver.fetches.fetchRevocationList(of: authority, into: destination, by: actor)
     }

@@ -12,7 +12,7 @@ struct RevocationListImporter: Sendable {
     /// An import starts again if another one for the same CA gets in its way.
     private static let attemptsMax: Int = 3
 
-    let destination: any ChangeDestination
+    let destination: ChangeDestination
     /// Supplies the time and the threads. Changes go only to `destination`.
     let driver: MemberDriver
     /// The CAs that are about to be trusted. Their CRLs are staged.

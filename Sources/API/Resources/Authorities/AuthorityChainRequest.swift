@@ -9,7 +9,7 @@ import TrustStore
 
 /// Trusts a chain of CAs together with their CRLs. Sources/Tokens/Authorities/DESIGN.md explains the order of the steps.
 struct AuthorityChainRequest {
-    private let exchange: Exchange
+    private var exchange: Exchange
     private let body: Body<NewAuthorityFields>
     /// Each CA follows its issuers.
     private let chain: [Certificate]
@@ -57,20 +57,26 @@ struct AuthorityChainRequest {
 
     func answer() async throws -> Answer {
         try await AuthorityChange.perform(exchange: exchange) { change in
-            if try await exchange.earlierResult() != nil { return await result().noting(Notice.repeatedRequest) }
-            change.subjects = chain.map(\.fingerprint)
-            change.remarks = notes + (try checkTrustedCertificates())
-            let additions: [NewAuthority] = requested.filter {
-                exchange.newestView.state.authorities[$0.fingerprint] == nil
-            }
-            var lists = try ChainRevocationLists(for: chain, adding: additions, body, exchange)
-            try await lists.read()
-
-            try await rehearse(lists)
-            change.remarks += try await lists.commit()
-            await lists.noteFetches()
-            return await result()
+            var request: AuthorityChainRequest = self
+            request.exchange = change.exchange
+            return try await request.add(&change)
         }
+    }
+
+    private func add(_ change: inout AuthorityChange) async throws -> Answer {
+        if try await exchange.earlierResult() != nil { return await result().noting(Notice.repeatedRequest) }
+        change.subjects = chain.map(\.fingerprint)
+        change.remarks = notes + (try checkTrustedCertificates())
+        let additions: [NewAuthority] = requested.filter {
+            exchange.newestView.state.authorities[$0.fingerprint] == nil
+        }
+        var lists = try ChainRevocationLists(for: chain, adding: additions, body, exchange)
+        try await lists.read()
+
+        try await rehearse(lists)
+        change.remarks += try await lists.commit(in: exchange)
+        await lists.noteFetches()
+        return await result()
     }
 
     /// The request changes no CA that is trusted already. A root may have other settings, because it serves other CAs too.
@@ -103,7 +109,7 @@ struct AuthorityChainRequest {
     private func rehearse(_ lists: ChainRevocationLists) async throws {
         let before: TokenView = exchange.newestView.tokens
         let trial = Rehearsal(startingFrom: exchange.newestView)
-        _ = try await Rehearsal.$current.withValue(trial) { try await lists.commit() }
+        _ = try await lists.commit(in: exchange.with(rehearsal: trial))
 
         let after: TokenView = trial.view.tokens
         let now: Int64 = exchange.member.time.roughSeconds
@@ -140,7 +146,7 @@ struct AuthorityChainRequest {
             $0.warning = ""
             $0.authorities = records.map { lookup.describe($0, in: view).body }
         }
-        if Rehearsal.current == nil { result.propagation = await exchange.effect(default: .committed) }
+        if exchange.rehearsal == nil { result.propagation = await exchange.effect(default: .committed) }
         let issuing: String = chain.last?.fingerprint ?? ""
         return Answer.created(result.json, location: "/1.0/authorities/\(issuing)")
     }

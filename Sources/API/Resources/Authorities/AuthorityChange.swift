@@ -11,7 +11,8 @@ struct AuthorityChange {
         name: "dry_run", schema: .values(["true", "false"]),
         summary: "Set to true to get the response and its warnings without changing anything.")
 
-    let exchange: Exchange
+    /// Its destination is a rehearsal in a dry run.
+    private(set) var exchange: Exchange
     /// The fingerprints of the CA certificates that the request names.
     var subjects: [String]
     private var fetch: FirstRevocationListFetch?
@@ -29,13 +30,13 @@ struct AuthorityChange {
     ) async throws -> Answer {
         var change = AuthorityChange(exchange: exchange, subjects: fingerprints)
         // `POST /1.0/rehearsals` reports the impact of all its steps together.
-        guard Rehearsal.current == nil else { return try await work(&change) }
+        guard exchange.rehearsal == nil else { return try await work(&change) }
         let isDryRun: Bool = try isDryRun(exchange)
         try await exchange.member.readBarrier(timeout: exchange.conditions.timeout)
         let before: MemberView = exchange.member.view
-        let rehearsal: Rehearsal? = isDryRun ? Rehearsal(startingFrom: before) : nil
-        let answer: Answer = try await Rehearsal.$current.withValue(rehearsal) { try await work(&change) }
-        let after: MemberView = rehearsal?.view ?? exchange.member.view
+        if isDryRun { change.exchange = exchange.with(rehearsal: Rehearsal(startingFrom: before)) }
+        let answer: Answer = try await work(&change)
+        let after: MemberView = change.exchange.newestView
         let effects: [AuthorityWarning] = await change.warnings(from: before.tokens, to: after.tokens)
         return change.adding(isDryRun ? effects.map(forDryRun) : effects, to: answer)
     }

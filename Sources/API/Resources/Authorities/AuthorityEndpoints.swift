@@ -44,7 +44,7 @@ enum AuthorityEndpoints {
             let settings = try VersionCondition(exchange, version: authority.version).applied(to: body.change(of: authority))
             return try await AuthorityChange.perform(on: authority.fingerprint, exchange: exchange) { change in
                 try await change.commit(settings, of: authority.fingerprint, setsURL: body.crlURL?.unlessEmpty != nil || body.crlCA != nil)
-                let view: TokenView = exchange.newestView.tokens
+                let view: TokenView = change.exchange.newestView.tokens
                 let updated: AuthorityDescription? = view.state.authorities[authority.fingerprint].map { lookup.describe($0, in: view) }
                 let isStillFetched: Bool = body.crlURL == "" && updated?.status.source != nil
                 return Answer.sync(updated?.json ?? .object([:])).noting(Notice.listOfSibling, if: isStillFetched)
@@ -52,8 +52,8 @@ enum AuthorityEndpoints {
         },
         .delete("/1.0/authorities/{fingerprint}", removal) { (exchange) async throws in
             let authority = try AuthorityLookup(exchange: exchange).authorityOfPath()
-            return try await AuthorityChange.perform(on: authority.fingerprint, exchange: exchange) { _ in
-                try await AuthorityRemover(exchange: exchange).remove(authority, isForced: try exchange.query.value("force") == "true")
+            return try await AuthorityChange.perform(on: authority.fingerprint, exchange: exchange) { change in
+                try await AuthorityRemover(exchange: change.exchange).remove(authority, isForced: try exchange.query.value("force") == "true")
             }
         },
         .waiting(.put, "/1.0/authorities/{fingerprint}/crl", listImport) { (exchange) async throws in
@@ -65,7 +65,7 @@ enum AuthorityEndpoints {
             let authority = try lookup.authorityOfPath()
             let source: AuthorityRecord = lookup.describe(authority).status.source ?? authority
             return try await AuthorityChange.perform(on: authority.fingerprint, exchange: exchange) { change in
-                let fetched = try await exchange.member.fetchRevocationList(of: source.fingerprint, into: exchange.destination, by: exchange.actor)
+                let fetched = try await exchange.member.fetchRevocationList(of: source.fingerprint, into: change.exchange.destination, by: exchange.actor)
                 change.imported = fetched
                 var list = fetched.list?.body
                 list?.new = fetched.isNew

@@ -164,7 +164,7 @@ struct ChainRevocationLists {
     }
 
     /// Stores the CRLs before any CA is added. Returns what the imports have left out.
-    func commit() async throws(Problem) -> [AuthorityWarning] {
+    func commit(in exchange: Exchange) async throws(Problem) -> [AuthorityWarning] {
         let words = AuthorityWords(in: planned.tokens, at: exchange.member.time.roughSeconds)
         let intake = RevocationListIntake(exchange: exchange, additions: additions)
         var warnings: [AuthorityWarning] = notes

@@ -40,9 +40,10 @@ struct RevocationListUpload {
         let file: RevocationListFile = try await intake.file(exchange.request.body, of: authority)
         let others: [AuthorityWarning] = file.foreignIssuers.isEmpty ? [] : await omissions(beside: authority)
         return try await AuthorityChange.perform(on: authority.fingerprint, exchange: exchange) { change in
-            let before: TokenView = exchange.newestView.tokens
-            change.imported = try await intake.store(file, of: authority.fingerprint)
-            change.remarks = others + lateRestore(of: authority.fingerprint, since: before)
+            let upload = RevocationListUpload(exchange: change.exchange)
+            let before: TokenView = upload.exchange.newestView.tokens
+            change.imported = try await upload.intake.store(file, of: authority.fingerprint)
+            change.remarks = others + upload.lateRestore(of: authority.fingerprint, since: before)
             return .sync(change.imported?.list?.body.json ?? .null)
         }
     }
@@ -51,40 +52,44 @@ struct RevocationListUpload {
     func importBundle() async throws -> Answer {
         try requireListContentType()
         return try await AuthorityChange.perform(exchange: exchange) { change in
-            let view: TokenView = exchange.newestView.tokens
-            let words = AuthorityWords(in: view, at: exchange.member.time.roughSeconds)
-            let bundle: RevocationListBundle = try await intake.bundle(
-                exchange.request.body, issuers: view.authorityCertificates)
-            guard source == .request || bundle.parts.count == 1 else {
-                throw Problem.badRequest(
-                    "the file has the CRLs of several CAs, so name the one that moved or restored applies to")
-            }
-            var failures: [String] = bundle.failures
-            var lists: [Body<CRLFields>] = []
-            var labels: [String] = []
-            for part in bundle.parts {
-                guard let record: AuthorityRecord = view.state.authorities[part.issuer.fingerprint] else { continue }
-                do throws(Problem) {
-                    change.remarks += try await intake.store(
-                        part.file, of: record.fingerprint, label: words.label(of: record))
-                } catch {
-                    guard error.status == .badRequest else { throw error }
-                    failures.append(error.message)
-                    continue
-                }
-                change.remarks += lateRestore(of: record.fingerprint, since: view)
-                change.subjects.append(record.fingerprint)
-                labels.append("CA \(words.label(of: record))")
-                if let list: RevocationListRecord = exchange.newestView.tokens.currentList(
-                    ofAuthority: record.fingerprint)
-                {
-                    lists.append(list.body(of: record))
-                }
-            }
-            guard failures.isEmpty else { throw failure(failures, afterImporting: labels) }
-            change.remarks += bundle.notes
-            return .sync(Body<ImportedCRLsFields> { $0.crls = lists }.json)
+            try await RevocationListUpload(exchange: change.exchange).importBundle(&change)
         }
+    }
+
+    private func importBundle(_ change: inout AuthorityChange) async throws -> Answer {
+        let view: TokenView = exchange.newestView.tokens
+        let words = AuthorityWords(in: view, at: exchange.member.time.roughSeconds)
+        let bundle: RevocationListBundle = try await intake.bundle(
+            exchange.request.body, issuers: view.authorityCertificates)
+        guard source == .request || bundle.parts.count == 1 else {
+            throw Problem.badRequest(
+                "the file has the CRLs of several CAs, so name the one that moved or restored applies to")
+        }
+        var failures: [String] = bundle.failures
+        var lists: [Body<CRLFields>] = []
+        var labels: [String] = []
+        for part in bundle.parts {
+            guard let record: AuthorityRecord = view.state.authorities[part.issuer.fingerprint] else { continue }
+            do throws(Problem) {
+                change.remarks += try await intake.store(
+                    part.file, of: record.fingerprint, label: words.label(of: record))
+            } catch {
+                guard error.status == .badRequest else { throw error }
+                failures.append(error.message)
+                continue
+            }
+            change.remarks += lateRestore(of: record.fingerprint, since: view)
+            change.subjects.append(record.fingerprint)
+            labels.append("CA \(words.label(of: record))")
+            if let list: RevocationListRecord = exchange.newestView.tokens.currentList(
+                ofAuthority: record.fingerprint)
+            {
+                lists.append(list.body(of: record))
+            }
+        }
+        guard failures.isEmpty else { throw failure(failures, afterImporting: labels) }
+        change.remarks += bundle.notes
+        return .sync(Body<ImportedCRLsFields> { $0.crls = lists }.json)
     }
 
     /// A warning if the CRL of a restored CA had been imported as an ordinary one.
@@ -102,7 +107,7 @@ struct RevocationListUpload {
     }
 
     private func failure(_ failures: [String], afterImporting labels: [String]) -> Problem {
-        let hasChanged: Bool = !labels.isEmpty && !exchange.destination.isRehearsal
+        let hasChanged: Bool = !labels.isEmpty && exchange.rehearsal == nil
         let imported: [String] =
             hasChanged ? ["Only the CRL of \(labels.joined(separator: " and of ")) was imported"] : []
         return .badRequest((failures + imported).joined(separator: ". "))

@@ -82,7 +82,8 @@ struct CertificateAddition {
         }
         let requestID = try exchange.requestID
         let grant: AddTokenGrant = try await exchange.member.createAddToken(
-            name: name, isRestricted: isRestricted, projects: body.projects ?? [], by: exchange.actor,
+            name: name, isRestricted: isRestricted, projects: body.projects ?? [], into: exchange.destination,
+            by: exchange.actor,
             requestID: requestID)
         let operation = TokenOperation(
             grant, addresses: JoinToken.fitting(exchange.state.joinAddresses), in: exchange.state,
@@ -105,7 +106,8 @@ struct CertificateAddition {
         _ = try CertificateFitness.checked(certificate, at: exchange.member.time.roughSeconds)
         do throws(ProposeError) {
             try await exchange.member.redeemAddToken(
-                secret: token.secret, certificate: certificate, from: exchange.request.connection.peerText)
+                secret: token.secret, certificate: certificate, from: exchange.request.connection.peerText,
+                into: exchange.destination)
         } catch .refused(let refusal) where refusal.code == .certificateExists {
             throw .badRequest("Client is already trusted").with(.certificateExists)
         } catch {

@@ -58,7 +58,7 @@ enum ClientEndpoints {
             client.claims = body.format.clientClaims?.unlessEmpty
             client.tokenType = body.format.clientTokenType?.unlessDefault
             let grant: ClientGrant = try await exchange.member.createClient(
-                client, by: exchange.actor, requestID: requestID)
+                client, into: exchange.destination, by: exchange.actor, requestID: requestID)
             return Answer.created(describe(grant).json, location: "\(path)/\(grant.id)")
         },
         .patch(path + "/{id}", change, reading: OAuthClientChangeFields.self) {

@@ -80,9 +80,7 @@ enum RehearsalEndpoint {
         var result = Body<RehearsalFields>()
         var failures: [Body<RehearsalFailureFields>] = []
         for (position, step) in steps.enumerated() {
-            let problem: Problem? = await Rehearsal.$current.withValue(rehearsal) {
-                await run(routes[position], body: step.body, on: rehearsal.view, as: exchange)
-            }
+            let problem: Problem? = await run(routes[position], body: step.body, in: rehearsal, as: exchange)
             let refusal: RefusalCode? = rehearsal.takeRefusal()
             if let problem {
                 var failure = Body<RehearsalFailureFields>()
@@ -116,16 +114,19 @@ enum RehearsalEndpoint {
     }
 
     /// Returns nil if the step succeeds. Its response is dropped, so that no secret of a rehearsed client leaves the member.
-    private static func run(_ route: EndpointTable.Route, body: JSONObject?, on view: MemberView, as outer: Exchange)
+    private static func run(
+        _ route: EndpointTable.Route, body: JSONObject?, in rehearsal: Rehearsal, as outer: Exchange
+    )
         async -> Problem?
     {
         guard case .waiting(let work) = route.endpoint.work else { return .unknownRoute }
         var request: IncomingRequest = outer.request
         request.body = body.map { JSON.object($0).encoded() } ?? []
         let exchange = Exchange(
-            member: outer.member, view: view, caller: outer.caller, access: route.endpoint.access, request: request,
+            member: outer.member, view: rehearsal.view, caller: outer.caller, access: route.endpoint.access,
+            request: request,
             parameters: route.parameters, query: .none, conditions: outer.conditions, workspace: outer.workspace,
-            settings: outer.settings)
+            settings: outer.settings, rehearsal: rehearsal)
         do throws(Problem) {
             _ = try await work(exchange)
             return nil
