@@ -99,12 +99,6 @@ internal import Notation
         unsafe SerialNumber.octets(X509_get0_serialNumber(x509))
     }
 
-    /// Names whoever issues with this certificate: equal for a renewed certificate of the same name and key, different when
-    /// another key goes by the same name.
-    package var issuerIdentity: String {
-        issuerName.isEmpty ? "" : "\(issuerName):\(Hex.encode(SHA256.hash(subjectPublicKeyInfo)))"
-    }
-
     /// A short hash of its subject, the same however the name is spelt: what certificates of one issuer share when it gets
     /// another key.
     package var issuerName: String {
@@ -112,10 +106,10 @@ internal import Notation
         return String(UInt64(unsafe X509_NAME_hash_ex(subject, nil, nil, nil)), radix: 16)
     }
 
-    /// Whether its issuer's name is that of the CA with this `issuerIdentity`. No signature is checked.
-    package func namesAsIssuer(_ identity: String) -> Bool {
+    /// Whether its issuer's name is that of the CA with this identity. No signature is checked.
+    package func namesAsIssuer(_ identity: AuthorityIdentity) -> Bool {
         guard let issuer = unsafe X509_get_issuer_name(x509) else { return false }
-        return identity.hasPrefix(String(UInt64(unsafe X509_NAME_hash_ex(issuer, nil, nil, nil)), radix: 16) + ":")
+        return identity.name == String(UInt64(unsafe X509_NAME_hash_ex(issuer, nil, nil, nil)), radix: 16)
     }
 
     /// Whether nobody but the holder of its key signed it, so that it leads to no authority.

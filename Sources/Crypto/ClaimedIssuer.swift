@@ -5,5 +5,5 @@ package struct ClaimedIssuer: Sendable {
     let nameHash: String
 
     package func isSubject(of certificate: Certificate) -> Bool { certificate.issuerName == nameHash }
-    package func isIssuer(of certificate: Certificate) -> Bool { certificate.namesAsIssuer(nameHash + ":") }
+    package func isIssuer(of certificate: Certificate) -> Bool { certificate.namesAsIssuer(AuthorityIdentity(nameHash)) }
 }

@@ -259,7 +259,7 @@ struct RevocationReviewTests {
 
         let (_, state, left) = try world.restore(target)
         let lists = state.revocationLists.values.sorted { $0.id < $1.id }
-        #expect(left == [] && lists.map(\.isLostByIssuer) == [true, false])
+        #expect(left == [] && lists.map(\.state) == [.lost, .active])
         #expect(lists.map { state.serials(of: $0).groups.map(\.bytes) } == [[[2]], [[1, 3]]])
     }
 

@@ -92,7 +92,8 @@ struct FetchRevocationLists: Duty {
     /// Also publishes the time of the next fetch, so that the member can show it.
     private mutating func scheduleForExpiry(of name: String, _ context: JobContext, now: MonotonicInstant) {
         let time: Int64 = context.shared.time.roughSeconds
-        let stored: RevocationListContents? = context.shared.view.tokens.currentList(ofAuthority: name)?.contents
+        let stored: RevocationListContents? = context.shared.view.tokens.authority(ofCertificate: name).currentList?
+            .contents
         let dueTimes: [Int64] = [stored?.nextUpdateAt, stored?.delta?.nextUpdateAt].compactMap(\.self)
         schedule.bringForward(name, expiries: dueTimes.map { $0 - time }, now: now)
         let nextFetchAt: Int64? = schedule.dueAt(name).map { time + max(0, ($0 - now).components.seconds) }

@@ -27,7 +27,7 @@ struct SweepRevocationLists: Duty {
 
     mutating func perform(_ round: inout Round) {
         for list in round.state.revocationLists.values
-        where !list.isInForce && list.changedAt + Self.pendingSeconds < round.logTime {
+        where list.state == .uploading && list.changedAt + Self.pendingSeconds < round.logTime {
             round.propose(RemoveRevocationList(id: list.id), once: "drop list \(list.id)")
         }
     }

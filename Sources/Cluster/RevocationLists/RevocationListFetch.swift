@@ -34,7 +34,7 @@ struct RevocationListFetch: Sendable {
         self.authority = authority
         self.importer = importer
         self.cache = cache
-        stored = importer.view.currentList(ofAuthority: authority.fingerprint)?.contents
+        stored = importer.view.authority(ofCertificate: authority.fingerprint).currentList?.contents
         do throws(RevocationListFetchError) {
             guard let url = authority.listURL.flatMap(RevocationListURL.init) else { throw .noURL }
             file = try await download(.complete, timeout).run(url)
@@ -111,7 +111,7 @@ struct RevocationListFetch: Sendable {
             return nil
         } catch {
             // The server is not at fault if another import has overtaken this fetch.
-            let current: RevocationListRecord? = importer.view.currentList(ofAuthority: fingerprint)
+            let current: RevocationListRecord? = importer.view.authority(ofCertificate: fingerprint).currentList
             guard case .notCommitted(.refused(let refusal)) = error, refusal.code == .revocationListOlder,
                 let stored, current?.contents.hash != stored.hash
             else { return error }

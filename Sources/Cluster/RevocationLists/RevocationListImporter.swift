@@ -72,7 +72,7 @@ struct RevocationListImporter: Sendable {
     private func upload(_ plan: RevocationListImport, by actor: TrustStore.Actor) async throws(ProposeError) {
         var begin = BeginRevocationList(authority: plan.holder, contents: plan.contents)
         if additions.contains(where: { $0.fingerprint == plan.holder }) {
-            begin.stagedFor = view.certificate(ofAuthority: plan.holder)?.issuerIdentity
+            begin.stagedFor = view.certificate(ofAuthority: plan.holder)?.issuerIdentity.text
         }
         if actor == .system {
             // Otherwise, a server with an older CRL would add a rejected entry to the log at every fetch.
@@ -121,7 +121,7 @@ struct RevocationListImporter: Sendable {
         while deadline > .now() {
             let view: MemberView = driver.shared.view
             let isUploading: Bool = view.state.revocationLists.values.contains {
-                $0.authority == authority && !$0.isInForce
+                $0.authority == authority && $0.state == .uploading
             }
             guard isUploading, (try? await driver.waitUntilApplied(view.index.next, timeout: deadline - .now())) != nil
             else { return }

@@ -92,7 +92,7 @@ struct AuthorityComparison {
     private var undoneRevocations: AuthorityEffect? {
         guard let list: RevocationListRecord = new.list else { return nil }
         let earlier: [RevocationListRecord] =
-            before.activeLists(ofIssuer: new.issuer) + before.retainedLists(ofIssuer: new.issuer)
+            before.authority(new.issuer).activeLists + before.authority(new.issuer).retainedLists
         let deleted: [RevocationListRecord] = earlier.filter { after.state.revocationLists[$0.id] == nil }
         guard !deleted.isEmpty else { return nil }
         let wasListed: [PackedSerials] = deleted.reduce([]) { $0.union(before.state.serials(of: $1).groups) }
@@ -103,10 +103,10 @@ struct AuthorityComparison {
     /// Rule 8. The change has retained a CRL that was active.
     private var retainedRevocations: AuthorityEffect? {
         guard let list: RevocationListRecord = new.list else { return nil }
-        let stillStored: [RevocationListRecord] = before.activeLists(ofIssuer: new.issuer).compactMap {
+        let stillStored: [RevocationListRecord] = before.authority(new.issuer).activeLists.compactMap {
             after.state.revocationLists[$0.id]
         }
-        guard let retained = stillStored.first(where: { $0.retainedFor != nil && !$0.isLostByIssuer }) else {
+        guard let retained = stillStored.first(where: { $0.retainedFor != nil && $0.state != .lost }) else {
             return nil
         }
         let count: Int = countOf(after.state.serials(of: retained).groups, omittedBy: list)

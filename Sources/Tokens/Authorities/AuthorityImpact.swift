@@ -53,7 +53,7 @@ package struct AuthorityImpact {
         for record in Self.authorities(in: after) {
             let status = AuthorityStatus(of: record, in: after, at: now)
             let oldRecord =
-                before.state.authorities[record.fingerprint] ?? before.authorities(ofIssuer: status.issuer).first
+                before.state.authorities[record.fingerprint] ?? before.authority(status.issuer).certificates.first
             let old = oldRecord.map { AuthorityStatus(of: $0, in: before, at: now) }
             addChange(from: old, to: status, isSubject: subjects.contains(record.fingerprint))
         }
@@ -77,19 +77,17 @@ package struct AuthorityImpact {
     // MARK: CAs
 
     private mutating func addRemoval(of old: AuthorityStatus) {
-        if let heir: AuthorityRecord = after.authorities(ofIssuer: old.issuer).first {
+        if let heir: AuthorityRecord = after.authority(old.issuer).certificates.first {
             return addRenewal(from: old, to: heir)
         }
         let hasParent: Bool = before.keys.authorities.certificates(from: old.record.fingerprint).count > 1
         var text: String = "its clients are rejected, unless they have a trust store entry"
         text += hasParent ? " or send a chain that another trusted CA accepts." : "."
         if let list: RevocationListRecord = old.list {
-            let isForgotten: Bool = list.contents.count > 0 && after.retainedLists(ofIssuer: old.issuer).isEmpty
+            let isForgotten: Bool = list.contents.count > 0 && after.authority(old.issuer).retainedLists.isEmpty
             text += isForgotten ? " Its CRL is deleted." : " Its CRL is no longer updated."
         }
-        if let namesake: AuthorityRecord = after.keys.authorities.namesakes(ofIssuer: old.issuer).first.flatMap({
-            after.state.authorities[$0]
-        }) {
+        if let namesake: AuthorityRecord = after.namesakes(of: old.issuer).flatMap(\.certificates).first {
             let label: String = AuthorityWords(in: after, at: now).label(of: namesake)
             text += " CA \(label) has another key, so it takes over neither the clients nor a CRL."
         }

@@ -17,7 +17,7 @@ package struct AuthorityLimit: Sendable, Equatable {
 
 extension TokenView {
     /// Empty if the CA's clients are all rejected.
-    func limits(ofIssuer issuer: String, at now: Int64) -> [AuthorityLimit] {
+    func limits(ofIssuer issuer: AuthorityIdentity, at now: Int64) -> [AuthorityLimit] {
         let chains: [AuthorityChain] = workingChains(ofIssuer: issuer, at: now)
         guard !chains.isEmpty else { return [] }
         let intermediates: AuthorityLimit? = limit(forIntermediatesOf: issuer, at: now)
@@ -26,8 +26,10 @@ extension TokenView {
             + limits(forRenewalsOf: issuer, at: now)
     }
 
-    private func limit(forRestoreOf issuer: String) -> AuthorityLimit? {
-        let count: Int64 = retainedLists(ofIssuer: issuer).filter(\.isLostByIssuer).reduce(0) { $0 + $1.contents.count }
+    private func limit(forRestoreOf issuer: AuthorityIdentity) -> AuthorityLimit? {
+        let count: Int64 = authority(issuer).retainedLists.filter { $0.state == .lost }.reduce(0) {
+            $0 + $1.contents.count
+        }
         guard count > 0 else { return nil }
         return AuthorityLimit(
             detail:
@@ -36,7 +38,7 @@ extension TokenView {
     }
 
     /// Shortly before these clients are rejected, a problem replaces the limit.
-    private func limits(forRenewalsOf issuer: String, at now: Int64) -> [AuthorityLimit] {
+    private func limits(forRenewalsOf issuer: AuthorityIdentity, at now: Int64) -> [AuthorityLimit] {
         let words = AuthorityWords(in: self, at: now)
         return dependentClients(ofIssuer: issuer, at: now).compactMap { clients in
             if AuthorityReview.isSoon(clients.acceptedUntil, for: clients.certificate, at: now) { return nil }
@@ -58,7 +60,7 @@ extension TokenView {
             advice: "Check a client with `credence trust explain FILE`.")
     }
 
-    private func limit(forIntermediatesOf issuer: String, at now: Int64) -> AuthorityLimit? {
+    private func limit(forIntermediatesOf issuer: AuthorityIdentity, at now: Int64) -> AuthorityLimit? {
         guard rejectsIntermediates(on: chains(forIntermediatesOf: issuer, at: now), at: now) else { return nil }
         return AuthorityLimit(
             detail:
@@ -66,8 +68,10 @@ extension TokenView {
             advice: "", concernsOnlyChanges: true)
     }
 
-    private func limit(forScopeOf issuer: String, on chains: [AuthorityChain], at now: Int64) -> AuthorityLimit? {
-        let lists: [RevocationListContents] = activeLists(ofIssuer: issuer).map(\.contents).filter {
+    private func limit(forScopeOf issuer: AuthorityIdentity, on chains: [AuthorityChain], at now: Int64)
+        -> AuthorityLimit?
+    {
+        let lists: [RevocationListContents] = authority(issuer).activeLists.map(\.contents).filter {
             now < $0.nextUpdateAt
         }
         let isForAuthoritiesOnly: Bool = lists.allSatisfy(\.isForAuthoritiesOnly)

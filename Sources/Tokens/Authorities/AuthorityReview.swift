@@ -82,7 +82,8 @@ struct AuthorityReview {
             view.keys.authorities.link(above: certificate) == nil
         else { return nil }
         let isListed: Bool = view.state.revocationLists.values.contains { list in
-            guard let parent: String = list.retainedFor, parent != status.issuer else { return false }
+            guard let parent: AuthorityIdentity = list.retainedFor.map(AuthorityIdentity.init), parent != status.issuer
+            else { return false }
             return certificate.namesAsIssuer(parent)
                 && view.state.serials(of: list).contains(SerialNumber.key(for: certificate.serial))
         }
@@ -104,7 +105,7 @@ struct AuthorityReview {
                     ? "Give both certificates the same restrictions with `credence authority edit NAME`, or remove one."
                     : "Remove the certificate that has the wrong type with `credence authority remove NAME --force`.")
         }
-        let refusing: AuthorityRecord? = view.authorities(ofIssuer: status.issuer).first { $0.overdue == .refuse }
+        let refusing: AuthorityRecord? = view.authority(status.issuer).certificates.first { $0.overdue == .refuse }
         if let refusing, status.record.overdue != .refuse {
             details.append(
                 "--crl-overdue warn does not apply to its own clients, because \(otherCertificate(refusing)) has refuse"
@@ -168,17 +169,9 @@ struct AuthorityReview {
     /// A CRL applies only to the certificates that its own key signed, which operators do not expect after a renewal.
     private var listOfOtherKey: AuthorityProblem? {
         guard status.listState == .none, status.acceptsClients else { return nil }
-        let namesakes: [AuthorityRecord] = view.keys.authorities.namesakes(ofIssuer: status.issuer).compactMap {
-            view.state.authorities[$0]
-        }
-        let checked: AuthorityRecord? = namesakes.first {
-            $0.listURL != nil || view.currentList(ofAuthority: $0.fingerprint) != nil
-        }
-        let hadList: Bool = view.state.revocationLists.values.contains { list in
-            list.retainedFor.map { AuthoritySet.areNamesakes($0, status.issuer) } ?? false
-        }
-        guard checked != nil || hadList else { return nil }
-        let other: String = checked.map { "CA \(words.label(of: $0))" } ?? "a removed CA"
+        let checked: [TrustedCA] = view.namesakes(of: status.issuer).filter { $0.source != nil || !$0.lists.isEmpty }
+        guard !checked.isEmpty else { return nil }
+        let other: String = checked.flatMap(\.certificates).first.map { "CA \(words.label(of: $0))" } ?? "a removed CA"
         return AuthorityProblem(
             kind: .listOfOtherKey,
             detail:
@@ -214,7 +207,7 @@ struct AuthorityReview {
 
     /// Ignores a CRL if another one covers the same certificates for longer.
     private var firstDueList: RevocationListContents? {
-        let lists: [RevocationListContents] = view.activeLists(ofIssuer: status.issuer).map(\.contents)
+        let lists: [RevocationListContents] = view.authority(status.issuer).activeLists.map(\.contents)
         let needed: [RevocationListContents] = lists.filter { list in
             !lists.contains { $0.covers(list) && $0.nextUpdateAt > list.nextUpdateAt }
         }
@@ -222,7 +215,7 @@ struct AuthorityReview {
     }
 
     private var omitsPartition: Bool {
-        view.activeLists(ofIssuer: status.issuer).contains(where: \.contents.omitsPartition)
+        view.authority(status.issuer).activeLists.contains(where: \.contents.omitsPartition)
     }
 
     private var narrowing: AuthorityProblem? {

@@ -36,7 +36,7 @@ package struct AuthorityStatus: Sendable {
 
     package let limits: [AuthorityLimit]
 
-    let issuer: String
+    let issuer: AuthorityIdentity
     /// The certificate of this CA whose type, restriction and projects apply to its clients.
     let deciding: AuthorityRecord
     let obstacle: CertificateObstacle?
@@ -47,7 +47,7 @@ package struct AuthorityStatus: Sendable {
     package init(of record: AuthorityRecord, in view: TokenView, at now: Int64) {
         let certificate: Certificate? = view.keys.authorities.certificate(record.fingerprint)
         self.record = record
-        issuer = certificate?.issuerIdentity ?? ""
+        issuer = certificate?.issuerIdentity ?? .unknown
         standing = view.standing(of: record, at: now)
         expiresAt = certificate?.notAfterAt
         siblings = view.keys.authorities.siblings(of: record.fingerprint)
@@ -60,13 +60,13 @@ package struct AuthorityStatus: Sendable {
         }
         deciding = decidingFingerprint.flatMap { view.state.authorities[$0] } ?? record
 
-        list = view.currentList(ofIssuer: issuer)
-        source = ([record] + view.authorities(ofIssuer: issuer)).first { $0.listURL != nil }
+        list = view.authority(issuer).currentList
+        source = record.listURL == nil ? view.authority(issuer).source : record
         fetchFailure = source?.fetchFailure
         if let list {
             listState = now < list.contents.nextUpdateAt ? .current : .overdue
         } else {
-            let isExpected: Bool = source != nil || !view.retainedLists(ofIssuer: issuer).isEmpty
+            let isExpected: Bool = source != nil || !view.authority(issuer).retainedLists.isEmpty
             listState = isExpected ? .missing : .none
         }
         problems = AuthorityReview(status: self, view: view, now: now).problems
@@ -75,11 +75,13 @@ package struct AuthorityStatus: Sendable {
     }
 
     /// The verdict can change only when a certificate expires or a CRL is due, so only those times are tried.
-    private static func firstRejection(ofClientsOf issuer: String, in view: TokenView, after now: Int64) -> Int64? {
+    private static func firstRejection(ofClientsOf issuer: AuthorityIdentity, in view: TokenView, after now: Int64)
+        -> Int64?
+    {
         var times: Set<Int64> = []
         for chain in view.keys.authorities.chains(ofIssuer: issuer) + view.usableChains(ofIssuer: issuer, at: now) {
             times.formUnion(chain.certificates.map(\.notAfterAt))
-            let lists: [RevocationListRecord] = chain.path.links.flatMap { view.activeLists(ofIssuer: $0.issuer) }
+            let lists: [RevocationListRecord] = chain.path.links.flatMap { view.authority($0.issuer).activeLists }
             times.formUnion(lists.map(\.contents.nextUpdateAt))
         }
         return times.sorted().first { $0 > now && view.obstacle(forClientsOf: issuer, at: $0) != nil }

@@ -66,7 +66,8 @@ package struct AuthorityWords {
             return "\(cause(of: obstacle)) \(origin(of: record))"
         case .listed(let link):
             // The cluster stores only the serial numbers of a CRL, and not the time of each entry.
-            guard let list: RevocationListRecord = view.list(revoking: link) else { break }
+            guard let list: RevocationListRecord = view.authority(link.issuer).list(revoking: link, in: view.state)
+            else { break }
             return "\(cause(of: obstacle)), which the CA issued at \(RFC3339.text(list.contents.latestUpdateAt))"
         case .listOverdue, .listMissing, .notCovered, .notValid, .flawed: break
         }
@@ -91,14 +92,16 @@ package struct AuthorityWords {
             return "\(listed) is listed in the CRL of \(name(ofIssuer: link.issuer))"
         case .listOverdue(let issuer):
             let dueAt: Int64 =
-                view.activeLists(ofIssuer: issuer).map(\.contents.nextUpdateAt).filter { $0 <= now }.max() ?? now
+                view.authority(issuer).activeLists.map(\.contents.nextUpdateAt).filter { $0 <= now }.max() ?? now
             return "the CRL of \(name(ofIssuer: issuer)) has been overdue since \(RFC3339.text(dueAt))"
         case .listMissing(let issuer):
-            if source(ofIssuer: issuer) != nil { return "the CRL of \(name(ofIssuer: issuer)) has not been fetched" }
+            if view.authority(issuer).source != nil {
+                return "the CRL of \(name(ofIssuer: issuer)) has not been fetched"
+            }
             return "\(name(ofIssuer: issuer)) has no CRL, while another CA in the chain has one"
         case .notCovered(let issuer):
             let scope: String =
-                view.currentList(ofIssuer: issuer).map { Self.scope(of: $0.contents) } ?? "other certificates"
+                view.authority(issuer).currentList.map { Self.scope(of: $0.contents) } ?? "other certificates"
             return "the CRL of \(name(ofIssuer: issuer)) covers only \(scope)"
         case .notValid(let fingerprint):
             guard let end: Int64 = view.keys.authorities.certificate(fingerprint)?.notAfterAt, end <= now else {
@@ -124,14 +127,14 @@ package struct AuthorityWords {
             }
             return
                 "Add a new certificate for that CA with \(commandToAdd(like: fingerprint(of: link))), or revoke and remove the CA."
-        case .listMissing(let issuer) where view.authorities(ofIssuer: issuer).isEmpty:
+        case .listMissing(let issuer) where view.authority(issuer).certificates.isEmpty:
             // An intermediate CA that is not trusted itself has the policy of the CA that admits its clients.
-            let admitting: String? = authority.flatMap(view.keys.authorities.identity(of:))
+            let admitting: AuthorityIdentity? = authority.flatMap(view.keys.authorities.identity(of:))
             return "Add that CA with \(commandToAdd(like: authority)), and pass its CRL with --crl."
                 + (admitting.map(adviceToAccept) ?? "")
         case .listOverdue(let issuer), .listMissing(let issuer):
             return adviceForList(ofIssuer: issuer) + adviceToAccept(clientsOf: issuer)
-        case .notCovered(let issuer) where view.currentList(ofIssuer: issuer)?.contents.isForUsersOnly == true:
+        case .notCovered(let issuer) where view.authority(issuer).currentList?.contents.isForUsersOnly == true:
             return
                 "Import a complete CRL, or that CA's CRL for CA certificates with `credence authority import-crl --moved FILE`."
                 + adviceToAccept(clientsOf: issuer)
@@ -145,11 +148,11 @@ package struct AuthorityWords {
     }
 
     /// How to get a current CRL.
-    func adviceForList(ofIssuer issuer: String) -> String {
-        if let source: AuthorityRecord = source(ofIssuer: issuer) {
+    func adviceForList(ofIssuer issuer: AuthorityIdentity) -> String {
+        if let source: AuthorityRecord = view.authority(issuer).source {
             return "Check that the CA publishes a current CRL at its URL, and run \(command("fetch-crl", source))."
         }
-        guard let record: AuthorityRecord = view.authorities(ofIssuer: issuer).first else { return "" }
+        guard let record: AuthorityRecord = view.authority(issuer).certificates.first else { return "" }
         return "Import a current CRL with \(command("import-crl", record, "FILE"))."
     }
 
@@ -172,22 +175,18 @@ package struct AuthorityWords {
     package static func count(_ count: Int, _ noun: String) -> String { count == 1 ? "1 \(noun)" : "\(count) \(noun)s" }
 
     /// Begins with a space, unless it is empty.
-    private func adviceToAccept(clientsOf issuer: String) -> String {
-        let refusing: [AuthorityRecord] = view.authorities(ofIssuer: issuer).filter { $0.overdue == .refuse }
+    private func adviceToAccept(clientsOf issuer: AuthorityIdentity) -> String {
+        let refusing: [AuthorityRecord] = view.authority(issuer).certificates.filter { $0.overdue == .refuse }
         guard !refusing.isEmpty else { return "" }
         let commands: [String] = refusing.map { command("edit", $0, "--crl-overdue warn") }
         return " To accept clients without it, run \(commands.joined(separator: " and "))."
     }
 
-    private func name(ofIssuer issuer: String) -> String {
-        guard let record: AuthorityRecord = view.authorities(ofIssuer: issuer).first else {
+    private func name(ofIssuer issuer: AuthorityIdentity) -> String {
+        guard let record: AuthorityRecord = view.authority(issuer).certificates.first else {
             return "an intermediate CA"
         }
         return "CA \(label(of: record))"
-    }
-
-    private func source(ofIssuer issuer: String) -> AuthorityRecord? {
-        view.authorities(ofIssuer: issuer).first { $0.listURL != nil }
     }
 
     private func fingerprint(of link: AuthoritySet.Link) -> String? {

@@ -3,7 +3,7 @@ package import TrustStore
 
 /// What a trusted CA certificate grants to its clients.
 package struct ClientAccess: Sendable, Equatable, CustomStringConvertible {
-    private let level: CertificateAccess
+    let level: CertificateAccess
     private let limit: ProjectLimit
 
     package init(type: TrustedCertificateType, isRestricted: Bool, projects: [String]) {

@@ -24,7 +24,7 @@ extension TokenView {
     func reference(to old: Certificate, excluding other: Certificate) -> IssuerReference? {
         if old.hasOtherKeyIdentifier(than: other) { return .keyIdentifier }
         if old.hasIssuerAndSerial(of: other) { return nil }
-        let isNamedByList: Bool = activeLists(ofIssuer: old.issuerIdentity).contains(
+        let isNamedByList: Bool = authority(old.issuerIdentity).activeLists.contains(
             where: \.contents.namesIssuerSerial)
         let isNamedBelow: Bool = keys.authorities.subordinates(ofIssuer: old.issuerIdentity).contains(
             where: \.namesIssuerSerial)
@@ -32,7 +32,7 @@ extension TokenView {
     }
 
     /// Empty if the CA has only one certificate, or if its clients are all rejected.
-    func dependentClients(ofIssuer issuer: String, at now: Int64) -> [DependentClients] {
+    func dependentClients(ofIssuer issuer: AuthorityIdentity, at now: Int64) -> [DependentClients] {
         let certificates: [Certificate] = keys.authorities.fingerprints(ofIssuer: issuer).compactMap(
             keys.authorities.certificate)
         guard certificates.count > 1 else { return [] }

@@ -8,7 +8,7 @@ extension RevocationListFile {
     ///
     /// - Parameter authority: The fingerprint of any certificate of the CA.
     package func usableLists(for authority: String, in view: TokenView) -> RevocationListFile {
-        let isInUse: Bool = view.currentList(ofAuthority: authority)?.contents.isForAuthoritiesOnly == true
+        let isInUse: Bool = view.authority(ofCertificate: authority).currentList?.contents.isForAuthoritiesOnly == true
         return ofOneKind(preferringAuthorities: prefersAuthorities || isInUse)
     }
 
@@ -34,22 +34,22 @@ extension RevocationListFile {
 extension TokenView {
     /// Whether the trusted CAs below this one need a CRL from it, which it lacks.
     package func awaitsListForAuthorities(_ fingerprint: String) -> Bool {
-        guard let issuer: String = keys.authorities.identity(of: fingerprint) else { return false }
+        guard let issuer: AuthorityIdentity = keys.authorities.identity(of: fingerprint) else { return false }
         if keys.authorities.subordinates(ofIssuer: issuer).isEmpty { return false }
-        guard let active: RevocationListRecord = currentList(ofIssuer: issuer) else { return true }
-        return active.contents.isForUsersOnly && authorities(ofIssuer: issuer).contains { $0.overdue == .refuse }
+        guard let active: RevocationListRecord = authority(issuer).currentList else { return true }
+        return active.contents.isForUsersOnly && authority(issuer).policy == .refuse
     }
 
     /// Whether the file has a complete CRL of the kind that the CA uses. Otherwise, its URL could never refresh the CRL.
     package func canRefresh(_ fingerprint: String, from file: RevocationListFile) -> Bool {
-        guard let active: RevocationListRecord = currentList(ofAuthority: fingerprint) else { return true }
+        guard let active: RevocationListRecord = authority(ofCertificate: fingerprint).currentList else { return true }
         return file.completeLists.contains { $0.contents.isOfKind(of: active.contents) }
     }
 
     /// Whether the file has a revocation that the CA's CRL lacks, in a delta CRL or in a CRL of the other kind. The time that
     /// this takes grows with the CRLs, so it must not run on a loop.
     package func omitsRevocations(of file: RevocationListFile, by fingerprint: String, at now: Int64) -> Bool {
-        guard let active: RevocationListRecord = currentList(ofAuthority: fingerprint) else { return false }
+        guard let active: RevocationListRecord = authority(ofCertificate: fingerprint).currentList else { return false }
         let otherKind: RevocationList? = file.completeLists.first {
             !$0.isObsolete(beside: [active.contents], at: now) && !$0.contents.isOfKind(of: active.contents)
         }

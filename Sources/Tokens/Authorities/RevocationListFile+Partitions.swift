@@ -16,7 +16,7 @@ extension RevocationListFile {
     package func completeList(for authority: String, in view: TokenView, at now: Int64) -> RevocationList? {
         guard let newest: RevocationList = completeLists.first else { return nil }
         let stored: RevocationListRecord? =
-            view.state.revocationList(ofAuthority: authority) ?? view.currentList(ofAuthority: authority)
+            view.state.revocationList(ofAuthority: authority) ?? view.authority(ofCertificate: authority).currentList
         let candidates: [RevocationList] = candidates(beside: newest, replacing: stored?.contents, at: now)
 
         // Rule 1.

@@ -65,7 +65,7 @@ package struct RevocationListImport: Sendable {
     )
         throws(Refusal)
     {
-        let issuer: String = view.keys.authorities.identity(of: authority) ?? ""
+        let issuer: AuthorityIdentity = view.keys.authorities.identity(of: authority) ?? .unknown
         let file: RevocationListFile = wholeFile.usableLists(for: authority, in: view)
         if wholeFile.hasRevocations(missingFrom: file, at: now) {
             omission = .otherKind
@@ -91,7 +91,7 @@ package struct RevocationListImport: Sendable {
         contents.followsRestore = source == .restoredAuthority
         try checkSuccession(from: source, of: issuer, in: view)
         if let complete { try checkPartitions(of: file, beside: complete, at: now) }
-        let admitsIntermediates: Bool = view.authorities(ofIssuer: issuer).contains { $0.overdue == .warn }
+        let admitsIntermediates: Bool = view.authority(issuer).certificates.contains { $0.overdue == .warn }
         let needsBothKinds: Bool =
             contents.isForAuthoritiesOnly || admitsIntermediates
             || !view.keys.authorities.subordinates(ofIssuer: issuer).isEmpty
@@ -107,15 +107,16 @@ package struct RevocationListImport: Sendable {
         }
         contents.count = Int64(serials.serialCount)
         guard contents.count <= StateLimits.revokedSerialsMax else { throw .tooManyEntries }
-        if try mustRetainActiveList(from: source, in: view.state) { retainedFor = issuer }
+        if try mustRetainActiveList(from: source, in: view.state) { retainedFor = issuer.text }
         superseded += listsRevokedAgain(by: issuer, in: view)
     }
 
     /// Rejects a CRL that may replace the active one only if the operator says so.
-    private func checkSuccession(from source: Source, of issuer: String, in view: TokenView) throws(Refusal) {
+    private func checkSuccession(from source: Source, of issuer: AuthorityIdentity, in view: TokenView) throws(Refusal)
+    {
         guard let active else { return try checkFirstList(from: source, of: issuer, in: view) }
         let stopsClients: Bool = contents.isForAuthoritiesOnly && !active.contents.isForAuthoritiesOnly
-        let refuses: Bool = view.authorities(ofIssuer: issuer).contains { $0.overdue == .refuse }
+        let refuses: Bool = view.authority(issuer).policy == .refuse
         let stopsAuthorities: Bool = contents.isForUsersOnly && refuses && view.admitsOnlyAuthorities(issuer: issuer)
         let ageSeconds: Int64 = active.contents.latestUpdateAt - contents.latestUpdateAt
         let isStale: Bool =
@@ -133,22 +134,22 @@ package struct RevocationListImport: Sendable {
     }
 
     /// Earlier versions rejected a CRL for CA certificates, so neither an upgrade nor an existing script may stop clients with it.
-    private func checkFirstList(from source: Source, of issuer: String, in view: TokenView) throws(Refusal) {
-        let areRejectedAlready: Bool = view.authorities(ofIssuer: issuer).contains(where: \.requiresList)
+    private func checkFirstList(from source: Source, of issuer: AuthorityIdentity, in view: TokenView) throws(Refusal) {
+        let areRejectedAlready: Bool = view.authority(issuer).certificates.contains(where: \.requiresList)
         guard contents.isForAuthoritiesOnly, source != .movedList, !areRejectedAlready else { return }
-        func refuses(_ identity: String) -> Bool {
-            view.authorities(ofIssuer: identity).contains { $0.overdue == .refuse }
+        func refuses(_ identity: AuthorityIdentity) -> Bool {
+            view.authority(identity).policy == .refuse
         }
-        let below: [String] = view.keys.authorities.subordinates(ofIssuer: issuer).map(\.issuerIdentity)
-        let stopsClientsBelow: Bool = below.contains { refuses($0) && view.currentList(ofIssuer: $0) == nil }
+        let below: [AuthorityIdentity] = view.keys.authorities.subordinates(ofIssuer: issuer).map(\.issuerIdentity)
+        let stopsClientsBelow: Bool = below.contains { refuses($0) && view.authority($0).currentList == nil }
         let isUnattended: Bool = source == .storedURL
         if isUnattended, refuses(issuer) || stopsClientsBelow { throw .firstListStopsClients }
         if below.isEmpty, refuses(issuer) { throw .firstListStopsClients }
     }
 
     /// The lost revocations that the CA has repeated. From then on, it can also end them.
-    private func listsRevokedAgain(by issuer: String, in view: TokenView) -> [String] {
-        let lost: [RevocationListRecord] = view.retainedLists(ofIssuer: issuer).filter(\.isLostByIssuer)
+    private func listsRevokedAgain(by issuer: AuthorityIdentity, in view: TokenView) -> [String] {
+        let lost: [RevocationListRecord] = view.authority(issuer).retainedLists.filter { $0.state == .lost }
         return lost.filter { view.state.serials(of: $0).groups.subtracting(serials).isEmpty }.map(\.id).sorted()
     }
 
@@ -192,10 +193,10 @@ package struct RevocationListImport: Sendable {
     ///
     /// The file's complete CRL comes first. Some CAs end a hold by dropping it from the next delta CRL, which takes effect
     /// only if that is applied to the complete CRL alone.
-    private static func bases(for complete: RevocationList?, of issuer: String, in view: TokenView)
+    private static func bases(for complete: RevocationList?, of issuer: AuthorityIdentity, in view: TokenView)
         -> [CombinedRevocationList]
     {
-        let records = view.activeLists(ofIssuer: issuer).sorted {
+        let records = view.authority(issuer).activeLists.sorted {
             $0.contents.latestUpdateAt < $1.contents.latestUpdateAt
         }
         let stored: [CombinedRevocationList] = records.map { CombinedRevocationList($0, in: view.state) }
@@ -223,14 +224,14 @@ package struct RevocationListImport: Sendable {
         return best.map(Result.success) ?? .failure(refusal)
     }
 
-    private mutating func chooseHolder(among issuer: String, in view: TokenView) {
-        let covered = view.activeLists(ofIssuer: issuer).filter { contents.covers($0.contents) }
+    private mutating func chooseHolder(among issuer: AuthorityIdentity, in view: TokenView) {
+        let covered = view.authority(issuer).activeLists.filter { contents.covers($0.contents) }
         // The state machine rejects the import if the holder's CRL is newer.
         let newer: RevocationListRecord? = covered.first { !contents.supersedes($0.contents) }
         let previous: RevocationListRecord? = covered.first { contents.mayFollow($0.contents) }
         holder = (newer ?? previous)?.authority ?? holder
-        let others = (covered + view.retainedLists(ofIssuer: issuer)).filter {
-            $0.authority != holder && !$0.isLostByIssuer
+        let others = (covered + view.authority(issuer).retainedLists).filter {
+            $0.authority != holder && $0.state != .lost
         }
         superseded = others.filter { contents.supersedes($0.contents) }.map(\.id).sorted()
     }

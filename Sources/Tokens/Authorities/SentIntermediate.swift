@@ -7,11 +7,11 @@ internal import TrustStore
 struct SentIntermediate {
     /// The trusted certificate with the same subject.
     let namesake: Certificate
-    /// The subject and key of `namesake`, or empty for another key.
-    let identity: String
+    /// The subject and key of `namesake`, or `unknown` for another key.
+    let identity: AuthorityIdentity
 
     /// The intermediates below a CA whose clients a change stops, although those of other intermediates are unaffected.
-    static func stopped(below issuer: String, from before: TokenView, to after: TokenView, at now: Int64)
+    static func stopped(below issuer: AuthorityIdentity, from before: TokenView, to after: TokenView, at now: Int64)
         -> [SentIntermediate]
     {
         guard after.checksRevocationLists else { return [] }
@@ -29,7 +29,9 @@ struct SentIntermediate {
         }
     }
 
-    private static func candidates(below issuer: String, from before: TokenView, to after: TokenView, at now: Int64)
+    private static func candidates(
+        below issuer: AuthorityIdentity, from before: TokenView, to after: TokenView, at now: Int64
+    )
         -> [SentIntermediate]
     {
         let removed: [Certificate] = before.authorityCertificates.filter {
@@ -38,7 +40,7 @@ struct SentIntermediate {
         var candidates: [SentIntermediate] = []
         for namesake in after.authorityCertificates + removed where namesake.issuerIdentity != issuer {
             if namesake.namesAsIssuer(namesake.issuerIdentity) { continue }
-            candidates.append(SentIntermediate(namesake: namesake, identity: ""))
+            candidates.append(SentIntermediate(namesake: namesake, identity: .unknown))
             guard after.mayLackCertificate(of: namesake, from: issuer, at: now) else { continue }
             candidates.append(SentIntermediate(namesake: namesake, identity: namesake.issuerIdentity))
         }
@@ -50,7 +52,7 @@ struct SentIntermediate {
     }
 
     fileprivate func obstacle(on chain: AuthorityChain, in view: TokenView, at now: Int64) -> CertificateObstacle? {
-        let above: [(identity: String, name: String)] = chain.certificates.prefix(1).map {
+        let above: [(identity: AuthorityIdentity, name: String)] = chain.certificates.prefix(1).map {
             ($0.issuerIdentity, $0.issuerName)
         }
         let admitting: String? = view.keys.authorities.conditions(below: [(identity, namesake.issuerName)] + above)?
@@ -61,7 +63,7 @@ struct SentIntermediate {
 
 extension TokenView {
     /// The working chains of a CA that allow another CA below it.
-    func chains(forIntermediatesOf issuer: String, at now: Int64) -> [AuthorityChain] {
+    func chains(forIntermediatesOf issuer: AuthorityIdentity, at now: Int64) -> [AuthorityChain] {
         workingChains(ofIssuer: issuer, at: now).filter { $0.allowsIntermediates(count: 1) }
     }
 
@@ -69,16 +71,18 @@ extension TokenView {
     func rejectsIntermediates(on chains: [AuthorityChain], at now: Int64) -> Bool {
         !chains.isEmpty
             && chains.allSatisfy {
-                listObstacle(on: $0.links(throughIntermediate: ""), admittedBy: $0.path.authority, at: now) != nil
+                listObstacle(on: $0.links(throughIntermediate: .unknown), admittedBy: $0.path.authority, at: now) != nil
             }
     }
 
     /// Whether the trusted CA above a removed one rejects its clients for lack of a CRL, even if they send its certificate.
     /// They may also have a cross-certificate, so every CA that grants more must reject them too.
     func rejectsClients(ofRemoved removed: Certificate, with access: ClientAccess, at now: Int64) -> Bool {
-        guard let parent: String = keys.authorities.link(of: removed)?.issuer else { return false }
-        let grantingMore: [String] = state.authorities.values.filter { !access.includes(ClientAccess(of: $0)) }
-            .compactMap { keys.authorities.identity(of: $0.fingerprint) }
+        guard let parent: AuthorityIdentity = keys.authorities.link(of: removed)?.issuer else { return false }
+        let grantingMore: [AuthorityIdentity] = state.authorities.values.filter {
+            !access.includes(ClientAccess(of: $0))
+        }
+        .compactMap { keys.authorities.identity(of: $0.fingerprint) }
         let chains: [AuthorityChain] = Set(grantingMore + [parent]).flatMap(keys.authorities.chains(ofIssuer:))
         let sent = SentIntermediate(namesake: removed, identity: removed.issuerIdentity)
         // Any other obstacle, such as an overdue CRL further up, may end.
@@ -88,7 +92,9 @@ extension TokenView {
     }
 
     /// Whether anything suggests that the clients of a CA use a certificate from `issuer` that is not trusted.
-    fileprivate func mayLackCertificate(of authority: Certificate, from issuer: String, at now: Int64) -> Bool {
+    fileprivate func mayLackCertificate(of authority: Certificate, from issuer: AuthorityIdentity, at now: Int64)
+        -> Bool
+    {
         let hasTrustedOne: Bool = keys.authorities.chains(ofIssuer: authority.issuerIdentity).contains {
             $0.certificates.dropFirst().first?.issuerIdentity == issuer && $0.path.validity.contains(now)
         }
@@ -100,8 +106,8 @@ extension TokenView {
 extension AuthorityChain {
     /// The links of a client whose issuer is directly below this chain.
     ///
-    /// - Parameter identity: The subject and key of that issuer, or empty if it is unknown.
-    fileprivate func links(throughIntermediate identity: String) -> [AuthoritySet.Link] {
+    /// - Parameter identity: That issuer, which may be `unknown`.
+    fileprivate func links(throughIntermediate identity: AuthorityIdentity) -> [AuthoritySet.Link] {
         [.init(unlistedBy: identity), .init(unlistedBy: path.links[0].issuer, isSubordinate: true)] + path.links
     }
 }

@@ -26,8 +26,8 @@ final class AuthorityChain: Sendable {
     }
 
     /// Omits the chains whose certificates are never valid at the same time.
-    static func all(ofIssuer identity: String, in set: AuthoritySet) -> [AuthorityChain] {
-        func extensions(of start: [Certificate], by issuer: String) -> [[Certificate]] {
+    static func all(ofIssuer identity: AuthorityIdentity, in set: AuthoritySet) -> [AuthorityChain] {
+        func extensions(of start: [Certificate], by issuer: AuthorityIdentity) -> [[Certificate]] {
             let isCycle: Bool = start.contains { set.identity(of: $0.fingerprint) == issuer }
             if isCycle { return [] }
             return set.fingerprints(ofIssuer: issuer).reversed().compactMap(set.certificate).map { start + [$0] }

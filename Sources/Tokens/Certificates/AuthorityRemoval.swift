@@ -22,7 +22,7 @@ package struct AuthorityRemoval: Sendable {
     /// step of a renewal.
     package var liftedRejection: String?
     /// The CA's name and key. Nil if this member cannot read the certificate.
-    var identity: String?
+    var identity: AuthorityIdentity?
     var hasUncheckedNamesake: Bool = false
 
     /// All steps of a renewal that revokes the old certificate take place within this time.
@@ -37,7 +37,7 @@ package struct AuthorityRemoval: Sendable {
 
     fileprivate func change(removing fingerprint: String) -> RemoveAuthority {
         var change = RemoveAuthority(fingerprint: fingerprint, name: revokedName)
-        change.identity = identity
+        change.identity = identity?.text
         change.heir = heir
         change.hasUncheckedNamesake = hasUncheckedNamesake
         return change
@@ -54,8 +54,9 @@ extension TokenView {
         guard let removed = chain.first else { return removal }
         removal.heir = authorities.siblings(of: fingerprint).first
         removal.identity = removed.issuerIdentity
-        let namesakes: [String] = authorities.namesakes(ofIssuer: removed.issuerIdentity)
-        removal.hasUncheckedNamesake = namesakes.contains { currentList(ofAuthority: $0) == nil }
+        removal.hasUncheckedNamesake = namesakes(of: removed.issuerIdentity).contains {
+            !$0.certificates.isEmpty && $0.currentList == nil
+        }
         if revocation(ofCertificate: fingerprint) != nil {
             removal.revokedName = removed.issuerName
         } else {
@@ -110,7 +111,7 @@ extension TokenView {
     private func obstacle(liftedByRemoving authority: Certificate, resultingIn after: TokenView, at now: Int64)
         -> CertificateObstacle?
     {
-        let issuer: String = authority.issuerIdentity
+        let issuer: AuthorityIdentity = authority.issuerIdentity
         let revoked: [String] = keys.authorities.fingerprints(ofIssuer: issuer).filter {
             revocation(ofCertificate: $0) != nil
         }

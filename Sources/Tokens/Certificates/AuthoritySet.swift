@@ -12,8 +12,7 @@ package import TrustStore
 package final class AuthoritySet: Sendable {
     /// One certificate and whoever issued it.
     struct Link: Sendable, Equatable {
-        /// `Certificate.issuerIdentity` of the issuer.
-        let issuer: String
+        let issuer: AuthorityIdentity
         /// In the form of `SerialNumber.key`.
         let serial: [UInt8]
         /// Unlike `isSubordinate`, this includes the issuer's own certificates.
@@ -32,7 +31,7 @@ package final class AuthoritySet: Sendable {
             return link
         }
 
-        init(_ certificate: Certificate, issuer: String) {
+        init(_ certificate: Certificate, issuer: AuthorityIdentity) {
             self.issuer = issuer
             serial = SerialNumber.key(for: certificate.serial)
             isAuthority = certificate.isAuthority
@@ -41,7 +40,7 @@ package final class AuthoritySet: Sendable {
         }
 
         /// Stands for any certificate of the issuer that no CRL lists.
-        init(unlistedBy issuer: String, isSubordinate: Bool = false, points: [String] = []) {
+        init(unlistedBy issuer: AuthorityIdentity, isSubordinate: Bool = false, points: [String] = []) {
             self.issuer = issuer
             serial = []
             isAuthority = isSubordinate
@@ -52,7 +51,7 @@ package final class AuthoritySet: Sendable {
 
     private struct Authority: Sendable {
         let certificate: Certificate
-        let identity: String
+        let identity: AuthorityIdentity
         /// `Certificate.issuerName`.
         let name: String
         /// What it was issued by, if that is an authority too; nil for one that was issued by itself or by a stranger.
@@ -60,23 +59,7 @@ package final class AuthoritySet: Sendable {
         /// Set instead of `link` if that link only revokes.
         var revokingLink: Link?
         let isSelfIssued: Bool
-        let conditions: Conditions
-    }
-
-    /// What those it vouches for may do.
-    private struct Conditions: Sendable {
-        /// The less the lower.
-        let rank: CertificateAccess
-        let projects: Set<String>
-
-        init(_ record: AuthorityRecord) {
-            rank = record.access
-            projects = Set(record.projects)
-        }
-
-        func permitMore(than other: Conditions) -> Bool {
-            rank != other.rank ? rank > other.rank : rank == .restricted && !projects.isSubset(of: other.projects)
-        }
+        let access: ClientAccess
     }
 
     /// By fingerprint.
@@ -89,9 +72,9 @@ package final class AuthoritySet: Sendable {
     /// Whether several trusted certificates have the same subject.
     let hasNamesakes: Bool
     /// Each list begins with the certificate that expires last.
-    private let fingerprintsByIdentity: [String: [String]]
+    private let fingerprintsByIdentity: [AuthorityIdentity: [String]]
     /// Filled on first use, because the set is created on the cluster loop.
-    private let chainsByIdentity = Mutex<[String: [AuthorityChain]]>([:])
+    private let chainsByIdentity = Mutex<[AuthorityIdentity: [AuthorityChain]]>([:])
 
     static let empty = AuthoritySet(of: TrustState())
 
@@ -102,15 +85,15 @@ package final class AuthoritySet: Sendable {
             (try? Certificate(der: record.certificate)).flatMap { $0.fingerprint == record.fingerprint ? $0 : nil }
         }.sorted { $0.fingerprint < $1.fingerprint }
         var authorities: [String: Authority] = [:]
-        let conditions = Dictionary(records.map { ($0.fingerprint, Conditions($0)) }) { first, _ in first }
+        let access = Dictionary(records.map { ($0.fingerprint, ClientAccess(of: $0)) }) { first, _ in first }
         for certificate in certificates {
-            guard let own = conditions[certificate.fingerprint] else { continue }
+            guard let own = access[certificate.fingerprint] else { continue }
             let identity = certificate.issuerIdentity
             let issuer = certificates.first { $0.issuerIdentity != identity && certificate.isIssued(by: $0) }
             authorities[certificate.fingerprint] = Authority(
                 certificate: certificate, identity: identity, name: certificate.issuerName,
                 link: issuer.map { Link(certificate, issuer: $0.issuerIdentity) },
-                isSelfIssued: certificate.isIssued(by: certificate), conditions: own)
+                isSelfIssued: certificate.isIssued(by: certificate), access: own)
             if issuer == nil, let signer = certificates.first(where: { certificate.isSigned(by: $0) && $0.issuerIdentity != identity }) {
                 authorities[certificate.fingerprint]?.revokingLink = Link(certificate, issuer: signer.issuerIdentity).onlyRevoking
             }
@@ -141,24 +124,26 @@ package final class AuthoritySet: Sendable {
 
     package var isEmpty: Bool { authorities.isEmpty }
 
+    var identities: some Sequence<AuthorityIdentity> { fingerprintsByIdentity.keys }
+
     /// The fingerprints of those with this name and key.
-    func fingerprints(ofIssuer identity: String) -> [String] {
+    func fingerprints(ofIssuer identity: AuthorityIdentity) -> [String] {
         fingerprintsByIdentity[identity] ?? []
     }
 
     func certificate(_ fingerprint: String) -> Certificate? { authorities[fingerprint]?.certificate }
 
     /// The name and key of a trusted CA certificate.
-    func identity(of fingerprint: String) -> String? { authorities[fingerprint]?.identity }
+    func identity(of fingerprint: String) -> AuthorityIdentity? { authorities[fingerprint]?.identity }
 
     /// The other trusted certificates with the same name and key. The one that expires last comes first.
     package func siblings(of fingerprint: String) -> [String] {
-        guard let identity: String = identity(of: fingerprint) else { return [] }
+        guard let identity: AuthorityIdentity = identity(of: fingerprint) else { return [] }
         return fingerprints(ofIssuer: identity).filter { $0 != fingerprint }
     }
 
     /// The chains that begin with a certificate of this name and key.
-    func chains(ofIssuer identity: String) -> [AuthorityChain] {
+    func chains(ofIssuer identity: AuthorityIdentity) -> [AuthorityChain] {
         if let known = chainsByIdentity.withLock({ $0[identity] }) { return known }
         let chains: [AuthorityChain] = AuthorityChain.all(ofIssuer: identity, in: self)
         chainsByIdentity.withLock { $0[identity] = chains }
@@ -166,17 +151,8 @@ package final class AuthoritySet: Sendable {
     }
 
     /// The certificates of other trusted CAs that this CA has signed.
-    func subordinates(ofIssuer identity: String) -> [Certificate] {
+    func subordinates(ofIssuer identity: AuthorityIdentity) -> [Certificate] {
         authorities.values.filter { ($0.link ?? $0.revokingLink)?.issuer == identity }.map(\.certificate)
-    }
-
-    /// The trusted certificates with the name of this CA and another key.
-    func namesakes(ofIssuer identity: String) -> [String] {
-        authorities.filter { Self.areNamesakes($0.value.identity, identity) }.keys.sorted()
-    }
-
-    static func areNamesakes(_ identity: String, _ other: String) -> Bool {
-        identity != other && identity.prefix { $0 != ":" } == other.prefix { $0 != ":" }
     }
 
     /// Whether any CA has several trusted certificates.
@@ -215,7 +191,7 @@ package final class AuthoritySet: Sendable {
     /// - Parameter includingEqual: also those that would vouch for no more.
     package func successors(of fingerprint: String, includingEqual: Bool = false) -> [String] {
         guard let own = authorities[fingerprint] else { return [] }
-        func counts(_ other: Authority) -> Bool { includingEqual || other.conditions.permitMore(than: own.conditions) }
+        func counts(_ other: Authority) -> Bool { includingEqual || !own.access.includes(other.access) }
         let others = authorities.values.filter { $0.certificate.fingerprint != fingerprint }
         let namesakes = others.filter { $0.identity == own.identity }
         let next: [Authority]
@@ -252,7 +228,7 @@ package final class AuthoritySet: Sendable {
     }
 
     private static func isStricter(_ one: Authority, _ other: Authority) -> Bool {
-        (one.conditions.rank, one.certificate.fingerprint) < (other.conditions.rank, other.certificate.fingerprint)
+        (one.access.level, one.certificate.fingerprint) < (other.access.level, other.certificate.fingerprint)
     }
 
     func path(of certificate: Certificate, sent: [Certificate], at now: Int64) throws(RejectionReason) -> VouchedPath {
@@ -287,7 +263,7 @@ package final class AuthoritySet: Sendable {
         conditions(below: issuers.lazy.map { ($0.issuerIdentity, $0.issuerName) }).map { ($0.authority, $0.untrustedNames) }
     }
 
-    func conditions(below issuers: some Sequence<(identity: String, name: String)>) -> (authority: String, untrustedNames: [String])? {
+    func conditions(below issuers: some Sequence<(identity: AuthorityIdentity, name: String)>) -> (authority: String, untrustedNames: [String])? {
         var candidates: [Authority] = []
         var strangers: [String] = []
         for (identity, name) in issuers {
@@ -299,7 +275,7 @@ package final class AuthoritySet: Sendable {
             if let namesake = authorities.values.filter({ $0.name == name }).min(by: Self.isStricter) { candidates.append(namesake) }
         }
         guard var strictest = candidates.first else { return nil }
-        for other in candidates.dropFirst() where other.conditions.rank < strictest.conditions.rank { strictest = other }
+        for other in candidates.dropFirst() where other.access.level < strictest.access.level { strictest = other }
         return (strictest.certificate.fingerprint, strangers)
     }
 }

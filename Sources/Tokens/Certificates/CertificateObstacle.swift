@@ -1,16 +1,16 @@
+internal import Crypto
+
 /// Why a CA or a CRL makes members reject a certificate. Verdicts, statuses and explanations all derive from it.
-///
-/// An `issuer` is the name and key of a CA, as in `Certificate.issuerIdentity`.
 enum CertificateObstacle: Sendable, Equatable {
     /// An administrator revoked a certificate in the chain.
     case revoked(fingerprint: String)
     /// A CRL lists a certificate in the chain.
     case listed(AuthoritySet.Link)
-    case listOverdue(issuer: String)
+    case listOverdue(issuer: AuthorityIdentity)
     /// The CA needs a CRL because it has a CRL URL, or because another CA in the chain has a CRL.
-    case listMissing(issuer: String)
+    case listMissing(issuer: AuthorityIdentity)
     /// The CA's CRL applies only to other certificates.
-    case notCovered(issuer: String)
+    case notCovered(issuer: AuthorityIdentity)
     /// A CA certificate in the chain is outside its validity period.
     case notValid(fingerprint: String)
     /// The chain fails verification for this reason.

@@ -57,7 +57,7 @@ final class ClientPaths: Sendable {
     }
 
     private func findAlternatives(at now: Int64) -> [VouchedPath] {
-        guard set.hasNamesakes, let issuer: String = nearestTrustedIssuer else { return [] }
+        guard set.hasNamesakes, let issuer: AuthorityIdentity = nearestTrustedIssuer else { return [] }
         let chains: [AuthorityChain] = set.chains(ofIssuer: issuer)
         // A client that OpenSSL rejected for a name constraint gets no second chance. One whose CA has a defective certificate does.
         if case .failure(.unknownCertificate) = first, chains.allSatisfy({ $0.flaw == nil }) {
@@ -67,7 +67,7 @@ final class ClientPaths: Sendable {
     }
 
     /// Only this CA's chains are tried, so that a client cannot avoid it by sending other intermediates.
-    private var nearestTrustedIssuer: String? {
+    private var nearestTrustedIssuer: AuthorityIdentity? {
         var current: Certificate = certificate
         for _ in 0...min(sent.count, Int(TrustAnchors.depthMax)) {
             if let link: AuthoritySet.Link = set.link(of: current) { return link.issuer }

@@ -98,7 +98,7 @@ struct CertificateWalk {
         guard let link else { return add(.crl, .skipped, "not checked, because no trusted CA issued the certificate") }
         let words = AuthorityWords(in: view, at: now)
         let detail: String = "not listed in any of the cluster's CRLs"
-        switch view.gap(at: link, at: now) {
+        switch view.authority(link.issuer).gap(at: link, at: now) {
         case nil: add(.crl, .pass, detail)
         case .listMissing?: add(.crl, .skipped, "not checked, because the cluster has no CRL of \(issuer)")
         case .listOverdue(let issuer)?:

@@ -32,7 +32,7 @@ struct AuthorityRevocation {
     }
 
     private static func warning(aboutUntrusted certificate: Certificate, in view: TokenView, at now: Int64) -> String {
-        guard let trusted: AuthorityRecord = view.authorities(ofIssuer: certificate.issuerIdentity).first else {
+        guard let trusted: AuthorityRecord = view.authority(certificate.issuerIdentity).certificates.first else {
             return
                 "This is a CA certificate, but not a trusted one. The revocation affects only clients whose chain needs exactly this certificate."
         }
@@ -76,7 +76,7 @@ struct AuthorityRevocation {
         ofClientsBelow record: AuthorityRecord, for revocation: AccessRevocation, in view: TokenView
     ) {
         let set: AuthoritySet = view.keys.authorities
-        let issuer: String? = set.identity(of: record.fingerprint)
+        let issuer: AuthorityIdentity? = set.identity(of: record.fingerprint)
         let admitsAdministrators: Bool = view.state.authorities.values.contains { other in
             let chain: [Certificate] = set.certificates(from: other.fingerprint)
             return other.access == .administrator && chain.contains { $0.issuerIdentity == issuer }
@@ -117,7 +117,7 @@ struct AuthorityRevocation {
                 PlanEntry(kind: "authority_entries", summary: "Any trust store entries that this CA issued"))
         }
         let set: AuthoritySet = view.keys.authorities
-        let issuer: String? = set.identity(of: record.fingerprint)
+        let issuer: AuthorityIdentity? = set.identity(of: record.fingerprint)
         let issued: [TrustedCertificateRecord] = entries.filter { entry in
             guard let link: AuthoritySet.Link = view.keys.trustedKey(for: entry)?.link(in: set) else { return false }
             return set.links(from: link).contains { $0.issuer == issuer }

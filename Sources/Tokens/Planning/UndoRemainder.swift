@@ -1,3 +1,4 @@
+internal import Crypto
 internal import HashTreeCollections
 internal import Notation
 internal import Raft
@@ -53,7 +54,7 @@ package struct UndoRemainder {
     }
 
     private mutating func addRejection(ofAuthority fingerprint: String) {
-        guard let issuer: String = view.keys.authorities.identity(of: fingerprint),
+        guard let issuer: AuthorityIdentity = view.keys.authorities.identity(of: fingerprint),
             let obstacle: CertificateObstacle = view.obstacle(forClientsOf: issuer, at: now)
         else { return }
         let words = AuthorityWords(in: view, at: now)

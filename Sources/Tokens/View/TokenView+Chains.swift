@@ -15,7 +15,7 @@ extension TokenView {
     }
 
     /// What rejects every client of a CA that has no trust store entry and sends no intermediates.
-    func obstacle(forClientsOf issuer: String, at now: Int64) -> CertificateObstacle? {
+    func obstacle(forClientsOf issuer: AuthorityIdentity, at now: Int64) -> CertificateObstacle? {
         let chains: [AuthorityChain] = usableChains(ofIssuer: issuer, at: now)
         // A defective chain never admitted a client, so it must not hide why a sound one has stopped.
         let sound: [AuthorityChain] = chains.filter { $0.flaw == nil }
@@ -26,7 +26,7 @@ extension TokenView {
     }
 
     /// The chains on which a valid client of the CA is accepted.
-    func workingChains(ofIssuer issuer: String, at now: Int64) -> [AuthorityChain] {
+    func workingChains(ofIssuer issuer: AuthorityIdentity, at now: Int64) -> [AuthorityChain] {
         usableChains(ofIssuer: issuer, at: now).filter { obstacle(on: $0, at: now) == nil }
     }
 
@@ -52,7 +52,7 @@ extension TokenView {
     }
 
     /// The chains that `ClientPaths` tries for a client of this CA.
-    func usableChains(ofIssuer issuer: String, at now: Int64) -> [AuthorityChain] {
+    func usableChains(ofIssuer issuer: AuthorityIdentity, at now: Int64) -> [AuthorityChain] {
         let set: AuthoritySet = keys.authorities
         let chains: [AuthorityChain] = set.chains(ofIssuer: issuer)
         if !set.hasSiblings { return chains }
@@ -67,11 +67,11 @@ extension TokenView {
     }
 
     /// The CA certificates that OpenSSL chooses for a client of this CA.
-    private func firstChoice(ofIssuer issuer: String, at now: Int64) -> [Certificate] {
+    private func firstChoice(ofIssuer issuer: AuthorityIdentity, at now: Int64) -> [Certificate] {
         let set: AuthoritySet = keys.authorities
         var chosen: [Certificate] = []
-        var nextIssuer: String? = issuer
-        while let current: String = nextIssuer {
+        var nextIssuer: AuthorityIdentity? = issuer
+        while let current: AuthorityIdentity = nextIssuer {
             let candidates = set.fingerprints(ofIssuer: current).compactMap(set.certificate).filter {
                 let hasIssuedPrevious: Bool = !set.hasSiblings || chosen.last?.isIssued(by: $0) != false
                 return hasIssuedPrevious && !chosen.contains($0)

@@ -1,6 +1,7 @@
 internal import HashTreeCollections
 internal import JOSE
 internal import Raft
+internal import Synchronization
 package import TrustStore
 
 /// What a verdict is a function of, besides the token and the time of day: one applied state and the
@@ -15,6 +16,7 @@ package final class TokenView: Sendable {
     let hasAPIKeys: Bool
     let hasSHA512Keys: Bool
     let issuer: String?
+    let knownCAs: AtomicLazyReference<TrustedCAs> = AtomicLazyReference()
 
     /// - Parameter keys: made for this very state; a key stored differently in it is not used.
     package init(state: TrustState, keys: KeyRing) {

@@ -5,19 +5,28 @@ package import Raft
 /// A stored CRL, without its serial numbers. A CRL is uploaded in many log entries. The previous CRL stays in effect
 /// until the last entry commits the new one.
 package struct RevocationListRecord: Sendable, Equatable {
+    package enum State: Sendable {
+        /// Its upload is in progress, and it has no effect.
+        case uploading
+        /// It revokes, and becomes active when its CA is added.
+        case staged
+        case active
+        /// It revokes, but does not count as the CA's CRL, and is never overdue.
+        case retained
+        /// Like `retained`, for revocations that the CA lost when it was restored.
+        case lost
+    }
+
     /// The index of the log entry that began the upload. It identifies the CRL.
     package var index = LogIndex.zero
-    /// The fingerprint of one certificate of the CA that signed the CRL. Empty for a retained CRL, unless it is
-    /// staged: it then becomes the active CRL when that certificate is added.
+    /// The fingerprint of one certificate of the CA that signed the CRL. Empty for a retained CRL.
     package var authority = ""
     package var contents = RevocationListContents()
-    /// True for the CA's active CRL, and false while the upload is in progress.
-    package var isInForce = false
+    var isInForce = false
     /// The time of the last log entry that changed this CRL.
     package var changedAt: Int64 = 0
     package var createdBy = ""
-    /// The CA's name and key, if the CRL was retained when its CA was removed, or when a CRL with another scope replaced
-    /// it. A retained CRL keeps its certificates revoked. It is never overdue, and does not count as the CA's CRL.
+    /// The CA's name and key, if the CRL is staged, retained or lost.
     package var retainedFor: String?
     /// True if it was stored under another certificate of its CA, which has been removed.
     package var isInherited: Bool = false
@@ -25,12 +34,18 @@ package struct RevocationListRecord: Sendable, Equatable {
     var amends: String?
     /// When a CRL with this scope replaced one that it does not cover.
     package var narrowedAt: Int64?
-    /// True for retained revocations that the CA lost when it was restored. A later CRL does not undo them by omission.
-    package var isLostByIssuer: Bool = false
+    var isLostByIssuer: Bool = false
 
     package var id: String { Self.id(index) }
     var isStaged: Bool { retainedFor != nil && !authority.isEmpty }
     var serialsID: String { amends ?? id }
+
+    package var state: State {
+        guard isInForce else { return .uploading }
+        guard retainedFor != nil else { return .active }
+        if isStaged { return .staged }
+        return isLostByIssuer ? .lost : .retained
+    }
 
     package static func id(_ index: LogIndex) -> String { Hex.digits(index.rawValue) }
 }

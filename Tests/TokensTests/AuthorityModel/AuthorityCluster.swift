@@ -87,7 +87,7 @@ struct AuthorityCluster {
             RevocationListFile(list, issuer: certificate), of: certificate.fingerprint, from: .request,
             in: view.applying([addition], at: now), at: now)
         var begin = BeginRevocationList(authority: plan.holder, contents: plan.contents)
-        begin.stagedFor = certificate.issuerIdentity
+        begin.stagedFor = certificate.issuerIdentity.text
         guard plan.isNeeded, let id = apply(begin) else { return }
         let entries = plan.entries(asList: id, in: view.state)
         for change in entries.parts + [entries.commit] { apply(change) }

@@ -113,7 +113,7 @@ struct RecoveryModelTests {
             for setting in Oracle.Setting.allCases { check(setting, of: record, authority) }
             guard let list = later.lists[authority] else { return }
             if list.listed == kept.lists[authority]?.listed ?? [] { counts["routine CRL", default: 0] += 1 }
-            let number = view.currentList(ofAuthority: record.fingerprint)?.contents.latestNumber
+            let number = view.authority(ofCertificate: record.fingerprint).currentList?.contents.latestNumber
             require(number == String(list.number, radix: 16), "the CA \(authority) has the CRL \(number ?? "none")")
         }
 

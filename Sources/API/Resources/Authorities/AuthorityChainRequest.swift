@@ -117,7 +117,7 @@ struct AuthorityChainRequest {
         let words = AuthorityWords(in: after, at: now)
         for certificate in chain where isIssuing(certificate) && !lists.isEmpty {
             guard let record: AuthorityRecord = after.state.authorities[certificate.fingerprint],
-                after.currentList(ofAuthority: record.fingerprint) == nil
+                after.authority(ofCertificate: record.fingerprint).currentList == nil
             else { continue }
             throw Problem.badRequest(
                 "nothing was changed, because the key of CA \(words.label(of: record)) signed none of the CRLs; also pass a CRL that this key signed"

@@ -15,8 +15,7 @@ struct ChainRevocationLists {
     /// The new CRL URLs of CAs that are trusted already.
     private var edits: [ChangeAuthority] = []
     private var bundle: RevocationListBundle = RevocationListBundle()
-    /// By the name and key of the CA.
-    private var fetches: [String: (fingerprint: String, url: String, fetch: FirstRevocationListFetch)] = [:]
+    private var fetches: [AuthorityIdentity: (fingerprint: String, url: String, fetch: FirstRevocationListFetch)] = [:]
     private var notes: [AuthorityWarning] = []
     /// The state with the new CAs, but without their CRLs.
     private let planned: MemberView
@@ -53,7 +52,7 @@ struct ChainRevocationLists {
         }
 
         // A URL is downloaded once for each candidate, so only the CAs of the chain and those above it are tried.
-        var seen: Set<String> = []
+        var seen: Set<AuthorityIdentity> = []
         let candidates: [Certificate] = (chain.reversed() + ancestors).filter {
             seen.insert($0.issuerIdentity).inserted
         }

@@ -81,8 +81,8 @@ struct RevocationListUpload {
             change.remarks += lateRestore(of: record.fingerprint, since: view)
             change.subjects.append(record.fingerprint)
             labels.append("CA \(words.label(of: record))")
-            if let list: RevocationListRecord = exchange.newestView.tokens.currentList(
-                ofAuthority: record.fingerprint)
+            if let list: RevocationListRecord = exchange.newestView.tokens.authority(ofCertificate: record.fingerprint)
+                .currentList
             {
                 lists.append(list.body(of: record))
             }
@@ -95,9 +95,9 @@ struct RevocationListUpload {
     /// A warning if the CRL of a restored CA had been imported as an ordinary one.
     private func lateRestore(of fingerprint: String, since before: TokenView) -> [AuthorityWarning] {
         guard source == .restoredAuthority,
-            let earlier: RevocationListContents = before.currentList(ofAuthority: fingerprint)?.contents,
+            let earlier: RevocationListContents = before.authority(ofCertificate: fingerprint).currentList?.contents,
             !earlier.followsRestore, !before.keepsLostRevocations(ofAuthority: fingerprint),
-            earlier.hash == exchange.newestView.tokens.currentList(ofAuthority: fingerprint)?.contents.hash
+            earlier.hash == exchange.newestView.tokens.authority(ofCertificate: fingerprint).currentList?.contents.hash
         else { return [] }
         return [
             AuthorityWarning(
@@ -126,7 +126,8 @@ struct RevocationListUpload {
             guard let record: AuthorityRecord = view.state.authorities[part.issuer.fingerprint],
                 !own.contains(record.fingerprint)
             else { return nil }
-            let active: RevocationListContents? = view.currentList(ofAuthority: record.fingerprint)?.contents
+            let active: RevocationListContents? = view.authority(ofCertificate: record.fingerprint).currentList?
+                .contents
             let newest: [RevocationList] = [part.file.completeLists.first, part.file.deltas.first].compactMap(\.self)
             let skipped: String = "The CRL of CA \(words.label(of: record)) in the file was skipped"
             if newest.allSatisfy({ $0.hash == active?.hash || $0.hash == active?.delta?.hash }) {

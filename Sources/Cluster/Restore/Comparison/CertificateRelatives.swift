@@ -57,7 +57,7 @@ extension TrustedCertificateRecord {
 
 extension NewAuthority {
     /// The CA's name and key. A certificate that cannot be parsed has no relatives.
-    var identity: String { (try? Certificate(der: certificate))?.issuerIdentity ?? fingerprint }
+    var identity: String { (try? Certificate(der: certificate))?.issuerIdentity.text ?? fingerprint }
 }
 
 extension AuthorityRecord {

@@ -7,7 +7,7 @@ extension RevocationComparison {
     func revocationLists(in target: TrustState) -> [MissingRevocation] {
         guard !target.authorities.isEmpty else { return [] }
         let lists: [RevocationListRecord] = after.revocationLists.values.filter {
-            $0.isInForce && $0.index > sinceIndex
+            $0.state != .uploading && $0.index > sinceIndex
         }
         return lists.sorted { $0.index < $1.index }.compactMap { list in
             guard let identity: String = after.identity(of: list) else { return nil }
@@ -80,12 +80,12 @@ extension TrustState {
 
     /// The serial numbers in the active and retained CRLs of one CA.
     func serials(revokedBy issuer: String) -> [PackedSerials] {
-        serials { $0.isInForce && identity(of: $0) == issuer }
+        serials { $0.state != .uploading && identity(of: $0) == issuer }
     }
 
     /// The revocations that a CA lost when it was restored from its own backup.
     fileprivate func serials(lostBy issuer: String) -> [PackedSerials] {
-        serials { $0.isLostByIssuer && $0.retainedFor == issuer }
+        serials { $0.state == .lost && $0.retainedFor == issuer }
     }
 
     private func serials(where isIncluded: (RevocationListRecord) -> Bool) -> [PackedSerials] {
