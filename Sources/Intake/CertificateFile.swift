@@ -133,9 +133,16 @@ extension CertificateFile {
             do throws(CryptoError) {
                 for block in blocks {
                     switch block.label {
-                    case "CERTIFICATE", "X509 CERTIFICATE": certificates.append(try Certificate(der: block.bytes))
+                    // AD CS labels its PKCS #7 chain as a certificate, and OpenSSL accepts that.
+                    case "CERTIFICATE", "X509 CERTIFICATE":
+                        if let chain: [Certificate] = try PKCS7.certificates(in: block.bytes) {
+                            certificates += chain
+                        } else {
+                            certificates.append(try Certificate(der: block.bytes))
+                        }
                     case "TRUSTED CERTIFICATE": certificates.append(try Certificate(trusted: block.bytes))
-                    case "PKCS7", "CMS": certificates += try PKCS7.certificates(in: block.bytes) ?? []
+                    case "PKCS7", "PKCS #7 SIGNED DATA", "CMS":
+                        certificates += try PKCS7.certificates(in: block.bytes) ?? []
                     case _ where block.label.hasSuffix("PRIVATE KEY"):
                         holdsPrivateKey = true
                         if readsKeys, let key = try? PrivateKey(block) { publicKeys.append(key.publicKey.spki) }

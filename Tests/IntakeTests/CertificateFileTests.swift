@@ -103,6 +103,9 @@ struct CertificateFileTests {
         for name in ["der", "trusted", "p7b", "p7b.der", "open.p12"] {
             #expect(try CertificateFile(try shop.read(name)).client() == shop.client, "\(name)")
         }
+        let labeledByADCS = String(decoding: try shop.read("p7b"), as: UTF8.self).replacing(
+            "PKCS7", with: "CERTIFICATE")
+        #expect(try CertificateFile(Array(labeledByADCS.utf8)).client() == shop.client)
         // Covers the legacy encryption of Windows 7, macOS and OpenSSL 1, and the default of OpenSSL 3.
         for options in [["-legacy"], []] {
             try await shop.openssl(
