@@ -97,28 +97,12 @@ extension Diagnosis {
 
     // MARK: - CRLs
 
-    /// Checks the response to `GET /1.0/crls`. A CRL without a next update has no finding.
-    ///
-    /// The findings about trusted CAs are for members without `GET /1.0/doctor`. Others report their `AuthorityStatus`.
-    package func revocationLists(_ lists: JSON) -> [Finding] {
-        (lists.arrayValue ?? []).compactMap(revocationList)
-    }
-
-    private func revocationList(_ list: JSON) -> Finding? {
+    /// Checks the cluster's own CRL, as `GET /1.0/crls` shows it. A CRL without a next update has no finding.
+    package func clusterList(_ list: JSON) -> Finding? {
         guard let dueText = list["next_update"]?.stringValue, let dueAt = RFC3339.seconds(dueText) else { return nil }
-        let isSignedByCluster = (list["authority"] ?? .null) == .null
-        let check: String
-        let advice: String
-        let alarm: String
-        if isSignedByCluster {
-            check = "the cluster's CRL"
-            advice = "the leader should sign a new CRL automatically; check the leader's log for the reason"
-            alarm = "the-clusters-own-crl"
-        } else {
-            check = StateCheck.listPrefix + Self.text(list["issuer"])
-            advice = "import a current CRL with credence authority import-crl, or set --crl-url on the authority"
-            alarm = "an-authoritys-crl"
-        }
+        let check: String = "the cluster's CRL"
+        let advice: String = "the leader should sign a new CRL automatically; check the leader's log for the reason"
+        let alarm: String = "the-clusters-own-crl"
         if dueAt <= now {
             return Finding(
                 check: check, outcome: .failure, detail: "overdue since \(dueText)", advice: advice, alarm: alarm)

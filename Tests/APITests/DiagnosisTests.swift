@@ -100,11 +100,11 @@ struct DiagnosisTests {
     @Test("an overdue CRL fails, one that is due within a day warns")
     func lists() {
         func list(_ seconds: Int64) -> JSON {
-            [["next_update": .string(RFC3339.text(Self.now + seconds)), "authority": "ab", "issuer": "Corp"]]
+            ["next_update": .string(RFC3339.text(Self.now + seconds))]
         }
-        #expect(diagnosis.revocationLists(list(0)).map(\.outcome) == [.failure])
-        #expect(diagnosis.revocationLists(list(86_399)).map(\.outcome) == [.warning])
-        #expect(diagnosis.revocationLists(list(86_400)).map(\.outcome) == [.good])
+        #expect(diagnosis.clusterList(list(0))?.outcome == .failure)
+        #expect(diagnosis.clusterList(list(86_399))?.outcome == .warning)
+        #expect(diagnosis.clusterList(list(86_400))?.outcome == .good)
     }
 
     @Test("without an active key no token can be made")

@@ -44,7 +44,9 @@ enum DoctorEndpoint {
         findings.append(diagnosis.serverCertificate(server))
         findings += [diagnosis.serverNames(server, status), diagnosis.authority(server)].compactMap(\.self)
         findings.append(diagnosis.keys(.array(keys)))
-        findings += diagnosis.revocationLists(.array([exchange.state.clusterList?.json].compactMap(\.self)))
+        if let finding: Finding = (exchange.state.clusterList?.json).flatMap(diagnosis.clusterList) {
+            findings.append(finding)
+        }
         findings += AuthorityFindings.all(AuthorityLookup(exchange: exchange).authorities.map(\.status))
         findings += diagnosis.issuers(.array(issuers.map(IssuerEndpoints.json)))
         findings += StateFindings.all(in: exchange.state)
