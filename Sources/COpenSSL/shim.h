@@ -81,6 +81,8 @@ static inline int cossl_pkcs7_crl_count(const PKCS7 *file) {
     return PKCS7_type_is_signed((PKCS7 *)file) && file->d.sign != NULL ? sk_X509_CRL_num(file->d.sign->crl) : 0;
 }
 
+static inline X509_CRL *cossl_pkcs7_crl_at(const PKCS7 *file, int index) { return sk_X509_CRL_value(file->d.sign->crl, index); }
+
 static inline int cossl_revoked_count(const STACK_OF(X509_REVOKED) *entries) {
     return entries == NULL ? 0 : sk_X509_REVOKED_num(entries);
 }

@@ -19,12 +19,15 @@ package enum PKCS7 {
         return certificates
     }
 
-    package static func hasRevocationList(_ der: [UInt8]) -> Bool {
+    /// In DER format. Empty if the data is not SignedData.
+    package static func revocationLists(in der: [UInt8]) -> [[UInt8]] {
         guard der.count <= derBytesMax,
             let file = unsafe derDecoding(der.span, { unsafe d2i_PKCS7(nil, $0, $1) }, free: { unsafe PKCS7_free($0) })
-        else { return false }
+        else { return [] }
         defer { unsafe PKCS7_free(file) }
-        return unsafe cossl_pkcs7_crl_count(file) > 0
+        return (0..<max(0, unsafe cossl_pkcs7_crl_count(file))).map { index in
+            unsafe derEncoding { unsafe i2d_X509_CRL(cossl_pkcs7_crl_at(file, index), $0) }
+        }
     }
 }
 

@@ -1,13 +1,12 @@
 /// Takes the ordinary entries out of a CRL, because OpenSSL makes several allocations for each entry that it decodes.
 ///
-/// An ordinary entry has a serial number, a date and at most a reason code other than removeFromCRL. Everything else
-/// stays in the CRL for OpenSSL, so this type rejects nothing.
+/// An ordinary entry has a serial number, a date and at most a reason code. Everything else stays in
+/// the CRL for OpenSSL, so this type rejects nothing.
 struct PlainRevocationEntries {
     /// A sequence with only the extension reasonCode (RFC 5280 §5.3.1), without its last byte, which is the reason.
     private static let reasonPrefix: [UInt8] = [0x30, 12, 0x30, 10, 0x06, 3, 0x55, 0x1D, 0x15, 0x04, 3, 0x0A, 1]
-    static let removeFromCRL: UInt8 = 8
 
-    private(set) var serials = SerialSet.Builder()
+    private(set) var serials = RevocationEntries.Builder()
     /// The CRL without those entries, in DER format. Its signature is no longer valid.
     private(set) var remainder: [UInt8]
 
@@ -39,21 +38,20 @@ struct PlainRevocationEntries {
         var end: Int = entries.startIndex
         while let entry: DERReader.Element = reader.next(.sequence) {
             end = entry.whole.endIndex
-            if let serial = Self.serial(ofPlain: entry.content), serials.add(serial) { continue }
+            if add(plain: entry.content) { continue }
             left += entry.whole
         }
         return left + entries[end...]
     }
 
-    private static func serial(ofPlain entry: ArraySlice<UInt8>) -> ArraySlice<UInt8>? {
+    /// Returns false if the entry is not an ordinary one.
+    private mutating func add(plain entry: ArraySlice<UInt8>) -> Bool {
         var fields = DERReader(entry)
-        guard let serial = fields.next(.integer)?.content, isShortest(serial), let date = time(&fields) else {
-            return nil
-        }
+        guard let serial = fields.next(.integer)?.content, Self.isShortest(serial), let date = Self.time(&fields)
+        else { return false }
         let extensions: ArraySlice<UInt8> = entry[date.whole.endIndex...]
-        if extensions.isEmpty { return serial }
-        let hasOnlyReason: Bool = extensions.dropLast().elementsEqual(reasonPrefix)
-        return hasOnlyReason && extensions.last != removeFromCRL ? serial : nil
+        guard extensions.isEmpty || extensions.dropLast().elementsEqual(Self.reasonPrefix) else { return false }
+        return serials.add(serial, reasonCode: extensions.last)
     }
 
     /// X.690 §8.3.2: the first nine bits of an integer are not all equal.

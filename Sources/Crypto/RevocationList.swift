@@ -60,7 +60,7 @@ package struct RevocationList: Sendable {
     package let number: String?
     /// Unix seconds.
     package let thisUpdateAt, nextUpdateAt: Int64
-    package let serials: SerialSet
+    package let entries: RevocationEntries
     /// SHA-256 of the DER.
     package let hash: [UInt8]
     /// It says nothing of the CAs that its issuer has issued certificates to, and there may be some.
@@ -73,10 +73,10 @@ package struct RevocationList: Sendable {
     package let points: [String]
     /// Set for a delta CRL: the lowest number of a CRL to which it applies. A delta CRL always has a `number`.
     package let baseNumber: String?
-    /// The entries of a delta CRL that are marked removeFromCRL. They are not in `serials`.
-    package let removedSerials: SerialSet
     /// The URLs in the extension freshestCRL. Nil without that extension.
     package let deltaPoints: [String]?
+
+    package var isDelta: Bool { baseNumber != nil }
 
     package init(der: [UInt8], issuer: Certificate) throws(RevocationListError) {
         defer { OpenSSLErrorQueue.clear() }
@@ -87,7 +87,7 @@ package struct RevocationList: Sendable {
     }
 
     /// Does not check the signature.
-    init(decoding der: [UInt8], adding plain: SerialSet.Builder, hash: [UInt8], issuesToUsersOnly: Bool) throws(RevocationListError) {
+    init(decoding der: [UInt8], adding plain: RevocationEntries.Builder, hash: [UInt8], issuesToUsersOnly: Bool) throws(RevocationListError) {
         guard let crl = unsafe derDecoding(der.span, { unsafe d2i_X509_CRL(nil, $0, $1) }, free: { unsafe X509_CRL_free($0) })
         else { throw .malformed }
         defer { unsafe X509_CRL_free(crl) }
@@ -103,10 +103,8 @@ package struct RevocationList: Sendable {
         deltaPoints = unsafe Self.deltaPoints(of: crl)
         if baseNumber != nil, number == nil { throw .badNumber }
         (thisUpdateAt, nextUpdateAt) = try unsafe Self.times(of: crl)
-        let entries = try unsafe Self.serials(of: crl, adding: plain)
-        serials = entries.revoked
-        removedSerials = entries.removed
-        if baseNumber == nil, removedSerials.count > 0 { throw .removal }
+        entries = try unsafe Self.entries(of: crl, adding: plain)
+        if baseNumber == nil, entries.removed.count > 0 { throw .removal }
         self.hash = hash
     }
 
@@ -196,22 +194,20 @@ package struct RevocationList: Sendable {
         return (thisAt, nextAt)
     }
 
-    private static func serials(of crl: OpaquePointer, adding plain: SerialSet.Builder) throws(RevocationListError) -> (revoked: SerialSet, removed: SerialSet) {
+    private static func entries(of crl: OpaquePointer, adding plain: RevocationEntries.Builder) throws(RevocationListError) -> RevocationEntries {
         let entries = unsafe X509_CRL_get_REVOKED(crl)
-        var revoked: SerialSet.Builder = plain
-        var removed = SerialSet.Builder()
+        var builder: RevocationEntries.Builder = plain
         for index in 0..<max(0, unsafe cossl_revoked_count(entries)) {
             guard let entry = unsafe cossl_revoked_at(entries, index) else { throw .malformed }
             let serial: [UInt8] = unsafe SerialNumber.octets(X509_REVOKED_get0_serialNumber(entry))
-            let isAdded: Bool = try unsafe isRemoval(entry) ? removed.add(serial[...]) : revoked.add(serial[...])
-            guard isAdded else { throw .badSerial }
+            guard builder.add(serial[...], reasonCode: try unsafe reasonCode(of: entry)) else { throw .badSerial }
         }
-        return (revoked.finish(), removed.finish())
+        return builder.finish()
     }
 
     /// Also rejects the entry extensions that are not supported.
-    private static func isRemoval(_ entry: OpaquePointer) throws(RevocationListError) -> Bool {
-        var isRemoval: Bool = false
+    private static func reasonCode(of entry: OpaquePointer) throws(RevocationListError) -> UInt8? {
+        var code: UInt8?
         for index in 0..<max(0, unsafe X509_REVOKED_get_ext_count(entry)) {
             guard let found = unsafe X509_REVOKED_get_ext(entry, index) else { throw .malformed }
             switch unsafe OBJ_obj2nid(X509_EXTENSION_get_object(found)) {
@@ -220,10 +216,10 @@ package struct RevocationList: Sendable {
                 // ENUMERATED of one octet (RFC 5280 §5.3.1).
                 guard let value = unsafe X509_EXTENSION_get_data(found) else { throw .malformed }
                 let octets = unsafe Array(UnsafeBufferPointer(start: ASN1_STRING_get0_data(value), count: Int(ASN1_STRING_length(value))))
-                if octets == [0x0A, 1, PlainRevocationEntries.removeFromCRL] { isRemoval = true }
+                if octets.dropLast() == [0x0A, 1] { code = octets.last }
             default: try unsafe refuseIfCritical(found)
             }
         }
-        return isRemoval
+        return code
     }
 }

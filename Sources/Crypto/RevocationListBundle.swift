@@ -1,9 +1,9 @@
-/// The CRLs of several CAs. Each is assigned to the CA whose key signed it.
+/// The verified CRLs of some files. Each is assigned to the CA whose key signed it.
 package struct RevocationListBundle: Sendable {
     package struct Part: Sendable {
         /// One certificate of the CA.
         package let issuer: Certificate
-        package fileprivate(set) var file: RevocationListFile = RevocationListFile()
+        package fileprivate(set) var lists: [RevocationList]
     }
 
     /// A CRL that belongs to none of the CAs, or that cannot be used.
@@ -23,28 +23,42 @@ package struct RevocationListBundle: Sendable {
     /// - Parameter bytes: DER or PEM.
     package init(_ bytes: [UInt8], issuers: [Certificate]) throws(RevocationListError) {
         for der in try RevocationListFile.encodings(in: bytes) {
-            guard let unverified = UnverifiedRevocationList(der) else { throw .malformed }
             do throws(RevocationListError) {
                 try add(der, ofAny: issuers)
             } catch {
-                remainders.append(Remainder(issuer: unverified.claimedIssuer, error: error))
+                let issuer: ClaimedIssuer = UnverifiedRevocationList(der)?.claimedIssuer ?? .unreadable
+                remainders.append(Remainder(issuer: issuer, error: error))
             }
         }
     }
 
     package mutating func add(_ lists: [RevocationList], of issuer: Certificate) {
         guard let position: Int = parts.firstIndex(where: { $0.issuer.issuerIdentity == issuer.issuerIdentity }) else {
-            var part = Part(issuer: issuer)
-            part.file.add(lists)
-            return parts.append(part)
+            return parts.append(Part(issuer: issuer, lists: lists))
         }
-        parts[position].file.add(lists)
+        parts[position].lists += lists
     }
 
-    package func withoutRemainders(namedLike certificate: Certificate) -> RevocationListBundle {
-        var bundle: RevocationListBundle = self
-        bundle.remainders.removeAll { $0.issuer.isSubject(of: certificate) }
-        return bundle
+    package func lists(of issuer: Certificate) -> [RevocationList] {
+        parts.first { $0.issuer.issuerIdentity == issuer.issuerIdentity }?.lists ?? []
+    }
+
+    /// Throws unless one of the CAs has a CRL here.
+    package func requiringPart() throws(RevocationListError) -> RevocationListBundle {
+        guard parts.isEmpty else { return self }
+        throw unusable.last?.error ?? .wrongIssuer
+    }
+
+    /// The CRLs of other CAs, which a file for other software may have.
+    package var foreign: [Remainder] { remainders.filter(isForeign) }
+
+    /// The CRLs that have the name of one of the CAs, but cannot be used.
+    package var unusable: [Remainder] { remainders.filter { !isForeign($0) } }
+
+    /// Beside a valid CRL of the same name, one with a bad signature belongs to another key of that CA.
+    private func isForeign(_ remainder: Remainder) -> Bool {
+        let hasValidNamesake: Bool = parts.contains { remainder.issuer.isSubject(of: $0.issuer) }
+        return remainder.error == .wrongIssuer || (remainder.error == .badSignature && hasValidNamesake)
     }
 
     /// Throws the error of the CA that fits best.

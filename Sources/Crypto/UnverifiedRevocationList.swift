@@ -48,7 +48,7 @@ struct UnverifiedRevocationList {
         defer { OpenSSLErrorQueue.clear() }
         guard issuer.count <= Certificate.derBytesMax,
             let name = unsafe derDecoding(issuer.span, { unsafe d2i_X509_NAME(nil, $0, $1) }, free: { unsafe X509_NAME_free($0) })
-        else { return ClaimedIssuer(commonName: nil, nameHash: "") }
+        else { return .unreadable }
         defer { unsafe X509_NAME_free(name) }
         return ClaimedIssuer(
             commonName: unsafe DistinguishedName.commonName(of: name).map { String($0.prefix(DistinguishedName.commonNameCharactersMax)) },

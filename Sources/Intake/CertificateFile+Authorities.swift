@@ -4,19 +4,16 @@ extension CertificateFile {
     /// The most CA certificates that are trusted together.
     package static let chainCountMax: Int = PEM.blocksMax
 
-    /// The forms in which a file of certificates can also have a CRL.
-    package enum EmbeddedList: Sendable {
-        case pem, pkcs7PEM, pkcs7DER
-    }
-
-    package static func embeddedList(in bytes: [UInt8]) -> EmbeddedList? {
-        switch EncodedFile(bytes) {
-        case .blocks(let blocks)?:
-            if blocks.contains(where: { $0.label == "X509 CRL" }) { return .pem }
-            return blocks.contains { PKCS7.hasRevocationList($0.bytes) } ? .pkcs7PEM : nil
-        case .der(let der)?: return PKCS7.hasRevocationList(der) ? .pkcs7DER : nil
-        case nil: return nil
-        }
+    /// The CRLs that a file of certificates also has, as PEM. Nil if it has none.
+    package static func revocationLists(in bytes: [UInt8]) -> String? {
+        let lists: [[UInt8]] =
+            switch EncodedFile(bytes) {
+            case .blocks(let blocks)?:
+                blocks.flatMap { $0.label == "X509 CRL" ? [$0.bytes] : PKCS7.revocationLists(in: $0.bytes) }
+            case .der(let der)?: PKCS7.revocationLists(in: der)
+            case nil: []
+            }
+        return lists.isEmpty ? nil : lists.map { PEM.encode(label: "X509 CRL", $0) }.joined()
     }
 
     /// Returns the CA certificates, each after its issuers, or the leaf certificate if the file has no CA.

@@ -1,4 +1,4 @@
-internal import Crypto
+package import Crypto
 internal import JOSE
 internal import Notation
 
@@ -23,5 +23,12 @@ package enum RevocationListEncoding {
         let digits: [UInt8] = text.filter { $0 > UInt8(ascii: " ") }
         guard let der: [UInt8] = Base64.decode(String(decoding: digits, as: UTF8.self)) else { return nil }
         return RevocationListFile.isDER(der) ? der : nil
+    }
+}
+
+extension RevocationListBundle {
+    /// Reads a file in any of those forms.
+    package init(file: [UInt8], issuers: [Certificate]) throws(RevocationListError) {
+        try self.init(RevocationListEncoding.derOrPEM(file), issuers: issuers)
     }
 }

@@ -5,10 +5,12 @@
 package enum Feature: Sendable {
     /// A credential opens only what its creator named.
     case namedAccess
+    /// What a CA has revoked stays revoked, and so does a revoked CA under each of its certificates.
+    case lastingRevocations
 
     var level: Int64 {
         switch self {
-        case .namedAccess: 9
+        case .namedAccess, .lastingRevocations: 9
         }
     }
 }

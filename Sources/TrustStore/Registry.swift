@@ -57,6 +57,7 @@ enum Registry {
             RevocationListRecord.self, RevokedSerialsRecord.self, changes: BeginRevocationList.self,
             RevokedSerialsRecord.self, CommitRevocationList.self, RemoveRevocationList.self
         ),
+        Thing(changes: ActivateRevocationLists.self),
         Thing(RevokedSerialsAmendment.self, changes: ReviseRevokedSerials.self, NoteRevocationListFetch.self),
         Thing(IssuedCertificateRecord.self, changes: IssueCertificate.self, ForgetIssuedCertificates.self),
         Thing(SupersededCertificateRecord.self, changes: RenewCertificate.self, NoteRenewalConflict.self),

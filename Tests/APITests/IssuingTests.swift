@@ -96,13 +96,13 @@ struct IssuingTests {
             }
             let answer = try await list(served, count: 1)
             let list = try RevocationList(der: answer.body, issuer: authority)
-            #expect(list.serials.groups.map(\.bytes) == [issued[1].serial])
+            #expect(list.entries.revoked.groups.map(\.bytes) == [issued[1].serial])
             #expect(answer.fields["content-type"] == "application/pkix-crl" && answer.fields["etag"] != nil)
             #expect(list.nextUpdateAt > WallClock.nowSeconds() + 6 * 86_400)
             // A removed certificate is listed too.
             let removal = try await served.send("DELETE", "/1.0/certificates/\(issued[0].fingerprint)", over: ServedMember.root)
             #expect(removal.fields["credence-notice"]?.contains("CRL") == true)
-            #expect(try RevocationList(der: try await self.list(served, count: 2).body, issuer: authority).serials.count == 2)
+            #expect(try RevocationList(der: try await self.list(served, count: 2).body, issuer: authority).entries.revoked.count == 2)
             _ = try await served.operate("POST", "/1.0/revocations", ["certificate": .string(issued[0].fingerprint)])
             #expect(try RevocationList(der: try await self.list(served, count: 2).body, issuer: authority).number ?? "0" > list.number ?? "9")
             let shown = try await served.operate("GET", "/1.0/crls").arrayValue?.first

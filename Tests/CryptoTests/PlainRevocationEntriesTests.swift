@@ -19,7 +19,7 @@ struct PlainRevocationEntriesTests {
         let serial: [UInt8] = (0..<length).map { _ in
             [0, 1, 2, 0x7F, 0x80, 0x81, 0xFF].randomElement(using: &random) ?? 0
         }
-        let reason = field(21, [0x0A, 1, .random(in: 5...8, using: &random)])
+        let reason = field(21, [0x0A, 1, .random(in: 0...8, using: &random)])
         let extensions = [[], sequence(reason), sequence(reason, field(24, time))].randomElement(using: &random) ?? []
         return sequence([0x02, UInt8(length)], serial, time, extensions)
     }
@@ -34,10 +34,12 @@ struct PlainRevocationEntriesTests {
         return sequence(signed, algorithm, [0x03, 1, 0])
     }
 
-    private func serials(_ der: [UInt8], adding taken: SerialSet.Builder = SerialSet.Builder()) -> [SerialSet]? {
+    private func serials(_ der: [UInt8], adding taken: RevocationEntries.Builder = RevocationEntries.Builder())
+        -> RevocationEntries?
+    {
         defer { OpenSSLErrorQueue.clear() }
         let list = try? RevocationList(decoding: der, adding: taken, hash: [], issuesToUsersOnly: false)
-        return list.map { [$0.serials, $0.removedSerials] }
+        return list?.entries
     }
 
     @Test("the result is the one that OpenSSL reads alone, also for damaged CRLs")

@@ -41,7 +41,7 @@ struct UnverifiedRevocationListTests {
 
     private func refusal(_ der: [UInt8]) -> RevocationListError? {
         do throws(RevocationListError) {
-            _ = try RevocationListFile(der, issuer: authority)
+            _ = try RevocationListBundle(der, issuers: [authority]).requiringPart()
             return nil
         } catch { return error }
     }

@@ -85,7 +85,7 @@ private struct Authority {
         get throws {
             let issuer = try Certificate(der: #require(state.cluster).caCertificate)
             return Set(
-                try RevocationList(der: bytes.der, issuer: issuer).serials.groups.flatMap { group in
+                try RevocationList(der: bytes.der, issuer: issuer).entries.revoked.groups.flatMap { group in
                     stride(from: 0, to: group.bytes.count, by: group.length).map {
                         Array(group.bytes[$0..<$0 + group.length])
                     }
@@ -176,7 +176,8 @@ struct ClusterListSignerTests {
         try authority.apply(#require(try rotation.begin(overlapSeconds: 86_400)))
         try authority.publish()
         #expect(try authority.listed.count == 10)
-        #expect(try RevocationList(der: #require(authority.bytes.formerDER), issuer: former).serials.count == 10)
+        #expect(
+            try RevocationList(der: #require(authority.bytes.formerDER), issuer: former).entries.revoked.count == 10)
     }
 
     @Test("entries that differ from the signed ones are not served")

@@ -219,7 +219,7 @@ struct ReplayTests {
         for change in PreviousVerifierTests.rareChanges where renewing.apply(change).refusal == nil { granted.insert(change.kind) }
         // A difference needs the ID of an earlier CRL, which random commands do not name.
         var refreshing = Log.founded()
-        for change in RevocationListDifferenceTests.refreshes(afterEntry: Int(refreshing.index)) + [Fixtures.authority("b"), SharedRevocationListTests.failedFetch]
+        for change in RevocationListDifferenceTests.refreshes(afterEntry: Int(refreshing.index)) + [Fixtures.authority("b"), SharedRevocationListTests.failedFetch] + LastingRevocationTests.changes
         where refreshing.apply(change).refusal == nil {
             granted.insert(change.kind)
         }

@@ -238,11 +238,29 @@ struct RevocationReviewTests {
         let list = try #require(state.revocationList(ofAuthority: Fixtures.fingerprint("c")))
         #expect(list.contents.number == "2" && state.serials(of: list).groups.map(\.bytes) == [[1, 2, 3]])
 
-        // An older CRL cannot replace a newer one.
-        #expect(try restored.restore(world.log.state).left.count == 1)
+        // An older CRL adds its revocations, but does not replace a newer one.
+        let reverse = try restored.restore(world.log.state)
+        let kept = try #require(reverse.state.revocationList(ofAuthority: Fixtures.fingerprint("c")))
+        #expect(reverse.left == [] && kept.contents.number == "2")
+        #expect(reverse.state.serials(of: kept).groups.map(\.bytes) == [[1, 2, 3]])
     }
 
-    @Test("the revocations that a restored CA has lost stay apart from its CRL", arguments: [false, true])
+    @Test("a restore below level 9 keeps a later list with its reasons, and the revocation of a CA")
+    func lastingRevocations() throws {
+        var earlier = Log.founded(level: 8)
+        earlier.apply(Fixtures.authority("c"))
+        var world = try World()
+        try world.apply([LastingRevocationTests.begin(of: Fixtures.fingerprint("c"))])
+        try world.apply(LastingRevocationTests.upload(at: world.log.index, in: world.log.state))
+        try world.apply([LastingRevocationTests.revocation])
+
+        let (_, state, left) = try world.restore(earlier.state)
+        let list = try #require(state.revocationList(ofAuthority: Fixtures.fingerprint("c")))
+        #expect(left == [] && state.revocations(in: list) == LastingRevocationTests.revocations)
+        #expect(state.authorityRevocations.map(\.authority) == [LastingRevocationTests.revocation.authority])
+    }
+
+    @Test("the revocations that a restored CA has lost stay in effect", arguments: [false, true])
     func restoredAuthority(hasFurtherList: Bool) throws {
         var world = try World()
         let authority = try #require(world.log.state.authorities[Fixtures.fingerprint("c")])
@@ -259,8 +277,8 @@ struct RevocationReviewTests {
 
         let (_, state, left) = try world.restore(target)
         let lists = state.revocationLists.values.sorted { $0.id < $1.id }
-        #expect(left == [] && lists.map(\.state) == [.lost, .active])
-        #expect(lists.map { state.serials(of: $0).groups.map(\.bytes) } == [[[2]], [[1, 3]]])
+        #expect(left == [] && lists.map(\.state) == [.active])
+        #expect(lists.map { state.serials(of: $0).groups.map(\.bytes) } == [[[1, 2, 3]]])
     }
 
     @Test("a later CRL applies although the CA's first one was the mistake")

@@ -215,6 +215,21 @@ struct SampleHistory {
         add(ChangeAuthority(fingerprint: fingerprint, listURL: "https://ca.example/b.crl"))
         add(ChangeAuthority(fingerprint: fingerprint, listURL: "http://ca.example/other.crl"))
         add(Fixtures.authority("d"), RemoveAuthority(fingerprint: Fixtures.fingerprint("d")))
+        addLastingRevocations()
+    }
+
+    private mutating func addLastingRevocations() {
+        typealias Lasting = LastingRevocationTests
+        let fingerprint = Fixtures.fingerprint("d")
+        var successor = Lasting.successor
+        successor.fingerprint = fingerprint
+        add(successor, Lasting.begin(of: fingerprint, isStaged: true))
+        for change in Lasting.upload(at: log.index, in: log.state) { add(change) }
+        add(ActivateRevocationLists(authorities: [fingerprint]), Lasting.revocation)
+        // The heir has a list too, so this one is retained.
+        var removal = Lasting.removal(of: fingerprint)
+        removal.heir = Fixtures.fingerprint("b")
+        add(Revoke(.certificate(fingerprint: fingerprint), reason: nil), removal)
     }
 
     private mutating func addIssuers() {

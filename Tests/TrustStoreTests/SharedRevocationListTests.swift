@@ -49,15 +49,16 @@ struct SharedRevocationListTests {
         #expect(log.state.revocationLists.values.map(\.retainedFor) == ["office"])
     }
 
-    @Test("beyond the limit, the oldest retained CRL is deleted")
-    func retainedLimit() throws {
-        var log = Log.founded()
-        for number in 0...StateLimits.retainedRevocationListsMax {
+    @Test("beyond the limit, the oldest retained CRL is deleted", arguments: [8, 9])
+    func retainedLimit(level: Int64) throws {
+        var log = Log.founded(level: level)
+        let limit = level == 8 ? 64 : StateLimits.retainedRevocationListsMax
+        for number in 0...limit {
             try addOldCertificate(to: &log)
             log.apply(Self.removal(identity: "\(number)"))
         }
         let retained = log.state.revocationLists.values.compactMap(\.retainedFor)
-        #expect(retained.count == StateLimits.retainedRevocationListsMax && !retained.contains("0"))
+        #expect(retained.count == limit && !retained.contains("0"))
         #expect(log.state.revokedSerials.count == retained.count)
     }
 

@@ -55,7 +55,7 @@ extension Problem {
         case .noURL: self = .conflict("the authority has no crl_url; set one with PATCH (credence authority edit --crl-url)")
         case .underWay: self = .conflict("\(error) on this member; try again when that fetch has finished")
         case .noThread: self = .unavailable(.busy, "\(error)")
-        case .notCommitted(.refused), .server, .refused:
+        case .notCommitted(.refused), .server, .authorityUnreadable, .unfit, .notComplete, .notDelta, .refused:
             self = Problem(.badGateway, "crl_fetch_failed: \(error)").with(ErrorCode(rawValue: "crl_fetch_failed"))
         case .notCommitted(let obstacle): self.init(obstacle)
         }

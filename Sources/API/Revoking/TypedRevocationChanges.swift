@@ -155,9 +155,10 @@ extension TypedRevocationChanges {
                 return forFingerprints([entry.fingerprint])
             }
             var result = forFingerprints([fingerprint])
-            if state.authorities[fingerprint] != nil {
+            let revokesAuthority: Bool = result.changes.contains { ($0 as? Revoke)?.authority != nil }
+            if state.authorities[fingerprint] != nil || revokesAuthority {
                 result.warnings.append(
-                    "This is the certificate of a trusted CA. All clients below it are rejected, unless they have a trust store entry."
+                    "This is the certificate of a CA. All clients below it are rejected, unless they have a trust store entry."
                 )
             } else if state.issuedCertificates[fingerprint] == nil {
                 result.warnings.append(
@@ -171,7 +172,15 @@ extension TypedRevocationChanges {
         private func forFingerprints(_ fingerprints: [String]) -> TypedRevocationChanges {
             TypedRevocationChanges(
                 target: .credential(.known(.certificate, id: fingerprints[0])),
-                changes: fingerprints.map { revocation(of: .certificate(fingerprint: $0)) })
+                changes: fingerprints.map { fingerprint in
+                    var change: Revoke = revocation(of: .certificate(fingerprint: fingerprint))
+                    // A role may not see CAs.
+                    if roles == nil {
+                        change.authority = exchange.view.tokens.authority(
+                            revokedWith: fingerprint, given: request.certificate)
+                    }
+                    return change
+                })
         }
 
         private func forCredential(_ target: Revoke.Target, _ match: Match) -> TypedRevocationChanges {

@@ -11,7 +11,7 @@ package struct AuthorityFields: Fields {
     package let restricted = Field("restricted", .boolean)
     package let projects = Field("projects", .strings)
     package let description = Field("description", .string)
-    package let crlOverdue = Field("crl_overdue", .values(["refuse", "warn"]))
+    package let crlOverdue = Field("crl_overdue", .values(OverduePolicy.self))
     package let crl = NullableField("crl", .object(CRLFields.self))
     package let crlURL = NullableField("crl_url", .string)
     package let crlRefreshSeconds = Field("crl_refresh_seconds", .integer)
@@ -71,7 +71,7 @@ package struct NewAuthorityFields: Fields {
 
     package let certificate = Field(
         "certificate", .certificate,
-        "CA certificate, or a chain of them in any order, as PEM or as base64-encoded DER or PKCS #7. Every CA of a chain gets the same settings."
+        "CA certificate, or a chain of them in any order, as PEM or as base64-encoded DER or PKCS #7. Every CA of a chain gets the same settings. CRLs in it are imported."
     )
     package let name = OptionalField(
         "name", .string, "Display name. In a chain, it names the issuing CA. Default: the certificate's common name.")
@@ -85,7 +85,7 @@ package struct NewAuthorityFields: Fields {
     package let description = OptionalField("description", .string, "Free-form description.")
     package let crlOverdue = Field(
         "crl_overdue", .values(OverduePolicy.self),
-        "How to treat the CA's certificates when its CRL is past nextUpdate, or is missing although the CA has a crl_url or another CA in the chain has a CRL: refuse (default) or warn.",
+        "How to treat the CA's certificates when its CRL is past nextUpdate, or is missing although the CA has a crl_url or another CA in the chain has a CRL: refuse (default), warn, or ignore-delta, which is like refuse but needs no delta CRL.",
         absent: "refuse")
     package let crlURL = AuthorityChangeFields.crlURL
     package let crlRefreshSeconds = AuthorityChangeFields.crlRefresh(from: AuthorityRecord.listRefreshRange.lowerBound)
@@ -111,7 +111,7 @@ package struct AuthorityChangeFields: Fields {
     package let projects = OptionalField("projects", .projects, "Projects that restricted clients may use.")
     package let crlOverdue = OptionalField(
         "crl_overdue", .values(OverduePolicy.self),
-        "How to treat the CA's certificates when its CRL is overdue: refuse or warn.")
+        "How to treat the CA's certificates when its CRL is overdue: refuse, warn or ignore-delta.")
     package let crlURL = AuthorityChangeFields.crlURL
     package let crlRefreshSeconds = AuthorityChangeFields.crlRefresh(from: 0)
     package let crlCA = AuthorityChangeFields.crlCA
@@ -187,6 +187,9 @@ package struct CRLFields: Fields {
     package let new = OptionalField("new", .boolean, "After a fetch: whether the CRL changed.")
     package let propagation = Included<ChangeEffectFields>()
     package let delta = OptionalField("delta", .object(DeltaCRLFields.self))
+    package let keptEntries = OptionalField(
+        "kept_entries", .integer,
+        "The revocations that only earlier CRLs list. They stay in effect. Absent if there are none.")
     package let impact = Included<AuthorityImpactFields>()
 
     package init() {}

@@ -75,7 +75,9 @@ struct FetchRevocationLists: Duty {
             serverAuthorities: authority.listServerAuthorities)
         var source = Source(name: authority.fingerprint, version: settings, refreshSeconds: settings.refreshSeconds)
         if isFirstRound {
-            let dueAt: Int64? = round.state.revocationList(ofAuthority: authority.fingerprint)?.contents.nextUpdateAt
+            let crls: [RevocationListContents] =
+                round.state.revocationList(ofAuthority: authority.fingerprint)?.crls ?? []
+            let dueAt: Int64? = crls.map { $0.deltaDueAt ?? $0.nextUpdateAt }.min()
             source.firstDelay = Self.delayOfNewLeader(
                 refreshSeconds: settings.refreshSeconds, secondsUntilExpiry: dueAt.map { $0 - round.time },
                 chance: .random(in: 0..<1))
@@ -92,9 +94,9 @@ struct FetchRevocationLists: Duty {
     /// Also publishes the time of the next fetch, so that the member can show it.
     private mutating func scheduleForExpiry(of name: String, _ context: JobContext, now: MonotonicInstant) {
         let time: Int64 = context.shared.time.roughSeconds
-        let stored: RevocationListContents? = context.shared.view.tokens.authority(ofCertificate: name).currentList?
-            .contents
-        let dueTimes: [Int64] = [stored?.nextUpdateAt, stored?.delta?.nextUpdateAt].compactMap(\.self)
+        let crls: [RevocationListContents] = context.shared.view.tokens.authority(ofCertificate: name).crls
+        let dueTimes: [Int64] = crls.flatMap { [$0.nextUpdateAt, $0.deltaDueAt ?? $0.delta?.nextUpdateAt] }.compactMap(
+            \.self)
         schedule.bringForward(name, expiries: dueTimes.map { $0 - time }, now: now)
         let nextFetchAt: Int64? = schedule.dueAt(name).map { time + max(0, ($0 - now).components.seconds) }
         context.shared.fetchRecords.lists.withLock { $0.next(name, at: nextFetchAt) }

@@ -1,3 +1,4 @@
+import Crypto
 import EventLoop
 import HashTreeCollections
 import Logging
@@ -18,10 +19,12 @@ extension Fetches {
     func fetchRevocationList(
         of fingerprint: String, into destination: ChangeDestination, by actor: TrustStore.Actor, cache: RevocationListCache
     ) async throws(RevocationListFetchError) -> FetchedRevocationList {
-        guard let authority = shared.view.state.authorities[fingerprint] else { throw .noAuthority }
+        let view: TokenView = shared.view.tokens
+        guard let authority = view.state.authorities[fingerprint] else { throw .noAuthority }
         guard authority.listURL != nil else { throw .noURL }
-        var fetch = await RevocationListFetch(of: authority, into: RevocationListImporter(destination: destination, driver: driver), cache: cache)
-        await fetch.finish(by: actor)
+        guard let issuer: Certificate = view.certificate(ofAuthority: fingerprint) else { throw .authorityUnreadable }
+        var fetch = RevocationListFetch(of: authority, issuer, into: destination)
+        await fetch.run(by: actor, cache: cache)
         await note(fetch)
         if let error = fetch.error { throw error }
         return fetch.result
@@ -30,7 +33,7 @@ extension Fetches {
     /// Records the result of a fetch on this member, and replicates it if it differs from the previous one.
     func note(_ fetch: RevocationListFetch) async {
         let authority: AuthorityRecord = fetch.authority
-        let destination: ChangeDestination = fetch.importer.destination
+        let destination: ChangeDestination = fetch.destination
         if destination.rehearsal == nil {
             log(fetch)
             noteEnd(of: authority.fingerprint, error: fetch.error?.description)

@@ -17,6 +17,9 @@ extension Rebuilding {
     @discardableResult mutating func repeatRevocations(
         of comparison: RevocationComparison, where isWanted: (MissingRevocation) -> Bool = { _ in true }
     ) -> [String] {
+        // A revocation can need the feature level at which it was made.
+        let level: Int64 = comparison.after.featureLevel
+        if state.featureLevel < level, level > TrustState.featureLevelMin { _ = attempt(RaiseFeatureLevel(level)) }
         let first: [MissingRevocation] = missing(comparison).filter { $0.hasRemedy && isWanted($0) }
         var remaining: [MissingRevocation] = first
         for _ in 0..<Self.passesMax where !remaining.isEmpty {
@@ -77,23 +80,25 @@ extension Rebuilding {
         attempt(removal.commands(removing: record))
     }
 
-    /// The certificates that the active CRL lists stay revoked, unless the other history has released them.
+    /// The certificates that the active list has stay revoked, unless the other history has released them.
     private mutating func store(_ list: MissingRevocation.List) {
-        let holder: String = list.authority
-        var contents: RevocationListContents = list.contents
-        var combined: [PackedSerials] = list.serials
-        var retainedFor: String?
-        if let active: RevocationListRecord = state.revocationList(ofAuthority: holder) {
-            if contents.covers(active.contents), !contents.followsRestore {
-                combined = list.serials.union(state.serials(of: active).groups.subtracting(list.released))
-            } else {
-                retainedFor = state.authorities[holder]?.identity
-            }
-        }
-        contents.count = Int64(combined.serialCount)
-        guard attempt(BeginRevocationList(authority: holder, contents: contents)) == nil else { return }
+        let active: RevocationListRecord? = state.revocationList(ofAuthority: list.authority)
+        let model: RevocationListRecord = list.isLatest ? list.record : active ?? list.record
+        let stored: RevocationSet = active.map(state.revocations) ?? RevocationSet()
+        var combined: RevocationSet = list.isLatest || active == nil ? list.revocations : stored
+        // The holds of the other list belong to CRLs that this one may not have, so they become permanent.
+        let other: RevocationSet = list.isLatest ? stored : list.revocations
+        let released: [PackedSerials] = list.isLatest ? list.released : []
+        combined.revoked = combined.revoked.union(other.all.subtracting(combined.all).subtracting(released))
+        combined.compromised = combined.compromised.union(other.compromised.subtracting(released))
+        let serials: [PackedSerials] = model.merged == nil ? combined.all : combined.stored
+        var begin = BeginRevocationList(authority: list.authority, contents: model.contents)
+        begin.contents.count = Int64(serials.serialCount)
+        begin.contents.followsRestore = model.merged == nil && active?.contents.isOlder(than: model.contents) == true
+        begin.merged = model.merged
+        guard attempt(begin) == nil else { return }
         let id: String = RevocationListRecord.id(state.lastCommandIndex)
-        let (parts, commit) = RevocationListParts.plan(combined, asList: id, retainingFor: retainedFor, in: state)
+        let (parts, commit) = RevocationListParts.plan(serials, asList: id, in: state)
         attempt(parts + [commit])
     }
 }

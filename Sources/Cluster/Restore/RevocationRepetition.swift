@@ -42,6 +42,7 @@ extension BroadRevocationRecord {
         }
         var revocation = Revoke(repeated, reason: reason)
         revocation.group = group
+        revocation.authority = authority
         revocation.isReversible = isReversible
         guard let keysBefore = apiKeysBefore else { return absorbedRevocations + [revocation] }
         revocation.keepsAPIKeys = true

@@ -1,20 +1,9 @@
-package import Crypto
 import EventLoop
 import Synchronization
-package import Tokens
+import Tokens
 package import TrustStore
 
 extension Member {
-    /// Activates a verified CRL in the destination.
-    ///
-    /// - Parameter additions: The CAs that the caller is about to trust. A CRL of one of them takes effect together with it.
-    package func importRevocationList(
-        _ file: RevocationListFile, of authority: String, from source: RevocationListImport.Source = .request, additions: [NewAuthority] = [],
-        into destination: ChangeDestination, by actor: TrustStore.Actor
-    ) async throws(RevocationListFetchError) -> FetchedRevocationList {
-        try await RevocationListImporter(destination: destination, driver: driver, additions: additions).run(file, of: authority, from: source, by: actor)
-    }
-
     /// Fetches an authority's CRL from its `crl_url` now, from this member.
     package func fetchRevocationList(
         of authority: String, into destination: ChangeDestination, by actor: TrustStore.Actor

@@ -1,7 +1,8 @@
-import Crypto
+package import Crypto
 import EventLoop
 import HTTP
 import HTTPTypes
+import Intake
 import Synchronization
 import Tokens
 import TrustStore
@@ -15,7 +16,7 @@ final class RevocationListCache: Sendable {
         let receivedAt: MonotonicInstant
         /// SHA-256 of the response's body.
         let hash: [UInt8]
-        let file: Result<RevocationListFile, RevocationListRefusal>
+        let file: Result<RevocationListBundle, RevocationListError>
     }
 
     private let entries = Mutex<[RevocationListDownload.Kind: Entry]>([:])
@@ -26,8 +27,9 @@ final class RevocationListCache: Sendable {
     }
 }
 
-/// Downloads and verifies one CRL. It runs in the outbound pool, so that a slow server delays neither requests nor heartbeats.
-struct RevocationListDownload: Sendable {
+/// Downloads and verifies the CRLs at one URL. It runs in the outbound pool, so that a slow server delays neither requests
+/// nor heartbeats.
+package struct RevocationListDownload: Sendable {
     enum Kind: Sendable, Hashable {
         case complete
         /// With the position of its URL among those in the complete CRL.
@@ -37,32 +39,42 @@ struct RevocationListDownload: Sendable {
     /// A server that wrongly reports "not modified" can hide a revocation for at most this long.
     private static let validatorAgeMax: Duration = .seconds(1_800)
 
-    let kind: Kind
-    let authority: AuthorityRecord
-    let cache: RevocationListCache
-    let timeout: Duration
+    /// The CAs that may have signed the CRLs.
+    private let issuers: [Certificate]
+    private let serverAuthorities: [[UInt8]]?
     /// Returns Unix seconds.
-    let now: @Sendable () -> Int64
+    private let now: @Sendable () -> Int64
+    var kind: Kind = .complete
+    var cache: RevocationListCache = RevocationListCache()
+    /// The default is for a request that sets the URL, whose client waits 30 seconds.
+    var timeout: Duration = .seconds(10)
 
-    func run(_ location: RevocationListURL) async throws(RevocationListFetchError) -> RevocationListFile {
-        guard let url = try? WebURL(ofSignedContent: location.text) else { throw .server(.invalidRequest) }
+    package init(for issuers: [Certificate], serverAuthorities: [[UInt8]]?, into destination: ChangeDestination) {
+        self.issuers = issuers
+        self.serverAuthorities = serverAuthorities
+        now = { destination.now }
+    }
+
+    /// The result has a CRL of at least one of the CAs.
+    package func run(_ location: String?) async throws(RevocationListFetchError) -> RevocationListBundle {
+        guard let text: String = location.flatMap(RevocationListURL.init)?.text else { throw .noURL }
+        guard let url = try? WebURL(ofSignedContent: text) else { throw .server(.invalidRequest) }
         guard let loop: EventLoop = OutboundPool.shared.reserve() else { throw .noThread }
         defer { OutboundPool.shared.release() }
         let entry: RevocationListCache.Entry = try await currentEntry(at: url, on: loop)
         cache[kind] = entry
+        let bundle: RevocationListBundle = try entry.file.mapError { error in
+            RevocationListFetchError.unfit(error == .malformed && Self.isUsualForOCSP(url) ? .ocsp : error)
+        }.get()
+        let lists: [RevocationList] = bundle.parts.flatMap(\.lists)
+        if kind == .complete, lists.allSatisfy(\.isDelta) { throw .notComplete }
+        if kind != .complete, !lists.contains(where: \.isDelta) { throw .notDelta }
         do throws(RevocationListRefusal) {
-            let file: RevocationListFile = try entry.file.get()
-            if kind == .complete, file.completeLists.isEmpty { throw .notComplete }
-            if kind != .complete, file.deltas.isEmpty { throw .notDelta }
-            // Only the import knows which kind of CRL the CA needs, and checks that one again.
-            if (try? file.ofOneKind(preferringAuthorities: true).check(at: now())) == nil {
-                try file.ofOneKind(preferringAuthorities: false).check(at: now())
-            }
-            return file
+            for part in bundle.parts { try RevocationListImport.checkTimes(of: part.lists, at: now()) }
         } catch {
-            let isOCSP: Bool = error == .unfit(.malformed) && Self.isUsualForOCSP(url)
-            throw .refused(isOCSP ? .unfit(.ocsp) : error)
+            throw .refused(error)
         }
+        return bundle
     }
 
     private func currentEntry(at first: WebURL, on loop: EventLoop) async throws(RevocationListFetchError)
@@ -76,7 +88,7 @@ struct RevocationListDownload: Sendable {
         if response.status == .notModified, let recent, recent.url == url, recent.validators != nil { return recent }
         guard response.status == .ok else {
             let isOCSP: Bool = RevocationListFile.isOCSPResponse(response.body) || Self.isUsualForOCSP(url)
-            throw isOCSP ? .refused(.unfit(.ocsp)) : .server(.status(response.status.code))
+            throw isOCSP ? .unfit(.ocsp) : .server(.status(response.status.code))
         }
         do {
             return try await loop.runLong { entry(for: response, from: url, after: known) }
@@ -89,11 +101,13 @@ struct RevocationListDownload: Sendable {
         -> RevocationListCache.Entry
     {
         let hash: [UInt8] = SHA256.hash(response.body)
-        let file: Result<RevocationListFile, RevocationListRefusal>
+        let file: Result<RevocationListBundle, RevocationListError>
         if let known, known.hash == hash {
             file = known.file
         } else {
-            file = Result { () throws(RevocationListRefusal) in try RevocationListFile(response.body, of: authority) }
+            file = Result { () throws(RevocationListError) in
+                try RevocationListBundle(file: response.body, issuers: issuers).requiringPart()
+            }
         }
         return RevocationListCache.Entry(
             url: url, validators: ResponseValidators(of: response.fields), receivedAt: .now(), hash: hash, file: file)
@@ -102,8 +116,8 @@ struct RevocationListDownload: Sendable {
     private func get(_ first: WebURL, unlessStill known: RevocationListCache.Entry?, on loop: EventLoop)
         async throws(RevocationListFetchError) -> (url: WebURL, response: ClientResponse)
     {
-        guard let anchors = try? TrustAnchors.forServers(trusting: authority.listServerAuthorities) else {
-            throw .refused(.authorityUnreadable)
+        guard let anchors = try? TrustAnchors.forServers(trusting: serverAuthorities) else {
+            throw .authorityUnreadable
         }
         let client = WebClient(
             loop: loop, anchors: anchors, proxies: .ofProcess, timeout: timeout,

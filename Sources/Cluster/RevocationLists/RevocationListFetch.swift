@@ -1,14 +1,11 @@
-import Crypto
+package import Crypto
 import Tokens
-import TrustStore
+package import TrustStore
 
 /// One fetch of a CA's complete CRL and of the delta CRL that it announces. Each takes effect even if the other fails.
-struct RevocationListFetch: Sendable {
+package struct RevocationListFetch: Sendable {
     /// For the complete CRL: name, connection, redirects, and all of the list.
     static let timeout: Duration = .seconds(30)
-
-    /// For the fetch that a change of the URL waits for. Clients wait 30 seconds for that change.
-    static let firstTimeout: Duration = .seconds(10)
 
     private static let deltaTimeout: Duration = .seconds(10)
     /// The longest time for which a delta CRL may hold up a complete CRL.
@@ -16,115 +13,119 @@ struct RevocationListFetch: Sendable {
     private static let urgentSeconds: Int64 = 60
     private static let deltaURLsMax: Int = 4
 
+    /// The certificate that has the URL, or is about to get it.
     let authority: AuthorityRecord
-    private(set) var file = RevocationListFile()
-    private var complete: RevocationList?
+    let destination: ChangeDestination
+    package private(set) var lists: [RevocationList] = []
     /// Why the complete CRL is not active.
-    private(set) var error: RevocationListFetchError?
-    private(set) var result = FetchedRevocationList(list: nil, isNew: false)
+    package private(set) var error: RevocationListFetchError?
+    package private(set) var result = FetchedRevocationList(list: nil, isNew: false)
+    private let issuer: Certificate
+    private var download: RevocationListDownload
+    /// The CA's CRLs when the fetch began.
+    private let stored: [RevocationListContents]
     /// True if a location of the delta CRL failed, even though another one may have responded.
     private var hasFailedLocation: Bool = false
-    let importer: RevocationListImporter
-    private let cache: RevocationListCache
-    /// The CA's CRL when the fetch began.
-    private let stored: RevocationListContents?
 
-    /// Downloads and verifies the complete CRL.
-    init(of authority: AuthorityRecord, into importer: RevocationListImporter, cache: RevocationListCache = RevocationListCache(), timeout: Duration = Self.timeout) async {
+    /// - Parameter issuer: The parsed certificate of `authority`.
+    package init(of authority: AuthorityRecord, _ issuer: Certificate, into destination: ChangeDestination) {
         self.authority = authority
-        self.importer = importer
-        self.cache = cache
-        stored = importer.view.authority(ofCertificate: authority.fingerprint).currentList?.contents
-        do throws(RevocationListFetchError) {
-            guard let url = authority.listURL.flatMap(RevocationListURL.init) else { throw .noURL }
-            file = try await download(.complete, timeout).run(url)
-            complete = await importer.completeList(in: file, of: authority.fingerprint)
-        } catch {
-            self.error = error
-        }
+        self.issuer = issuer
+        self.destination = destination
+        download = RevocationListDownload(for: [issuer], serverAuthorities: authority.listServerAuthorities, into: destination)
+        stored = destination.view.tokens.authority(issuer.issuerIdentity).crls
     }
 
-    private func download(_ kind: RevocationListDownload.Kind, _ timeout: Duration) -> RevocationListDownload {
-        RevocationListDownload(kind: kind, authority: authority, cache: cache, timeout: timeout) { [importer] in importer.now }
-    }
-
-    /// Downloads the delta CRL, and activates both CRLs.
-    mutating func finish(by actor: TrustStore.Actor) async {
-        let hasNewBase: Bool = complete.map { $0.hash != stored?.hash } ?? false
+    /// The whole fetch from a stored URL.
+    mutating func run(by actor: TrustStore.Actor, cache: RevocationListCache) async {
+        download.cache = cache
+        download.timeout = Self.timeout
+        await downloadComplete()
+        let hasNewBase: Bool = lists.contains { list in !list.isDelta && !stored.contains { $0.hash == list.hash } }
         let holdsUpNextFetch: Bool = actor == .system && mayClientsBeWaiting
-        await downloadDelta(within: hasNewBase || holdsUpNextFetch ? Self.urgentDeltaTimeout : Self.deltaTimeout)
-        await store(under: authority.fingerprint, by: actor)
+        await downloadDeltas(within: hasNewBase || holdsUpNextFetch ? Self.urgentDeltaTimeout : Self.deltaTimeout)
+        await store(by: actor)
         guard hasNewBase, hasFailedLocation || result.deltaError != nil, error == nil || !holdsUpNextFetch else { return }
         // The complete CRL no longer waits, so a slow server gets its full time.
-        await downloadDelta()
-        await store(under: authority.fingerprint, by: actor)
+        await downloadDeltas()
+        await store(by: actor)
     }
 
     /// This ends soon after `nextUpdate`, because a slow delta CRL may then be the only way to make the CRL current.
     private var mayClientsBeWaiting: Bool {
-        guard let stored, authority.overdue == .refuse else { return false }
-        return abs(stored.nextUpdateAt - importer.now) < Self.urgentSeconds
+        authority.overdue != .warn && stored.contains { abs($0.nextUpdateAt - destination.now) < Self.urgentSeconds }
+    }
+
+    package mutating func downloadComplete() async {
+        do throws(RevocationListFetchError) { take(.success(try await download.run(authority.listURL))) } catch { take(.failure(error)) }
+    }
+
+    /// Takes this CA's CRLs from a download of its URL.
+    package mutating func take(_ downloaded: Result<RevocationListBundle, RevocationListFetchError>) {
+        switch downloaded {
+        case .failure(let cause): error = cause
+        case .success(let bundle):
+            lists = bundle.lists(of: issuer)
+            result.skipped = bundle.unusable.map(\.error)
+        }
     }
 
     /// Only a complete CRL that the CA signed can name the locations. All are asked at once, because any may be stale or slow.
-    mutating func downloadDelta(within timeout: Duration = Self.deltaTimeout) async {
-        guard let base: RevocationListContents = complete?.contents ?? stored else { return }
-        let urls = base.deltaURLs.prefix(Self.deltaURLsMax)
-        let downloads: [Task<RevocationListFile, any Error>] = urls.enumerated().map { position, url in
-            Task { [download = download(.delta(position: position), timeout)] in try await download.run(url) }
+    package mutating func downloadDeltas(within timeout: Duration = Self.deltaTimeout) async {
+        let complete: [RevocationListContents] = lists.filter { !$0.isDelta }.map(\.contents).sorted { $1.isOlder(than: $0) }
+        var seen: Set<RevocationListURL> = []
+        let urls = (complete.isEmpty ? stored : complete).flatMap(\.deltaURLs).filter { seen.insert($0).inserted }.prefix(Self.deltaURLsMax)
+        let downloads: [Task<RevocationListBundle, any Error>] = urls.enumerated().map { position, url in
+            var delta: RevocationListDownload = download
+            delta.kind = .delta(position: position)
+            delta.timeout = timeout
+            return Task { [delta] in try await delta.run(url.text) }
         }
         var errors: [String] = []
         for (url, download) in zip(urls, downloads) {
             switch await download.result {
-            case .success(let found): file = file.addingDeltas(of: found)
+            case .success(let found): lists += found.parts.flatMap(\.lists).filter(\.isDelta)
             case .failure(let error): errors.append("\(error) (\(url.text))")
             }
         }
         hasFailedLocation = !errors.isEmpty
-        let known: RevocationListContents = stored.flatMap { base.isBehindDelta(of: $0) ? $0 : nil } ?? base
-        let hasUsableDelta: Bool = currentDeltas.contains { !RevocationListContents.isNumber($0.number, below: known.latestNumber) }
+        let hasUsableDelta: Bool = currentDeltas.contains { delta in
+            let known: [RevocationListContents] = (complete + stored).filter(delta.contents.hasScope)
+            return !known.contains { RevocationListContents.isNumber(delta.number, below: $0.latestNumber) }
+        }
         result.deltaError = hasUsableDelta ? nil : errors.first
     }
 
-    private var currentDeltas: [RevocationList] { file.deltas.filter { $0.nextUpdateAt > importer.now } }
+    private var currentDeltas: [RevocationList] { lists.filter { $0.isDelta && $0.nextUpdateAt > destination.now } }
 
     /// Activates what was downloaded.
-    ///
-    /// - Parameter fingerprint: A trusted certificate of the CA.
-    mutating func store(under fingerprint: String, by actor: TrustStore.Actor) async {
-        if error == nil { error = await store(file, under: fingerprint, by: actor) }
-        guard error != nil, !file.deltas.isEmpty else { return }
-        switch await store(RevocationListFile().addingDeltas(of: file), under: fingerprint, by: actor) {
-        case .refused(.conflict(.delta(let refusal)))?: note(refusal)
-        case let other?: result.deltaError = other.description
-        case nil: break
-        }
-    }
-
-    private mutating func store(_ part: RevocationListFile, under fingerprint: String, by actor: TrustStore.Actor) async -> RevocationListFetchError? {
+    package mutating func store(by actor: TrustStore.Actor) async {
+        guard !lists.isEmpty else { return }
+        let earlier: FetchedRevocationList = result
         do throws(RevocationListFetchError) {
-            let earlier: FetchedRevocationList = result
-            result = try await importer.run(part, of: fingerprint, from: .storedURL, by: actor)
+            result = try await RevocationListImporter(into: destination).run(lists, of: issuer.issuerIdentity, by: actor)
             result.deltaError = earlier.deltaError
+            result.skipped = earlier.skipped
             result.isNew = result.isNew || earlier.isNew
-            if let refusal: DeltaRefusal = result.deltaRefusal.take() { note(refusal) }
-            return nil
+            if let refusal: RevocationListRefusal = result.deltaRefusal.take() { noteDelta(.refused(refusal)) }
+        } catch let error where self.error != nil {
+            noteDelta(error)
         } catch {
             // The server is not at fault if another import has overtaken this fetch.
-            let current: RevocationListRecord? = importer.view.authority(ofCertificate: fingerprint).currentList
-            guard case .notCommitted(.refused(let refusal)) = error, refusal.code == .revocationListOlder,
-                let stored, current?.contents.hash != stored.hash
-            else { return error }
-            result = FetchedRevocationList(list: current, isNew: false)
-            return nil
+            let current: TrustedCA = destination.view.tokens.authority(issuer.issuerIdentity)
+            guard case .refused(.older) = error, current.crls != stored else { return self.error = error }
+            result = FetchedRevocationList(list: current.currentList, isNew: false)
         }
     }
 
     /// After a new complete CRL, a CA may keep serving its last delta CRL until that is due.
-    private mutating func note(_ refusal: DeltaRefusal) {
-        if refusal == .outdated, !currentDeltas.isEmpty { return }
-        result.deltaError = refusal.description
+    private mutating func noteDelta(_ cause: RevocationListFetchError) {
+        if cause == .refused(.deltaOutdated), !currentDeltas.isEmpty { return }
+        result.deltaError = cause.description
     }
+
+    /// Records the result on this member and in the CA's status. The URL must be committed by then.
+    package func note() async { await destination.driver.fetches.note(self) }
 }
 
 /// What this member knows of its own attempts to fetch the CRL of one authority. Not replicated: another member has its own.

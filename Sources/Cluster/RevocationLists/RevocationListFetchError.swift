@@ -1,6 +1,6 @@
-import Crypto
+package import Crypto
 package import HTTP
-import Tokens
+package import Tokens
 import TrustStore
 
 /// Why a CRL was not fetched, or not put in force. The texts hold nothing of what the server sent but its status.
@@ -10,7 +10,10 @@ package enum RevocationListFetchError: Error, Equatable, Sendable {
     /// Somebody else is at it.
     case underWay
     case server(WebClientError)
-    /// What came is no list to put in force.
+    case authorityUnreadable
+    case unfit(RevocationListError)
+    case notComplete
+    case notDelta
     case refused(RevocationListRefusal)
     /// The log did not take it.
     case notCommitted(ProposeError)
@@ -28,7 +31,10 @@ extension RevocationListFetchError: CustomStringConvertible {
         case .server(.certificate(.unknownAuthority)): "the server's certificate is not issued by a trusted CA; pass the CA certificate with --crl-ca"
         case .server(.redirectNotFollowed): "the server redirects more than \(WebClient.redirectsMax) times; use the final URL"
         case .server(let error): "\(error)"
-        case .refused(let refusal) where isUnsupportedSource: "\(refusal)"
+        case .authorityUnreadable: "a stored CA certificate cannot be read"
+        case .unfit(let error): isUnsupportedSource ? "\(error)" : "the CRL was rejected: \(error)"
+        case .notComplete: "it is a delta CRL; use the URL of the complete CRL, which names the location of its delta CRLs"
+        case .notDelta: "the CRL was rejected: it is not a delta CRL"
         case .refused(let refusal): "the CRL was rejected: \(refusal)"
         case .notCommitted(.refused(let refusal)): "the CRL was rejected: \(RefusalWording.text(for: refusal))"
         case .notCommitted(let error): "cannot commit the CRL: \(error)"
@@ -41,7 +47,7 @@ extension RevocationListFetchError {
     /// False if the cause is this member's own condition, or another import that took this one's place.
     package var concernsSource: Bool {
         switch self {
-        case .server, .refused: true
+        case .server, .authorityUnreadable, .unfit, .notComplete, .notDelta, .refused: true
         case .notCommitted(.refused(let refusal)): refusal.code != .revocationListUnknown
         case .noAuthority, .noURL, .underWay, .notCommitted, .noThread: false
         }
@@ -50,9 +56,7 @@ extension RevocationListFetchError {
     /// True if the URL leads to another issuer's CRL, or to a kind of revocation data that is not supported, so that no retry can help.
     package var isUnsupportedSource: Bool {
         switch self {
-        case .refused(.unfit(.ocsp)), .refused(.unfit(.indirect)), .refused(.unfit(.partial)), .refused(.conflict(.severalPartitions)),
-            .refused(.conflict(.otherPartition)), .refused(.notComplete), .refused(.unfit(.wrongIssuer)):
-            true
+        case .unfit(.ocsp), .unfit(.indirect), .unfit(.partial), .unfit(.wrongIssuer), .notComplete: true
         default: false
         }
     }

@@ -12,7 +12,7 @@ enum RevocationListArgument {
         if paths.count == 1 {
             return try withoutPrivateKey(try FileArgument.read(paths[0], bytesMax: bytesMax), from: paths[0])
         }
-        return Array(try paths.map(pem).joined().utf8)
+        return Array(try pems(paths).joined().utf8)
     }
 
     /// A CA may keep its certificate, its key and its CRL in one PEM file.
@@ -29,6 +29,20 @@ enum RevocationListArgument {
         } catch {
             throw .refused("\(path): \(error)")
         }
+    }
+
+    /// Throws before it converts a file that exceeds the limit together with the earlier ones.
+    static func pems(_ paths: [String]) throws(CommandFailure) -> [String] {
+        var texts: [String] = []
+        for path in paths {
+            let bytes: [UInt8] = try FileArgument.read(path, bytesMax: bytesMax)
+            guard texts.reduce(bytes.count, { $0 + $1.utf8.count }) <= bytesMax else {
+                throw .refused(
+                    "the CRL files are larger than the limit of \(bytesMax >> 20) MiB together; pass fewer at a time")
+            }
+            texts.append(try pem(in: bytes, from: path))
+        }
+        return texts
     }
 
     /// Only the CRLs of the file, so that a private key in it is not sent.

@@ -17,13 +17,17 @@ enum AdminGrant {
         guard let old, isAdministrative(old) else { return true }
         switch new.kind {
         case .roles, .certificates: return false
-        // With `refuse`, the clients of a CA are rejected while its CRL is overdue. Any other policy admits them.
-        case .authorities: return old.values["crl_overdue"] == "refuse" && new.values["crl_overdue"] != "refuse"
+        // A less strict policy admits clients of a CA that were rejected while its CRL was overdue.
+        case .authorities: return policy(of: old).isStricter(than: policy(of: new))
         case .clients:
             let audiences: [String] = old.texts("audiences")
             return !audiences.contains(Audiences.any) && !Set(new.texts("audiences")).isSubset(of: audiences)
         case .issuers: return issuerAdmitsMore(changing: old, to: new)
         }
+    }
+
+    private static func policy(of entry: ConfigurationEntry) -> OverduePolicy {
+        entry.values["crl_overdue"]?.stringValue.flatMap(OverduePolicy.init) ?? .refuse
     }
 
     private static func issuerAdmitsMore(changing old: ConfigurationEntry, to new: ConfigurationEntry) -> Bool {

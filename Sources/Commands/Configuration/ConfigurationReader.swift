@@ -186,6 +186,9 @@ struct ConfigurationReader {
         guard !text.contains("PRIVATE KEY-----") else {
             throw .usage("\(name) contains a private key; remove it, because this file must not contain secrets")
         }
+        guard CertificateFile.revocationLists(in: Array(text.utf8)) == nil else {
+            throw .usage("\(name) contains a CRL; remove it, and set crl_url or run `credence authority import-crl`")
+        }
         let certificates: [Certificate]
         do throws(CertificateFile.Flaw) {
             certificates = try CertificateFile(sent: text).certificates

@@ -39,11 +39,11 @@ struct AuthoritySummary {
         guard let list: Body<CRLFields> = authority.crl else {
             if authority.crlURL != nil { return "Its CRL has not been fetched yet, so it is not enforced." }
             if authority.crlStatus == AuthorityStatus.ListState.missing.rawValue {
-                return "Its CRL is missing, so new revocations by the CA are not enforced."
+                return "Its CRL is missing."
             }
             return "It has no CRL, so only `credence revoke` can revoke its clients."
         }
-        let count: String = AuthorityWords.count(Int(list.entries), "revocation")
+        let count: String = AuthorityWords.count(Int(list.entries + (list.keptEntries ?? 0)), "revocation")
         let enforced: String = "Its CRL is enforced, with \(count)."
         if let url: String = authority.crlURL { return "\(enforced) The leader fetches it from \(url)." }
         if authority.crlFetch != nil { return enforced }

@@ -15,8 +15,9 @@ extension AuthorityCommand {
                 Example:
                   credence authority add chain.pem --project orders --crl root.crl --crl http://ca.example/issuing.crl
                 """)
-        @Argument(help: "File with the CA certificate, or with its chain in any order.", completion: .file()) var file:
-            String
+        @Argument(
+            help: "File with the CA certificate, or with its chain in any order. CRLs in the file are imported too.",
+            completion: .file()) var file: String
         @Option(help: "Display name. In a chain, it names the issuing CA. Default: the certificate's common name.")
         var name: String?
         @Option(help: "Access type of the CA's clients: client, or metrics (can only read metrics).") var type: String =
@@ -42,14 +43,15 @@ extension AuthorityCommand {
             let bytes: [UInt8] = try FileArgument.read(file)
             let certificates: CertificateFile = try FileArgument.certificates(in: bytes, from: file)
             let chain: [Certificate] = try chain(in: certificates)
-            let body: Body<NewAuthorityFields> = try body(for: chain)
+            let body: Body<NewAuthorityFields> = try body(
+                for: chain, embeddedLists: CertificateFile.revocationLists(in: bytes))
             let exists: Bool = try await existing.skips("an entry for this CA", connection.format) {
                 () async throws(CommandFailure) in
                 try conditions.checking(existing: await existingEntry(of: chain, at: remote))
             }
             if exists { return }
 
-            let isSingle: Bool = chain.count == 1 && crl.isEmpty
+            let isSingle: Bool = chain.count == 1 && body.crls == nil
             let target: String = change.target("/1.0/authorities", waits: !isSingle)
             let result: JSON = change.report(try await remote.postLong(target, body.object))
 
@@ -58,22 +60,6 @@ extension AuthorityCommand {
                 try result.decoded(as: AuthorityWarningFields.self).authorities?.forEach(summary.show)
             } else if !change.dryRun {
                 await confirm(chain[0].fingerprint, with: summary, at: remote)
-            }
-            if crl.isEmpty, body.crlURL == nil,
-                let list: CertificateFile.EmbeddedList = CertificateFile.embeddedList(in: bytes)
-            {
-                Terminal.error(
-                    "WARNING: the file also has a CRL, which was not imported; run `\(commandToImport(list))`")
-            }
-        }
-
-        private func commandToImport(_ list: CertificateFile.EmbeddedList) -> String {
-            let path: String = ShellWord.quoted(file)
-            switch list {
-            case .pem: return "credence authority import-crl \(path)"
-            case .pkcs7PEM: return "openssl pkcs7 -print_certs -in \(path) | credence authority import-crl -"
-            case .pkcs7DER:
-                return "openssl pkcs7 -print_certs -inform DER -in \(path) | credence authority import-crl -"
             }
         }
 
@@ -91,7 +77,9 @@ extension AuthorityCommand {
             return chain
         }
 
-        private func body(for chain: [Certificate]) throws(CommandFailure) -> Body<NewAuthorityFields> {
+        private func body(for chain: [Certificate], embeddedLists: String?) throws(CommandFailure) -> Body<
+            NewAuthorityFields
+        > {
             var body = Body<NewAuthorityFields>()
             body.type = type
             body.certificate = chain.map(\.pem).joined()
@@ -103,9 +91,11 @@ extension AuthorityCommand {
             body.crlURL = source.crlUrl
             body.crlRefreshSeconds = try source.refreshSeconds()
             body.crlCA = try source.crlCA.map(FileArgument.certificateBundle)
-            guard !crl.isEmpty else { return body }
+            guard !crl.isEmpty || embeddedLists != nil else { return body }
             body.crlURLs = crl.filter(RevocationListArgument.isURL)
-            body.crls = try crl.filter { !RevocationListArgument.isURL($0) }.map(RevocationListArgument.pem)
+            body.crls =
+                try RevocationListArgument.pems(crl.filter { !RevocationListArgument.isURL($0) })
+                + [embeddedLists].compactMap(\.self)
             return body
         }
 

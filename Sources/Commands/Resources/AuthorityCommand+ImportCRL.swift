@@ -9,7 +9,8 @@ extension AuthorityCommand {
             commandName: "import-crl", abstract: "Import CRLs of trusted CAs. Every member enforces them.",
             discussion: """
                 Each CRL is imported for the CA that signed it. If you put the name or the fingerprint of a CA \
-                before a single file, only that CA's CRL is imported.
+                before a single file, only that CA's CRL is imported. A revoked certificate stays revoked even if a later \
+                CRL omits it, unless it was only on hold.
 
                 Example:
                   credence authority import-crl root.crl issuing.crl
@@ -22,12 +23,9 @@ extension AuthorityCommand {
         @Argument(help: "Further CRL files.", completion: .file()) var files: [String] = []
         @Flag(
             help:
-                "Accept a CRL that looks like a second partition, because its distribution point or its scope has changed."
-        ) var moved: Bool = false
-        @Flag(
-            help:
-                "The CA was restored from a backup. Accept a lower CRL number, and keep the revocations that the CRL omits."
-        ) var restored: Bool = false
+                "Undo the revocations that the CA's earlier CRLs had, and that these omit. Pass every current CRL of one CA."
+        )
+        var acceptRemovals: Bool = false
         @OptionGroup var change: AuthorityChangeOptions
         @OptionGroup var connection: ConnectionOptions
 
@@ -83,9 +81,7 @@ extension AuthorityCommand {
         }
 
         private func send(_ bytes: [UInt8], to path: String, at remote: Remote) async throws(CommandFailure) -> JSON {
-            var query: String = moved ? "?moved=true" : ""
-            if restored { query = "?restored=true" }
-            let target: String = change.target(path + query)
+            let target: String = change.target(acceptRemovals ? path + "?accept_removals=true" : path)
             return change.report(try await remote.put(target, bytes, contentType: "application/pkix-crl"))
         }
     }

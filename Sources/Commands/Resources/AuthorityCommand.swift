@@ -10,7 +10,7 @@ struct AuthorityCommand: Noun {
         subcommands: [List.self, Add.self, Show.self, Edit.self, Remove.self, ImportCRL.self, FetchCRL.self], aliases: ["ca"])
 
     static var overdueHelp: ArgumentHelp {
-        "What to do when the CA's CRL is overdue or missing: refuse (reject the CA's certificates) or warn. A CRL counts as missing if the CA has a CRL URL, or if another CA in the chain has a CRL."
+        "What to do when the CA's CRL is overdue or missing: refuse (reject the CA's certificates), warn, or ignore-delta (like refuse, but a delta CRL may be missing). A CRL counts as missing if the CA has a CRL URL, or if its previous key or another CA in the chain has a CRL."
     }
 }
 

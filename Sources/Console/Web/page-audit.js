@@ -18,7 +18,7 @@ const kinds = [
   ['issue_certificate', 'Certificates issued'], ['add_certificate', 'Certificates added'],
   ['change_certificate,remove_certificate', 'Certificates edited or removed'],
   ['add_authority,change_authority,remove_authority', 'Trusted CAs'],
-  ['begin_revocation_list,commit_revocation_list,remove_revocation_list', 'CRLs'],
+  ['begin_revocation_list,commit_revocation_list,activate_revocation_lists,remove_revocation_list', 'CRLs'],
   ['add_signing_key,activate_signing_key,retire_signing_key,remove_signing_key,import_key,remove_imported_key', 'Signing keys'],
   ['join_member', 'Members joined'], ['remove_member', 'Members removed'], ['change_settings', 'Settings changed'],
 ];

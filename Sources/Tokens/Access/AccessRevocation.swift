@@ -1,3 +1,4 @@
+internal import Crypto
 internal import HashTreeCollections
 package import TrustStore
 
@@ -97,12 +98,12 @@ package struct AccessRevocation: Sendable {
         let revokesByTrace = extent != .own
         let traceActions: [Action] = revokesByTrace ? revocations(ofDescendantsIn: graph) : []
         let untraced: [AccessItem] = included.filter { couldBeRevived($0, graph: graph, in: view.state) }
-        let laterActions: [Action] = actionsAfterTraces(for: remaining + untraced) { token in
+        let laterActions: [Action] = actionsAfterTraces(for: remaining + untraced, in: view) { token in
             revokesByTrace && graph.covers(token.trace)
         }
 
         let ownCertificates: [AccessItem] = remaining.filter { $0.kind == .certificate && !$0.isMade }
-        var actions: [Action] = ownCertificates.map(revocation(ofCertificate:))
+        var actions: [Action] = ownCertificates.map { revocation(ofCertificate: $0, in: view) }
         if isFirstRound, extent != .descendants { actions += revocations(ofHolderIn: graph, view) }
         let firstTracePosition: Int = actions.count
         actions += traceActions
@@ -124,7 +125,9 @@ package struct AccessRevocation: Sendable {
     }
 
     /// Revokes or removes single items, except for the holder's own certificates, which are revoked first.
-    private func actionsAfterTraces(for items: [AccessItem], isReachedByTrace: (AccessItem) -> Bool) -> [Action] {
+    private func actionsAfterTraces(for items: [AccessItem], in view: TokenView, isReachedByTrace: (AccessItem) -> Bool)
+        -> [Action]
+    {
         let tokens: [AccessItem] = items.filter { item in
             guard item.kind == .token else { return false }
             // In the first round, tokens are revoked by subject or by trace where possible, and not one by one.
@@ -133,7 +136,7 @@ package struct AccessRevocation: Sendable {
         let descendantCertificates: [AccessItem] = items.filter { $0.kind == .certificate && $0.isMade }
 
         var actions: [Action] = revocations(ofTokens: tokens)
-        actions += descendantCertificates.map(revocation(ofCertificate:))
+        actions += descendantCertificates.map { revocation(ofCertificate: $0, in: view) }
         // Removals come last, so that an interrupted run can still find the descendants of what it removes.
         actions += items.reversed().compactMap(removal)
         return actions
@@ -172,6 +175,9 @@ package struct AccessRevocation: Sendable {
         return targets.map { target in
             var change = Revoke(target, reason: reason)
             if canBeUndone { change.group = holderGroup }
+            if case .certificate(let fingerprint) = target, roles == nil {
+                change.authority = view.authority(revokedWith: fingerprint, given: holder.certificate)
+            }
             return Action(change: change, undoing: canBeUndone ? .byOwnID : .impossible)
         }
     }
@@ -194,8 +200,9 @@ package struct AccessRevocation: Sendable {
         }
     }
 
-    private func revocation(ofCertificate item: AccessItem) -> Action {
+    private func revocation(ofCertificate item: AccessItem, in view: TokenView) -> Action {
         var change = Revoke(.certificate(fingerprint: item.id), reason: reason)
+        if !item.isMade, roles == nil { change.authority = view.authority(revokedWith: item.id, given: nil) }
         if item.isMade {
             change.group = descendantsGroup.part
             return Action(change: change, items: [item], undoing: .withEarlierAction)

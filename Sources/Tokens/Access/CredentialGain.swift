@@ -41,7 +41,7 @@ package struct CredentialGain: Sendable {
             if record.apiKey == nil { tokenCount += 1 } else { apiKeyCount += 1 }
         }
         let authorities: [StoredItem] = after.authorityItems.filter {
-            before.revocation(ofCertificate: $0.id) != nil && after.revocation(ofCertificate: $0.id) == nil
+            before.authority(ofCertificate: $0.id).isRevoked && !after.authority(ofCertificate: $0.id).isRevoked
         }
         for item in authorities.map({ after.judged($0, at: now) }) where !item.standing.hasEnded {
             list(item, with: .issuing)

@@ -10,14 +10,14 @@ package struct AuthorityWarning: Sendable {
     package let problem: AuthorityProblem.Kind?
     /// True if it only describes the result, and needs no attention.
     package let isNote: Bool
-    /// True if it says that a CRL covers only some of its CA's certificates.
-    package var isAboutScope: Bool = false
 
     package init(_ text: String, problem: AuthorityProblem.Kind? = nil, isNote: Bool = false) {
         self.text = text
         self.problem = problem
         self.isNote = isNote
     }
+
+    package static func note(_ text: String) -> AuthorityWarning { AuthorityWarning(text, isNote: true) }
 }
 
 /// Says whom a change to CAs or CRLs affects, by comparing the statuses before and after it. It reads trust store
@@ -55,7 +55,11 @@ package struct AuthorityImpact {
             let oldRecord =
                 before.state.authorities[record.fingerprint] ?? before.authority(status.issuer).certificates.first
             let old = oldRecord.map { AuthorityStatus(of: $0, in: before, at: now) }
-            addChange(from: old, to: status, isSubject: subjects.contains(record.fingerprint))
+            if old?.acceptsClients == true, !status.acceptsClients { stopped.append(record) }
+            let comparison = AuthorityComparison(
+                old: old, new: status, before: before, after: after, isSubject: subjects.contains(record.fingerprint),
+                now: now)
+            for effect in comparison.effects { add(effect, about: record, in: after) }
         }
         addEntries()
     }
@@ -64,14 +68,9 @@ package struct AuthorityImpact {
         view.state.authorities.values.sorted { ($0.name, $0.fingerprint) < ($1.name, $1.fingerprint) }
     }
 
-    private mutating func add(
-        _ text: String, about record: AuthorityRecord, in view: TokenView, effect: AuthorityEffect? = nil
-    ) {
-        let label: String = AuthorityWords(in: view, at: now).label(of: record)
-        var warning = AuthorityWarning(
-            "CA \(label): \(text)", problem: effect?.problemKind, isNote: effect?.isNote ?? false)
-        warning.isAboutScope = effect?.isAboutScope ?? false
-        authorityWarnings.append(warning)
+    private mutating func add(_ effect: AuthorityWarning, about record: AuthorityRecord, in view: TokenView) {
+        let text: String = "CA \(AuthorityWords(in: view, at: now).label(of: record)): \(effect.text)"
+        authorityWarnings.append(AuthorityWarning(text, problem: effect.problem, isNote: effect.isNote))
     }
 
     // MARK: CAs
@@ -83,39 +82,32 @@ package struct AuthorityImpact {
         let hasParent: Bool = before.keys.authorities.certificates(from: old.record.fingerprint).count > 1
         var text: String = "its clients are rejected, unless they have a trust store entry"
         text += hasParent ? " or send a chain that another trusted CA accepts." : "."
-        if let list: RevocationListRecord = old.list {
-            let isForgotten: Bool = list.contents.count > 0 && after.authority(old.issuer).retainedLists.isEmpty
-            text += isForgotten ? " Its CRL is deleted." : " Its CRL is no longer updated."
-        }
         if let namesake: AuthorityRecord = after.namesakes(of: old.issuer).flatMap(\.certificates).first {
             let label: String = AuthorityWords(in: after, at: now).label(of: namesake)
             text += " CA \(label) has another key, so it takes over neither the clients nor a CRL."
         }
-        add(text, about: old.record, in: before)
+        add(.note(text), about: old.record, in: before)
     }
 
     private mutating func addRenewal(from old: AuthorityStatus, to heir: AuthorityRecord) {
         if let url: String = heir.listURL, let oldURL: String = old.record.listURL {
             let wasDeclared: Bool = before.state.authorities[heir.fingerprint]?.listURL == url
             if url != oldURL {
-                add("its CRL is fetched from \(url), and no longer from \(oldURL).", about: heir, in: after)
+                add(
+                    AuthorityWarning("its CRL is fetched from \(url), and no longer from \(oldURL)."), about: heir,
+                    in: after)
             } else if !wasDeclared {
                 let fields: String = heir.listServerAuthorities == nil ? "crl_url" : "crl_url, with its crl_ca"
                 add(
-                    "it takes over the CRL URL \(url). A file for `credence apply` must have it as \(fields).",
+                    .note("it takes over the CRL URL \(url). A file for `credence apply` must have it as \(fields)."),
                     about: heir, in: after)
             }
         }
-        let wasRevoked: Bool = before.revocation(ofCertificate: old.record.fingerprint) != nil
-        if wasRevoked, AuthorityStatus(of: heir, in: after, at: now).acceptsClients {
-            let command: String = Remedy.revoke(heir.fingerprint).command
-            add(
-                "the revocation of its removed certificate no longer applies. If the CA's key is compromised, run `\(command)`.",
-                about: heir, in: after)
-        }
         if let reference: IssuerReference = referenceEnded(byRemoving: old) {
             add(
-                "clients that were issued under its removed certificate are rejected, because they name that certificate's \(reference.rawValue). If any remain, add it again.",
+                .note(
+                    "clients that were issued under its removed certificate are rejected, because they name that certificate's \(reference.rawValue). If any remain, add it again."
+                ),
                 about: heir, in: after)
         }
     }
@@ -131,13 +123,6 @@ package struct AuthorityImpact {
         let remaining: [IssuerReference?] = references(in: after)
         guard references(in: before).contains(nil), !remaining.contains(nil) else { return nil }
         return remaining.compactMap(\.self).first
-    }
-
-    private mutating func addChange(from old: AuthorityStatus?, to new: AuthorityStatus, isSubject: Bool) {
-        let comparison = AuthorityComparison(
-            old: old, new: new, before: before, after: after, isSubject: isSubject, now: now)
-        if comparison.stopsClients { stopped.append(new.record) }
-        for effect in comparison.effects { add(effect.text, about: new.record, in: after, effect: effect) }
     }
 
     // MARK: Trust store entries

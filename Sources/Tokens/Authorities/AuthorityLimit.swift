@@ -11,8 +11,6 @@ package struct AuthorityLimit: Sendable, Equatable {
     let advice: String
     /// True if it is news only for a CA whose clients were accepted before.
     var concernsOnlyChanges: Bool = false
-    /// True if it says that the CRL covers only some of the CA's certificates.
-    var isAboutScope: Bool = false
 }
 
 extension TokenView {
@@ -22,19 +20,8 @@ extension TokenView {
         guard !chains.isEmpty else { return [] }
         let intermediates: AuthorityLimit? = limit(forIntermediatesOf: issuer, at: now)
         let scope: AuthorityLimit? = limit(forScopeOf: issuer, on: chains, at: now)
-        return [intermediates, scope, limit(forPoliciesOn: chains), limit(forRestoreOf: issuer)].compactMap(\.self)
+        return [intermediates, scope, limit(forPoliciesOn: chains)].compactMap(\.self)
             + limits(forRenewalsOf: issuer, at: now)
-    }
-
-    private func limit(forRestoreOf issuer: AuthorityIdentity) -> AuthorityLimit? {
-        let count: Int64 = authority(issuer).retainedLists.filter { $0.state == .lost }.reduce(0) {
-            $0 + $1.contents.count
-        }
-        guard count > 0 else { return nil }
-        return AuthorityLimit(
-            detail:
-                "the cluster keeps \(AuthorityWords.count(Int(count), "revocation")) that the CA lost when it was restored",
-            advice: "If the CA reuses such a serial number, the new certificate is rejected too.")
     }
 
     /// Shortly before these clients are rejected, a problem replaces the limit.
@@ -71,12 +58,10 @@ extension TokenView {
     private func limit(forScopeOf issuer: AuthorityIdentity, on chains: [AuthorityChain], at now: Int64)
         -> AuthorityLimit?
     {
-        let lists: [RevocationListContents] = authority(issuer).activeLists.map(\.contents).filter {
-            now < $0.nextUpdateAt
-        }
+        let lists: [RevocationListContents] = authority(issuer).crls.filter { now < $0.nextUpdateAt }
         let isForAuthoritiesOnly: Bool = lists.allSatisfy(\.isForAuthoritiesOnly)
-        guard !lists.isEmpty, isForAuthoritiesOnly || lists.allSatisfy({ !$0.points.isEmpty }) else { return nil }
-        let scope: String = Set(lists.map(AuthorityWords.scope)).sorted().joined(separator: " and ")
+        guard !lists.isEmpty, lists.allSatisfy({ $0.isForAuthoritiesOnly || !$0.points.isEmpty }) else { return nil }
+        let scope: String = AuthorityWords.scope(of: lists)
         let clients: String =
             isForAuthoritiesOnly ? "clients that it issued itself" : "clients with another distribution point"
         let link = AuthoritySet.Link(unlistedBy: issuer, points: [""])
@@ -86,7 +71,7 @@ extension TokenView {
         let outcome: String = isRejected ? "rejected, unless they have a trust store entry" : "not checked"
         return AuthorityLimit(
             detail: "its CRL covers only \(scope), so \(clients) are \(outcome)",
-            advice: "If it has such clients, configure the CA to publish one complete CRL.", isAboutScope: true)
+            advice: "If it has such clients, import their CRL too.")
     }
 
 }

@@ -13,8 +13,6 @@ struct AuthorityReview {
     /// CAs publish the next CRL only shortly before the last one is due, and a failed fetch has its own warning.
     private static let fetchedListDivisor: Int64 = 16
     private static let listWarningSecondsMax: Int64 = 30 * day
-    /// The cluster cannot tell whether any client is outside a CRL's new scope, so that warning must end by itself.
-    private static let narrowingWarningSeconds: Int64 = 7 * day
 
     let status: AuthorityStatus
     let view: TokenView
@@ -28,13 +26,12 @@ struct AuthorityReview {
         .compactMap(\.self)
         if let list, !problems.contains(where: { $0.kind == list.kind }) { problems.append(list) }
         if let fetch { problems.append(fetch) }
-        if let problem: AuthorityProblem = delta ?? deltaWithoutBase { problems.append(problem) }
-        if omitsPartition { problems.append(.omittedPartition) }
-        if let narrowing { problems.append(narrowing) }
+        if let delta, status.listState != .overdue { problems.append(delta) }
         if let overriddenSettings { problems.append(overriddenSettings) }
         return problems
     }
 
+    private var authority: TrustedCA { status.authority }
     private var words: AuthorityWords { AuthorityWords(in: view, at: now) }
 
     private var rejection: AuthorityProblem? {
@@ -48,8 +45,10 @@ struct AuthorityReview {
             case .flawed: .defective
             default: .clientsRejected
             }
+        var cause: String = words.cause(of: obstacle)
+        if case .revoked = obstacle { cause = words.detailedCause(of: obstacle) }
         return AuthorityProblem(
-            kind: kind, detail: "its clients are rejected, because \(words.cause(of: obstacle))",
+            kind: kind, detail: "its clients are rejected, because \(cause)",
             advice: words.advice(for: obstacle, below: status.record.fingerprint))
     }
 
@@ -75,19 +74,10 @@ struct AuthorityReview {
                 + "Otherwise, run \(words.command("remove", status.record)).")
     }
 
-    /// Without the parent's certificate, only its name is left to compare. That is not enough to reject clients.
     private var revocationByRemovedParent: AuthorityProblem? {
         guard status.acceptsClients,
-            let certificate: Certificate = view.keys.authorities.certificate(status.record.fingerprint),
-            view.keys.authorities.link(above: certificate) == nil
+            view.certificate(ofAuthority: status.record.fingerprint).map(view.isListedByRemovedIssuer) == true
         else { return nil }
-        let isListed: Bool = view.state.revocationLists.values.contains { list in
-            guard let parent: AuthorityIdentity = list.retainedFor.map(AuthorityIdentity.init), parent != status.issuer
-            else { return false }
-            return certificate.namesAsIssuer(parent)
-                && view.state.serials(of: list).contains(SerialNumber.key(for: certificate.serial))
-        }
-        guard isListed, !certificate.isSelfSigned else { return nil }
         return AuthorityProblem(
             kind: .revoked,
             detail: "the CRL of a removed CA with the name of its issuer lists it, but its clients are accepted",
@@ -105,12 +95,14 @@ struct AuthorityReview {
                     ? "Give both certificates the same restrictions with `credence authority edit NAME`, or remove one."
                     : "Remove the certificate that has the wrong type with `credence authority remove NAME --force`.")
         }
-        let refusing: AuthorityRecord? = view.authority(status.issuer).certificates.first { $0.overdue == .refuse }
-        if let refusing, status.record.overdue != .refuse {
+        let policy: OverduePolicy = status.record.overdue
+        if let stricter: AuthorityRecord = authority.certificates.first(where: { $0.overdue.isStricter(than: policy) })
+        {
+            let option: String = "--crl-overdue \(policy.rawValue)"
             details.append(
-                "--crl-overdue warn does not apply to its own clients, because \(otherCertificate(refusing)) has refuse"
+                "\(option) does not apply to its own clients, because \(otherCertificate(stricter)) has \(stricter.overdue.rawValue)"
             )
-            advice.append("To keep that setting, run \(words.command("edit", refusing, "--crl-overdue warn")).")
+            advice.append("To keep that setting, run \(words.command("edit", stricter, option)).")
         }
         guard !details.isEmpty else { return nil }
         return AuthorityProblem(
@@ -169,7 +161,7 @@ struct AuthorityReview {
     /// A CRL applies only to the certificates that its own key signed, which operators do not expect after a renewal.
     private var listOfOtherKey: AuthorityProblem? {
         guard status.listState == .none, status.acceptsClients else { return nil }
-        let checked: [TrustedCA] = view.namesakes(of: status.issuer).filter { $0.source != nil || !$0.lists.isEmpty }
+        let checked: [TrustedCA] = view.namesakes(of: status.issuer).filter(\.isChecked)
         guard !checked.isEmpty else { return nil }
         let other: String = checked.flatMap(\.certificates).first.map { "CA \(words.label(of: $0))" } ?? "a removed CA"
         return AuthorityProblem(
@@ -182,102 +174,66 @@ struct AuthorityReview {
     }
 
     private var list: AuthorityProblem? {
-        let advice: String = words.adviceForList(ofIssuer: status.issuer)
+        var advice: String = words.adviceForList(of: authority)
         if status.listState == .missing {
-            let detail: String =
-                status.source == nil
-                ? "it has had no CRL since it was added again, so only its earlier revocations are enforced"
-                : "its CRL has never been fetched, so its revocations are not enforced"
-            return AuthorityProblem(kind: .listMissing, detail: detail, advice: advice)
-        }
-        guard let contents: RevocationListContents = firstDueList else { return nil }
-        let dueText: String = RFC3339.text(contents.nextUpdateAt)
-        guard now < contents.nextUpdateAt else {
+            let enforced: String =
+                authority.lists.isEmpty ? "its revocations are not" : "only its earlier revocations are"
             return AuthorityProblem(
-                kind: .listOverdue,
-                detail: "its CRL has been overdue since \(dueText), so newer revocations are not enforced",
+                kind: .listMissing, detail: "it has no current CRL, so \(enforced) enforced", advice: advice)
+        }
+        guard let crl: RevocationListContents = firstDueList else { return nil }
+        let dueAt: Int64 = authority.dueAt(crl)
+        let name: String = "its \(AuthorityWords.name(of: crl, of: authority))"
+        // Another scope's CRL may be the successor of this one, which the cluster cannot tell.
+        if authority.crls.count > 1 {
+            advice += " If the CA no longer publishes that CRL, this ends with its next one."
+        }
+        guard now < dueAt else {
+            return AuthorityProblem(
+                kind: status.listState == .overdue ? .listOverdue : .listDue,
+                detail: "\(name) has been overdue since \(RFC3339.text(dueAt)), so newer revocations are not enforced",
                 advice: advice)
         }
         let isFetched: Bool = status.source != nil && status.fetchFailure == nil
         let divisor: Int64 = isFetched ? Self.fetchedListDivisor : Self.importedListDivisor
-        let period: Int64 = min((contents.nextUpdateAt - contents.thisUpdateAt) / divisor, Self.listWarningSecondsMax)
-        guard contents.nextUpdateAt - now <= period else { return nil }
-        return AuthorityProblem(kind: .listDue, detail: "its CRL will be overdue at \(dueText)", advice: advice)
+        guard dueAt - now <= min((dueAt - crl.latestUpdateAt) / divisor, Self.listWarningSecondsMax) else { return nil }
+        return AuthorityProblem(
+            kind: .listDue, detail: "\(name) will be overdue at \(RFC3339.text(dueAt))", advice: advice)
     }
 
     /// Ignores a CRL if another one covers the same certificates for longer.
     private var firstDueList: RevocationListContents? {
-        let lists: [RevocationListContents] = view.authority(status.issuer).activeLists.map(\.contents)
-        let needed: [RevocationListContents] = lists.filter { list in
-            !lists.contains { $0.covers(list) && $0.nextUpdateAt > list.nextUpdateAt }
+        let needed: [RevocationListContents] = authority.crls.filter { crl in
+            !authority.crls.contains { $0.covers(crl) && authority.dueAt($0) > authority.dueAt(crl) }
         }
-        return needed.min { $0.nextUpdateAt < $1.nextUpdateAt }
-    }
-
-    private var omitsPartition: Bool {
-        view.authority(status.issuer).activeLists.contains(where: \.contents.omitsPartition)
-    }
-
-    private var narrowing: AuthorityProblem? {
-        guard let list: RevocationListRecord = status.list, let since: Int64 = list.narrowedAt,
-            now - since < Self.narrowingWarningSeconds
-        else { return nil }
-        return AuthorityProblem(
-            kind: .listNarrowed,
-            detail:
-                "the scope of its CRL changed at \(RFC3339.text(since)), and only \(AuthorityWords.scope(of: list.contents)) have a CRL now",
-            advice:
-                "Check an older client with `credence trust explain FILE`. If it has no CRL, have the CA publish a new complete CRL."
-        )
+        return needed.min { authority.dueAt($0) < authority.dueAt($1) }
     }
 
     private var delta: AuthorityProblem? {
-        guard let contents: RevocationListContents = status.list?.contents,
-            let cause: String = causeOfMissingDelta(of: contents)
-        else {
-            return nil
+        for crl in authority.crls {
+            guard let cause: String = causeOfMissingDelta(of: crl) else { continue }
+            var detail: String = "its latest revocations are not enforced, because \(cause)"
+            let dueAt: Int64 = authority.dueAt(crl)
+            if authority.policy == .refuse, now < dueAt, dueAt < crl.nextUpdateAt {
+                detail += "; its clients will be rejected from \(RFC3339.text(dueAt))"
+            }
+            return AuthorityProblem(
+                kind: .deltaMissing, detail: detail, advice: words.adviceForDelta(of: crl, of: authority))
         }
-        let importing: String = "import each delta CRL with \(words.command("import-crl", status.record, "FILE"))"
-        let advice: String
-        if contents.deltaURLs.isEmpty {
-            advice = "Configure the CA to announce an HTTP location for its delta CRLs, or \(importing)."
-        } else if let source: AuthorityRecord = status.source {
-            advice = "Check that the CA publishes a current delta CRL, and run \(words.command("fetch-crl", source))."
-        } else {
-            advice =
-                "Set the URL of the complete CRL with \(words.command("edit", status.record, "--crl-url URL")), or \(importing)."
-        }
-        return AuthorityProblem(
-            kind: .deltaMissing,
-            detail: "its revocations after \(RFC3339.text(contents.latestUpdateAt)) are not enforced, because \(cause)",
-            advice: advice)
+        return nil
     }
 
-    private var deltaWithoutBase: AuthorityProblem? {
-        guard status.list?.contents.delta?.basis == .older else { return nil }
-        let fetchesBoth: Bool = status.source != nil && status.list?.contents.deltaURLs.isEmpty == false
-        let importing: String =
-            "Put both current CRLs into one PEM file, and run \(words.command("import-crl", status.record, "FILE"))."
-        return AuthorityProblem(
-            kind: .deltaMissing,
-            detail: "some revocations may not be enforced, because its delta CRL arrived before its complete CRL",
-            advice: fetchesBoth ? words.adviceForList(ofIssuer: status.issuer) : importing)
-    }
-
-    private func causeOfMissingDelta(of contents: RevocationListContents) -> String? {
+    private func causeOfMissingDelta(of crl: RevocationListContents) -> String? {
         if let error: String = status.source?.deltaFetchError { return "its delta CRL cannot be fetched: \(error)" }
-        if let dueAt: Int64 = contents.delta?.nextUpdateAt {
+        if crl.delta?.basis == .older { return "its delta CRL arrived before its complete CRL" }
+        if authority.policy == .ignoreDelta { return nil }
+        if let dueAt: Int64 = crl.delta?.nextUpdateAt {
             return now < dueAt ? nil : "its delta CRL has been overdue since \(RFC3339.text(dueAt))"
         }
-        guard let points: [String] = contents.deltaPoints else { return nil }
-        guard contents.deltaURLs.isEmpty else {
-            // After a fetch without an error, the complete CRL is newer than the CA's last delta CRL.
-            return status.source == nil ? "its delta CRL has not been imported" : nil
-        }
-        let usesLDAP: Bool = points.contains { $0.lowercased().hasPrefix("ldap") }
-        return usesLDAP
-            ? "its delta CRL is published only over LDAP, which is not supported"
-            : "its delta CRL has no usable HTTP location"
+        guard crl.deltaPoints != nil else { return nil }
+        if crl.deltaURLs.isEmpty { return "its delta CRL has no HTTP location, and LDAP is not supported" }
+        // After a fetch without an error, the complete CRL is newer than the CA's last delta CRL.
+        return status.source == nil ? "its delta CRL has not been imported" : nil
     }
 
     private var fetch: AuthorityProblem? {

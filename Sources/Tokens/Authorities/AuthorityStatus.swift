@@ -10,13 +10,11 @@ package struct AuthorityStatus: Sendable {
     package enum ListState: String, Sendable, CaseIterable {
         /// The CA has no CRL, and none is expected.
         case none
-        /// The CA has no CRL, although it has a URL or had a CRL before its removal.
+        /// The CA has no CRL, although it has a URL, or it or its predecessor had a CRL.
         case missing
         case current, overdue
-        /// The complete CRL is current, but its delta CRL is not. That rejects no client.
+        /// The complete CRL is current, but its delta CRL is not.
         case deltaMissing = "delta_missing"
-        /// The CRL is current, but the other partitions in its file are not enforced.
-        case partial
     }
 
     package let record: AuthorityRecord
@@ -36,7 +34,8 @@ package struct AuthorityStatus: Sendable {
 
     package let limits: [AuthorityLimit]
 
-    let issuer: AuthorityIdentity
+    let authority: TrustedCA
+    var issuer: AuthorityIdentity { authority.identity }
     /// The certificate of this CA whose type, restriction and projects apply to its clients.
     let deciding: AuthorityRecord
     let obstacle: CertificateObstacle?
@@ -47,7 +46,8 @@ package struct AuthorityStatus: Sendable {
     package init(of record: AuthorityRecord, in view: TokenView, at now: Int64) {
         let certificate: Certificate? = view.keys.authorities.certificate(record.fingerprint)
         self.record = record
-        issuer = certificate?.issuerIdentity ?? .unknown
+        authority = view.authority(ofCertificate: record.fingerprint)
+        let issuer: AuthorityIdentity = authority.identity
         standing = view.standing(of: record, at: now)
         expiresAt = certificate?.notAfterAt
         siblings = view.keys.authorities.siblings(of: record.fingerprint)
@@ -60,17 +60,15 @@ package struct AuthorityStatus: Sendable {
         }
         deciding = decidingFingerprint.flatMap { view.state.authorities[$0] } ?? record
 
-        list = view.authority(issuer).currentList
-        source = record.listURL == nil ? view.authority(issuer).source : record
+        list = authority.currentList
+        source = record.listURL == nil ? authority.source : record
         fetchFailure = source?.fetchFailure
-        if let list {
-            listState = now < list.contents.nextUpdateAt ? .current : .overdue
+        if let dueAt: Int64 = authority.crls.map(authority.dueAt).max() {
+            listState = now < dueAt ? .current : .overdue
         } else {
-            let isExpected: Bool = source != nil || !view.authority(issuer).retainedLists.isEmpty
-            listState = isExpected ? .missing : .none
+            listState = authority.isChecked ? .missing : .none
         }
         problems = AuthorityReview(status: self, view: view, now: now).problems
-        if listState == .current, problems.contains(where: { $0.kind == .listPartial }) { listState = .partial }
         if listState == .current, problems.contains(where: { $0.kind == .deltaMissing }) { listState = .deltaMissing }
     }
 
@@ -81,8 +79,9 @@ package struct AuthorityStatus: Sendable {
         var times: Set<Int64> = []
         for chain in view.keys.authorities.chains(ofIssuer: issuer) + view.usableChains(ofIssuer: issuer, at: now) {
             times.formUnion(chain.certificates.map(\.notAfterAt))
-            let lists: [RevocationListRecord] = chain.path.links.flatMap { view.authority($0.issuer).activeLists }
-            times.formUnion(lists.map(\.contents.nextUpdateAt))
+            for authority in chain.path.links.map({ view.authority($0.issuer) }) {
+                times.formUnion(authority.crls.map(authority.dueAt))
+            }
         }
         return times.sorted().first { $0 > now && view.obstacle(forClientsOf: issuer, at: $0) != nil }
     }
@@ -106,8 +105,6 @@ package struct AuthorityProblem: Sendable, Equatable {
         case listDue = "crl_due"
         case fetchFailed = "crl_fetch_failed"
         case deltaMissing = "crl_delta_missing"
-        case listPartial = "crl_partial"
-        case listNarrowed = "crl_narrowed"
         /// A setting of another certificate of the same CA applies instead of this one's.
         case overridden
 
@@ -115,18 +112,9 @@ package struct AuthorityProblem: Sendable, Equatable {
         package var isFailure: Bool { [.clientsRejected, .listMissing, .listOverdue].contains(self) }
 
         package var isAboutList: Bool {
-            [
-                .listMissing, .listOverdue, .listDue, .fetchFailed, .deltaMissing, .listPartial, .listNarrowed,
-                .listOfOtherKey,
-            ].contains(
-                self)
+            [.listMissing, .listOverdue, .listDue, .fetchFailed, .deltaMissing, .listOfOtherKey].contains(self)
         }
     }
-
-    package static let omittedPartition: AuthorityProblem = AuthorityProblem(
-        kind: .listPartial,
-        detail: "its CRL is one of several partitions in a file, and the revocations of the others are not enforced",
-        advice: "Configure the CA to publish one complete CRL.")
 
     package let kind: Kind
     /// A clause that follows the name of the CA.

@@ -24,8 +24,7 @@ extension TokenView {
     func reference(to old: Certificate, excluding other: Certificate) -> IssuerReference? {
         if old.hasOtherKeyIdentifier(than: other) { return .keyIdentifier }
         if old.hasIssuerAndSerial(of: other) { return nil }
-        let isNamedByList: Bool = authority(old.issuerIdentity).activeLists.contains(
-            where: \.contents.namesIssuerSerial)
+        let isNamedByList: Bool = authority(old.issuerIdentity).crls.contains(where: \.namesIssuerSerial)
         let isNamedBelow: Bool = keys.authorities.subordinates(ofIssuer: old.issuerIdentity).contains(
             where: \.namesIssuerSerial)
         return isNamedByList || isNamedBelow || old.namesIssuerSerial ? .serialNumber : nil

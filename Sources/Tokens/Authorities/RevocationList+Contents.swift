@@ -5,7 +5,8 @@ extension RevocationList {
     package var contents: RevocationListContents {
         var contents = RevocationListContents(
             number: number, thisUpdateAt: thisUpdateAt, nextUpdateAt: nextUpdateAt, hash: hash,
-            count: Int64(serials.count), isForUsersOnly: isForUsersOnly, points: points)
+            count: Int64(entries.revoked.count + entries.compromised.count + entries.held.count),
+            isForUsersOnly: isForUsersOnly, points: points)
         contents.isForAuthoritiesOnly = isForAuthoritiesOnly
         contents.namesIssuerSerial = namesIssuerSerial
         guard let deltaPoints else { return contents }
@@ -16,4 +17,8 @@ extension RevocationList {
         contents.deltaPoints = Array(fitting.prefix(RevocationListContents.pointsMax))
         return contents
     }
+}
+
+extension SerialSet {
+    var packed: [PackedSerials] { groups.map { PackedSerials(length: $0.length, bytes: $0.bytes) } }
 }

@@ -1,33 +1,46 @@
 package import Crypto
 internal import HashTreeCollections
+internal import Raft
 internal import Synchronization
 internal import TrustStore
 
-/// Every CA of which a view has a certificate or a list.
+/// Every CA of which a view has a certificate, a list or a revocation.
 final class TrustedCAs: Sendable {
     let byIdentity: [AuthorityIdentity: TrustedCA]
+    let hasRevoked: Bool
 
     init(in state: TrustState, _ set: AuthoritySet) {
         var lists: [AuthorityIdentity: [RevocationListRecord]] = [:]
-        for list in state.revocationLists.values.sorted(by: { $0.id < $1.id }) where list.state != .uploading {
+        for list in state.revocationLists.values.sorted(by: { $0.index < $1.index }) where list.state != .uploading {
             guard let identity = list.retainedFor.map(AuthorityIdentity.init) ?? set.identity(of: list.authority)
             else { continue }
             lists[identity, default: []].append(list)
         }
+        let revocations = Dictionary(grouping: state.authorityRevocations) { AuthorityIdentity($0.authority ?? "") }
+
+        func isCompromised(_ link: AuthoritySet.Link) -> Bool {
+            lists[link.issuer]?.contains { state.isListedAsCompromised(link.serial, in: $0) } ?? false
+        }
         var byIdentity: [AuthorityIdentity: TrustedCA] = [:]
-        for identity in Set(lists.keys).union(set.identities) {
-            let certificates: [AuthorityRecord] = set.fingerprints(ofIssuer: identity).compactMap {
-                state.authorities[$0]
+        for identity in Set(lists.keys).union(revocations.keys).union(set.identities) {
+            let fingerprints: [String] = set.fingerprints(ofIssuer: identity)
+            let byFingerprint: [BroadRevocationRecord] = fingerprints.compactMap {
+                state.broadRevocations[RevocationTarget.name(ofCertificate: $0)]
             }
-            byIdentity[identity] = TrustedCA(identity, certificates: certificates, lists: lists[identity] ?? [])
+            byIdentity[identity] = TrustedCA(
+                identity, certificates: fingerprints.compactMap { state.authorities[$0] }, lists: lists[identity] ?? [],
+                revocation: byFingerprint.first ?? revocations[identity]?.first,
+                compromise: fingerprints.compactMap(set.certificate).compactMap(set.link(above:)).first(
+                    where: isCompromised))
         }
         self.byIdentity = byIdentity
+        hasRevoked = byIdentity.values.contains(where: \.isRevoked)
     }
 }
 
 extension TokenView {
     /// Built on first use, because each log entry creates a view.
-    private var trustedCAs: TrustedCAs {
+    var trustedCAs: TrustedCAs {
         knownCAs.load() ?? knownCAs.storeIfNil(TrustedCAs(in: state, keys.authorities))
     }
 
@@ -40,10 +53,17 @@ extension TokenView {
         authority(keys.authorities.identity(of: fingerprint) ?? .unknown)
     }
 
-    /// The CAs with the same name and another key, including removed ones that had a CRL.
-    package func namesakes(of identity: AuthorityIdentity) -> [TrustedCA] {
+    /// The CAs with the same name and another key, including removed ones.
+    func namesakes(of identity: AuthorityIdentity) -> [TrustedCA] {
         let all: [TrustedCA] = trustedCAs.byIdentity.values.filter { $0.identity.isNamesake(of: identity) }
         return all.sorted { $0.identity.text < $1.identity.text }
+    }
+
+    /// The value of `NewAuthority.succeedsCheckedKey`. A further certificate of a trusted CA has that of the others.
+    package func succeedsCheckedKey(_ identity: AuthorityIdentity) -> Bool {
+        let certificates: [AuthorityRecord] = authority(identity).certificates
+        guard certificates.isEmpty else { return certificates.contains(where: \.succeedsCheckedKey) }
+        return state.supports(.lastingRevocations) && namesakes(of: identity).contains(where: \.isChecked)
     }
 
     /// The parsed certificate of a trusted CA.

@@ -10,7 +10,7 @@ package struct AuthorityRemoval: Sendable {
     package var successors: [String] = []
     /// Trusted CAs that this CA issued, and that would lose the restrictions of the CAs above them.
     package var freed: [String] = []
-    /// Trusted certificates that are rejected only because this CA's CRL lists them.
+    /// The trust store entries and CAs that only a CRL rejects, which would no longer reach them.
     package var revokedEntries: [String] = []
     /// Trusted certificates that are rejected only because this CA's CRL is past its nextUpdate time.
     package var overdueEntries: [String] = []
@@ -18,19 +18,14 @@ package struct AuthorityRemoval: Sendable {
     package var revokedName: String?
     /// Another certificate of the same CA, which takes over the CRL and its URL.
     package var heir: String?
-    /// Why the CA's clients are rejected, if the heir would accept them after the removal. Nil if the removal is the last
-    /// step of a renewal.
+    /// Why the CA's clients are rejected, if the heir would accept them after the removal.
     package var liftedRejection: String?
-    /// The CA's name and key. Nil if this member cannot read the certificate.
+    /// Nil if this member cannot read the certificate.
     var identity: AuthorityIdentity?
-    var hasUncheckedNamesake: Bool = false
-
-    /// All steps of a renewal that revokes the old certificate take place within this time.
-    static let renewalSecondsMax: Int64 = 3_600
 
     /// The commands that remove the CA. Certificates in `revokedEntries` are revoked first, so that they stay revoked.
     package func commands(removing authority: AuthorityRecord) -> [any Change] {
-        let reason = "listed in the CRL of CA \(authority.fingerprint.prefix(12))"
+        let reason = "its issuer revoked it, which the removal of CA \(authority.fingerprint.prefix(12)) must not undo"
         let revocations: [any Change] = revokedEntries.map { Revoke(.certificate(fingerprint: $0), reason: reason) }
         return revocations + [change(removing: authority.fingerprint)]
     }
@@ -39,7 +34,7 @@ package struct AuthorityRemoval: Sendable {
         var change = RemoveAuthority(fingerprint: fingerprint, name: revokedName)
         change.identity = identity?.text
         change.heir = heir
-        change.hasUncheckedNamesake = hasUncheckedNamesake
+        change.retainsEmptyList = true
         return change
     }
 }
@@ -48,56 +43,54 @@ extension TokenView {
     /// Scans every trusted certificate, so it must not run on an event loop that serves requests.
     package func removal(ofAuthority fingerprint: String, at now: Int64) -> AuthorityRemoval {
         var removal = AuthorityRemoval()
-        let authorities = keys.authorities
+        let set: AuthoritySet = keys.authorities
         // The chain begins with the CA itself, and continues with the trusted CAs above it.
-        let chain = authorities.certificates(from: fingerprint)
+        let chain = set.certificates(from: fingerprint)
         guard let removed = chain.first else { return removal }
-        removal.heir = authorities.siblings(of: fingerprint).first
+        removal.heir = set.siblings(of: fingerprint).first
         removal.identity = removed.issuerIdentity
-        removal.hasUncheckedNamesake = namesakes(of: removed.issuerIdentity).contains {
-            !$0.certificates.isEmpty && $0.currentList == nil
-        }
-        if revocation(ofCertificate: fingerprint) != nil {
-            removal.revokedName = removed.issuerName
+        if authority(removed.issuerIdentity).isRevoked {
+            if removal.heir == nil { removal.revokedName = removed.issuerName }
         } else {
             let endsList: Bool = removal.heir == nil && state.revocationList(ofAuthority: fingerprint) != nil
-            removal.successors = authorities.successors(of: fingerprint, includingEqual: endsList)
+            removal.successors = set.successors(of: fingerprint, includingEqual: endsList)
         }
-        let siblings: [Certificate] = authorities.siblings(of: fingerprint).compactMap(authorities.certificate)
+        let siblings: [Certificate] = set.siblings(of: fingerprint).compactMap(set.certificate)
         let restricts: Bool = (chain + siblings).contains { restrictsIssuedCAs($0, at: now) }
-        removal.freed = authorities.dependents(on: fingerprint).filter { dependent in
-            revocation(ofCertificate: dependent) == nil && (restricts || isUnderPolicyConstraints(dependent))
+        removal.freed = set.dependents(on: fingerprint).filter { dependent in
+            !authority(ofCertificate: dependent).isRevoked && (restricts || isUnderPolicyConstraints(dependent))
         }
         let after: TokenView = applying([removal.change(removing: fingerprint)], at: now)
         if removal.heir == nil, !removal.successors.isEmpty,
             let record: AuthorityRecord = state.authorities[fingerprint],
             after.rejectsClients(ofRemoved: removed, with: ClientAccess(of: record), at: now)
         {
-            removal.successors = authorities.successors(of: fingerprint)
+            removal.successors = set.successors(of: fingerprint)
         }
         if removal.heir != nil {
             let lifted: CertificateObstacle? = obstacle(liftedByRemoving: removed, resultingIn: after, at: now)
             removal.liftedRejection = lifted.map(AuthorityWords(in: self, at: now).cause(of:))
         }
+        removal.revokedEntries = authorities(releasedIn: after, at: now)
         addEntriesRejectedOnlyByCRL(comparingWith: after, to: &removal, at: now)
         return removal
     }
 
-    /// A script may renew a CA by adding the new certificate, revoking the old one and removing it. It does
-    /// not pause, because the clients are rejected between its last two steps. Any other revocation may mean that the key
-    /// is compromised, also one that is followed by a new certificate for the same key.
-    private func isRevokedForRenewal(_ old: Certificate, at now: Int64) -> Bool {
-        guard let revoked: BroadRevocationRecord = revocation(ofCertificate: old.fingerprint) else { return false }
-        return keys.authorities.siblings(of: old.fingerprint).contains { fingerprint in
-            guard let record: AuthorityRecord = state.authorities[fingerprint],
-                let new: Certificate = keys.authorities.certificate(fingerprint)
-            else { return false }
-            let isNewer: Bool = new.notBeforeAt > old.notBeforeAt || new.notAfterAt > old.notAfterAt
-            let isRecent: Bool = now - record.createdAt <= AuthorityRemoval.renewalSecondsMax
-            // Times have whole seconds. An edit raises the version, so that alone cannot show the order either.
-            let precedesRevocation: Bool = record.createdAt < revoked.createdAt || record.version < revoked.index
-            return isNewer && isRecent && precedesRevocation
-        }
+    /// One certificate of each CA that its parent lists, and that the removal would release.
+    private func authorities(releasedIn after: TokenView, at now: Int64) -> [String] {
+        trustedCAs.byIdentity.values.filter { old in
+            let new: TrustedCA = after.authority(old.identity)
+            if new.isRevoked { return false }
+            let staysTrusted: Bool = !new.certificates.isEmpty
+            return old.compromise != nil || (staysTrusted && isListed(old, at: now) && !after.isListed(new, at: now))
+        }.compactMap(\.certificates.first?.fingerprint)
+    }
+
+    /// Whether a CRL lists every certificate of the CA that has not expired.
+    private func isListed(_ authority: TrustedCA, at now: Int64) -> Bool {
+        let all: [Certificate] = authority.certificates.compactMap { certificate(ofAuthority: $0.fingerprint) }
+        let current: [Certificate] = all.filter { now < $0.notAfterAt }
+        return !current.isEmpty && current.allSatisfy { keys.authorities.link(above: $0).map(isListed) ?? false }
     }
 
     /// The policy constraints of a trust anchor do not apply, so a CA loses even its own when it becomes one.
@@ -112,11 +105,9 @@ extension TokenView {
         -> CertificateObstacle?
     {
         let issuer: AuthorityIdentity = authority.issuerIdentity
-        let revoked: [String] = keys.authorities.fingerprints(ofIssuer: issuer).filter {
-            revocation(ofCertificate: $0) != nil
-        }
-        if revoked == [authority.fingerprint], !isRevokedForRenewal(authority, at: now) {
-            return .revoked(fingerprint: authority.fingerprint)
+        if let revoked: CertificateObstacle = self.authority(issuer).revocationObstacle, case .revoked = revoked {
+            // Before `Feature.lastingRevocations`, a revocation reaches only the CAs that have its certificate.
+            return after.authority(issuer).isRevoked ? nil : revoked
         }
 
         let overdue = CertificateObstacle.listOverdue(issuer: issuer)
@@ -128,7 +119,7 @@ extension TokenView {
 
     /// Whether the CAs below this one are restricted or rejected because of it.
     private func restrictsIssuedCAs(_ authority: Certificate, at now: Int64) -> Bool {
-        revocation(ofCertificate: authority.fingerprint) != nil || !authority.isValid(at: now)
+        self.authority(authority.issuerIdentity).isRevoked || !authority.isValid(at: now)
             || authority.constrainsIssued || state.revocationList(ofAuthority: authority.fingerprint) != nil
     }
 

@@ -288,6 +288,8 @@ struct VouchedPath: Sendable {
     let strangers: [String]
     /// Of all of them, by which any may be revoked.
     let fingerprints: [String]
+    /// The CAs whose revocation rejects the path.
+    let identities: [AuthorityIdentity]
     /// Of the certificate that is the client's but for the form of its issuer's signature.
     let leafTwin: String?
     /// Who issued each, as far as the path tells; the top of one that ends below a root has no issuer in it.
@@ -309,8 +311,7 @@ struct VouchedPath: Sendable {
         // differ in an ECDSA signature's form. Whatever is said of one of them is said of all.
         let twins = zip(chain, chain.dropFirst() + [top]).map { $0.twin(issuer: $1)?.fingerprint }
         leafTwin = leaf == nil ? nil : twins[0]
-        let known = issuers.flatMap { set.fingerprints(ofIssuer: $0.issuerIdentity) }
-        fingerprints = chain.map(\.fingerprint) + twins.compactMap(\.self) + known
+        fingerprints = chain.map(\.fingerprint) + twins.compactMap(\.self)
         var links = zip(chain, chain.dropFirst()).map { AuthoritySet.Link($0, issuer: $1.issuerIdentity) }
         if leaf == nil { links.insert(AuthoritySet.Link(unlistedBy: issuers[0].issuerIdentity), at: 0) }
         if top.isIssued(by: top) {
@@ -319,6 +320,7 @@ struct VouchedPath: Sendable {
             links += set.links(from: above).filter { !links.contains($0) }
         }
         self.links = links
+        identities = issuers.map(\.issuerIdentity) + links.filter(\.onlyRevokes).map(\.issuer)
         let from = chain.map(\.notBeforeAt).max() ?? 0
         let through = chain.map(\.notAfterAt).min() ?? 0
         guard from <= through else { return nil }

@@ -17,12 +17,23 @@ struct AuthorityRevocation {
         // A caller with roles may not see CAs.
         guard revocation.roles == nil else { return }
         let holder: Match = revocation.holder
-        if holder.kind == .certificate, let record: AuthorityRecord = view.state.authorities[holder.id] {
-            addClients(of: record, for: revocation, in: view, at: now)
-        } else if let certificate = holder.certificate, certificate.isAuthority,
-            view.state.certificates[holder.id] == nil
-        {
-            warnings = [Self.warning(aboutUntrusted: certificate, in: view, at: now)]
+        var change = Revoke(.certificate(fingerprint: holder.id), reason: nil)
+        if holder.kind == .certificate {
+            change.authority = view.authority(revokedWith: holder.id, given: holder.certificate)
+        }
+        let named: TrustedCA? = change.authority.map { view.authority(AuthorityIdentity($0)) }
+        if holder.kind == .certificate, let record = view.state.authorities[holder.id] ?? named?.certificates.first {
+            addClients(of: record, after: view.applying([change], at: now), for: revocation, in: view, at: now)
+        } else if named != nil {
+            stops = [
+                PlanEntry(
+                    kind: Self.clientsKind, id: holder.id,
+                    summary:
+                        "All clients of this CA without a trust store entry, under any certificate for its name and key"
+                )
+            ]
+        } else if holder.certificate?.isAuthority == true, view.state.certificates[holder.id] == nil {
+            warnings = ["Until the cluster has feature level 9, this revokes only this certificate, and not its CA."]
         } else if holder.way == .name {
             let namesakes: [String] = view.state.authorities.values.filter { $0.name == holder.name }.map(\.fingerprint)
             warnings = namesakes.sorted().map {
@@ -31,29 +42,18 @@ struct AuthorityRevocation {
         }
     }
 
-    private static func warning(aboutUntrusted certificate: Certificate, in view: TokenView, at now: Int64) -> String {
-        guard let trusted: AuthorityRecord = view.authority(certificate.issuerIdentity).certificates.first else {
-            return
-                "This is a CA certificate, but not a trusted one. The revocation affects only clients whose chain needs exactly this certificate."
-        }
-        let label: String = AuthorityWords(in: view, at: now).label(of: trusted)
-        return "The trusted CA \(label) has the same name and key, and its clients are not affected. "
-            + "To reject them, run `\(Remedy.revoke(trusted.fingerprint).command)`."
-    }
-
     private mutating func addClients(
-        of record: AuthorityRecord, for revocation: AccessRevocation, in view: TokenView, at now: Int64
+        of record: AuthorityRecord, after: TokenView, for revocation: AccessRevocation, in view: TokenView,
+        at now: Int64
     ) {
         let words = AuthorityWords(in: view, at: now)
-        let after: TokenView = view.applying(
-            [Revoke(.certificate(fingerprint: record.fingerprint), reason: nil)], at: now)
         let impact = AuthorityImpact(from: view, to: after, at: now)
         stops = [
             PlanEntry(
                 kind: "certificate", id: record.fingerprint,
                 summary: "Certificate of the trusted CA \(words.label(of: record))")
         ]
-        stops += ([record] + impact.stopped).map {
+        stops += ([record] + impact.stopped.filter { $0 != record }).map {
             PlanEntry(
                 kind: Self.clientsKind, id: $0.fingerprint,
                 summary:

@@ -32,7 +32,9 @@ package struct UndoRemainder {
             addRevokedItems(of: .known(.certificate, id: fingerprint))
             addRevocationOfDescendants(of: fingerprint)
             addEarlierRevocation(ofOwnerOf: fingerprint, after: undone)
-            addRejection(ofAuthority: fingerprint)
+            addRejection(
+                of: undone.authority.map { view.authority(AuthorityIdentity($0)) }
+                    ?? view.authority(ofCertificate: fingerprint))
         case .key, .everything, .issuer, .session, .formerAuthority: break
         }
     }
@@ -53,9 +55,9 @@ package struct UndoRemainder {
         return "To undo it too, run `credence revoke undo \(undoID)`."
     }
 
-    private mutating func addRejection(ofAuthority fingerprint: String) {
-        guard let issuer: AuthorityIdentity = view.keys.authorities.identity(of: fingerprint),
-            let obstacle: CertificateObstacle = view.obstacle(forClientsOf: issuer, at: now)
+    private mutating func addRejection(of authority: TrustedCA) {
+        guard !authority.certificates.isEmpty,
+            let obstacle: CertificateObstacle = view.obstacle(forClientsOf: authority.identity, at: now)
         else { return }
         let words = AuthorityWords(in: view, at: now)
         warnings.append(

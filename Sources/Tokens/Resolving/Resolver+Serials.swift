@@ -64,10 +64,9 @@ extension Resolver {
 
     private func lists(with serials: [[UInt8]]) -> [SerialFinding] {
         let listing: [AuthorityRecord] = view.state.authorities.values.filter { authority in
-            guard let list: RevocationListRecord = view.state.revocationList(ofAuthority: authority.fingerprint) else {
-                return false
+            view.authority(ofCertificate: authority.fingerprint).lists.contains { list in
+                serials.map(SerialNumber.key).contains { view.state.isListed($0, in: list) }
             }
-            return serials.map(SerialNumber.key).contains(where: view.state.serials(of: list).contains)
         }
         let labels: [String] = listing.map(AuthorityWords(in: view, at: now).label(of:)).sorted()
         return labels.prefix(Self.suggestionsMax).map(SerialFinding.listed)

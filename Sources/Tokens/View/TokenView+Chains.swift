@@ -4,14 +4,17 @@ internal import TrustStore
 
 /// Judges the paths of clients and the chains of CAs by the same rules.
 extension TokenView {
-    /// The fingerprint of a certificate on the path that an administrator revoked.
-    func revokedCertificate(on path: VouchedPath) -> String? {
-        guard !state.broadRevocations.isEmpty else { return nil }
-        var fingerprints: [String] = path.fingerprints
-        for link in path.links where link.onlyRevokes {
-            fingerprints += keys.authorities.fingerprints(ofIssuer: link.issuer)
+    /// A revoked certificate or CA on the path.
+    func revocation(on path: VouchedPath) -> CertificateObstacle? {
+        if !state.broadRevocations.isEmpty,
+            let revoked: String = path.fingerprints.first(where: {
+                state.broadRevocations[RevocationTarget.name(ofCertificate: $0)] != nil
+            })
+        {
+            return .revoked(fingerprint: revoked)
         }
-        return fingerprints.first { state.broadRevocations[RevocationTarget.name(ofCertificate: $0)] != nil }
+        guard trustedCAs.hasRevoked else { return nil }
+        return path.identities.lazy.compactMap { self.authority($0).revocationObstacle }.first
     }
 
     /// What rejects every client of a CA that has no trust store entry and sends no intermediates.
@@ -31,8 +34,7 @@ extension TokenView {
     }
 
     func obstacle(on path: VouchedPath, at now: Int64) -> CertificateObstacle? {
-        if let fingerprint: String = revokedCertificate(on: path) { return .revoked(fingerprint: fingerprint) }
-        return listObstacle(on: path.links, admittedBy: path.authority, at: now)
+        revocation(on: path) ?? listObstacle(on: path.links, admittedBy: path.authority, at: now)
     }
 
     private func obstacle(on chain: AuthorityChain, at now: Int64) -> CertificateObstacle? {

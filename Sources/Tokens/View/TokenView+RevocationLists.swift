@@ -7,14 +7,10 @@ extension TokenView {
     /// False if no CRL rule can reject any certificate.
     var checksRevocationLists: Bool { !state.revocationLists.isEmpty || keys.authorities.requiresList }
 
-    package func keepsLostRevocations(ofAuthority fingerprint: String) -> Bool {
-        authority(ofCertificate: fingerprint).lists.contains { $0.state == .lost }
-    }
-
     /// Whether the CA serves only as the issuer of other trusted CAs, because its CRL covers no client.
     func admitsOnlyAuthorities(issuer: AuthorityIdentity) -> Bool {
-        let lists: [RevocationListRecord] = authority(issuer).activeLists
-        guard !lists.isEmpty, lists.allSatisfy(\.contents.isForAuthoritiesOnly) else { return false }
+        let crls: [RevocationListContents] = authority(issuer).crls
+        guard !crls.isEmpty, crls.allSatisfy(\.isForAuthoritiesOnly) else { return false }
         return !keys.authorities.subordinates(ofIssuer: issuer).isEmpty
     }
 
@@ -30,9 +26,9 @@ extension TokenView {
             guard let gap: CertificateObstacle = issuer.gap(at: link, at: now) else { continue }
             let admitting: AuthorityRecord? = fingerprint.flatMap { state.authorities[$0] }
             // An intermediate that is not trusted itself has no policy.
-            guard (issuer.policy ?? admitting?.overdue) == .refuse else { continue }
+            guard (issuer.policy ?? admitting?.overdue ?? .warn) != .warn else { continue }
             if case .listOverdue = gap { return gap }
-            if case .listMissing = gap, issuer.certificates.contains(where: \.requiresList) { return gap }
+            if case .listMissing = gap, issuer.requiresList { return gap }
             let needsEveryList: Bool = admitting != nil && links.contains { !$0.onlyRevokes && !authority($0.issuer).activeLists.isEmpty }
             if needsEveryList { return gap }
         }
@@ -50,6 +46,7 @@ extension TokenView {
 
     /// An entry is trusted for itself, but not against its issuer's word.
     func listObstacle(ofEntry record: TrustedCertificateRecord, at now: Int64) -> CertificateObstacle? {
+        if let revoked: CertificateObstacle = obstacle(ofEntryAsAuthority: record) { return revoked }
         guard checksRevocationLists else { return nil }
         // Of an entry that the ring does not have nobody can say here who issued it.
         guard let key = keys.trustedKey(for: record) else { return .listMissing(issuer: .unknown) }
@@ -61,7 +58,7 @@ extension TokenView {
         // The obstacle may concern only one chain of the issuer. An expired or revoked chain cannot take its place.
         var results: [CertificateObstacle?] = []
         for chain in keys.authorities.chains(ofIssuer: link.issuer)
-        where chain.path.validity.contains(now) && revokedCertificate(on: chain.path) == nil {
+        where chain.path.validity.contains(now) && revocation(on: chain.path) == nil {
             results.append(listObstacle(on: [link] + chain.path.links.filter(\.isSubordinate), admittedBy: nil, at: now))
         }
         return results.min { CertificateObstacle.rank($0) < CertificateObstacle.rank($1) } ?? obstacle

@@ -17,6 +17,7 @@ package final class TrustedKey: Sendable {
     let previous: TrustedKey?
     private let opened = Mutex<Opened?>(nil)
     private let issuer = Mutex<Issuer?>(nil)
+    private let knownIdentity: Mutex<AuthorityIdentity?> = Mutex(nil)
 
     /// What is inside a certificate; without a key when it is none, or of a kind that signs no tokens.
     struct Opened: Sendable {
@@ -38,6 +39,14 @@ package final class TrustedKey: Sendable {
             let link = (try? Certificate(der: der)).flatMap(set.link(of:))
             issuer = Issuer(set: set, link: link)
             return link
+        }
+    }
+
+    /// The certificate's own name and key.
+    var identity: AuthorityIdentity? {
+        knownIdentity.withLock { known in
+            if known == nil { known = (try? Certificate(der: der))?.issuerIdentity }
+            return known
         }
     }
 

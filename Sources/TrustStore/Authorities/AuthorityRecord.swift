@@ -5,8 +5,14 @@ package import Raft
 package enum OverduePolicy: String, Sendable, Hashable, CaseIterable, FieldValue {
     /// Reject them until a newer CRL is stored.
     case refuse
+    /// Like `refuse`, but a delta CRL may be missing.
+    case ignoreDelta = "ignore-delta"
     /// Check them against the last stored CRL.
     case warn
+
+    package func isStricter(than other: OverduePolicy) -> Bool { self != other && (self == .refuse || other == .warn) }
+
+    var featureLevel: Int64 { self == .ignoreDelta ? Feature.lastingRevocations.level : 1 }
 }
 
 /// A trusted client CA. Its validity period, constraints and key are in `certificate` and are checked on each use.
@@ -38,6 +44,7 @@ package struct AuthorityRecord: Sendable, Equatable {
     package var listURL: String? { authority.listURL }
     /// The interval between CRL fetches. Nil means `listRefreshSecondsDefault`.
     package var listRefreshSeconds: Int64? { authority.listRefreshSeconds }
+    package var succeedsCheckedKey: Bool { authority.succeedsCheckedKey }
     package var listServerAuthorities: [[UInt8]]? { authority.listServerAuthorities }
 
     package static let listRefreshSecondsDefault: Int64 = 3_600
@@ -65,7 +72,7 @@ extension AuthorityRecord: TableRow {
 extension Step {
     /// The value of `requiresList` for a CA whose CRL settings are chosen now.
     func requiresList(_ settings: NewAuthority) -> Bool {
-        settings.listURL != nil && state.follows(.requiredRevocationLists)
+        settings.succeedsCheckedKey || (settings.listURL != nil && state.follows(.requiredRevocationLists))
     }
 
     /// A log entry that an earlier version rejected for its URL must be rejected again when it is replayed.

@@ -8,8 +8,9 @@ package struct BeginRevocationList: AppliedChange {
     /// The fingerprint of the CA.
     package var authority = ""
     package var contents = RevocationListContents()
-    /// The CA's name and key, if the CRL is staged for a certificate that is not trusted yet.
+    /// The CA's name and key, if the CRL is staged. Without `merged`, the certificate must not be trusted yet.
     package var stagedFor: String?
+    package var merged: MergedCRLs?
 
     init() {}
 
@@ -22,19 +23,21 @@ package struct BeginRevocationList: AppliedChange {
         visit("authority", &authority, .fingerprint, shown: true)
         visit("contents", &contents)
         visit("staged_for", &stagedFor, .text)
+        visit("merged", &merged, since: Feature.lastingRevocations.level)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("authorities", authority) }
 
     /// A CA has at most one upload in progress. A new upload replaces an abandoned one.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        let isStaged: Bool = stagedFor != nil && step.state.authorities[authority] == nil
+        let isStaged: Bool = stagedFor != nil && (merged != nil || step.state.authorities[authority] == nil)
         if isStaged {
             step.makeRoomForStagedList()
         } else {
             _ = try step.authority(authority)
         }
-        try step.checkIsNotOlder(contents, thanListOf: authority)
+        // The proposer of merged CRLs has compared each of them.
+        if merged == nil { try step.checkIsNotOlder(contents, thanListOf: authority) }
         step.forgetLists { $0.authority == authority && !$0.isInForce }
         guard step.makeRoom(forSerials: contents.count) else {
             throw CommandRefusal(
@@ -44,6 +47,7 @@ package struct BeginRevocationList: AppliedChange {
         }
         var record = RevocationListRecord(
             index: step.index, authority: authority, contents: contents, changedAt: step.now, createdBy: step.author)
+        record.merged = merged
         if isStaged { record.retainedFor = stagedFor }
         step.put(record)
         return step.done(record.id)

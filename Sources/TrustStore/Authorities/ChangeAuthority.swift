@@ -43,7 +43,7 @@ package struct ChangeAuthority: AppliedChange, ConditionalChange {
         visit("summary", &summary, .remark)
         visit("is_restricted", &isRestricted, shown: "restricted")
         visit("projects", &projects, .projects, shown: true)
-        visit("crl_overdue", &overdue, shown: true)
+        visit("crl_overdue", &overdue, shown: true, since: overdue?.featureLevel ?? 1)
         visit("crl_url", &listURL, .listURLOrNone, shown: true)
         visit("crl_refresh_seconds", &listRefreshSeconds, .zeroOr(AuthorityRecord.listRefreshRange), shown: true)
         visit("expected_version", &expectedVersion)

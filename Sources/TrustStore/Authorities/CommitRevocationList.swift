@@ -9,7 +9,7 @@ package struct CommitRevocationList: AppliedChange {
     package var id = ""
     /// The IDs of further CRLs that this one replaces: those of the CA's other certificates, and retained ones.
     package var superseded: [String] = []
-    /// The CA's name and key, if the revocations that this CRL omits are retained.
+    /// The CA's name and key, if the revocations that this CRL omits are retained. Only earlier releases set it.
     var retainedFor: String?
     /// The ID of the active CRL, if the new one consists of its serial numbers and `toggled`.
     var base: String?
@@ -17,7 +17,7 @@ package struct CommitRevocationList: AppliedChange {
     /// The fingerprint of the CA, for the audit log.
     private var authority: String?
 
-    private static let supersededMax: Int = StateLimits.authoritiesMax + StateLimits.retainedRevocationListsMax
+    private static let supersededMax: Int = StateLimits.authoritiesMax + StateLimits.earlierRetainedRevocationListsMax
 
     init() {}
 
@@ -32,7 +32,7 @@ package struct CommitRevocationList: AppliedChange {
             "superseded", &superseded, absent: [], max: Self.supersededMax)
         visit("retained_for", &retainedFor, .text)
         visit("base", &base, .key)
-        visit("toggled", &toggled, absent: [], max: RevokedSerialsRecord.lengthMax)
+        visit("toggled", &toggled, absent: [], max: RevocationSet.markedLength)
         visit("authority", &authority, shown: true)
     }
 
@@ -70,7 +70,7 @@ package struct CommitRevocationList: AppliedChange {
             count = amend(amended, in: &step)
         }
         guard count == list.contents.count else { throw .invalid("list", "has not come whole") }
-        try step.checkIsNotOlder(list.contents, thanListOf: list.authority)
+        if list.merged == nil { try step.checkIsNotOlder(list.contents, thanListOf: list.authority) }
         list.narrowedAt = narrowingTime(of: list, in: step.state, at: step.now)
         // A new delta CRL leaves the complete CRL, and so its origin, as it is.
         if let active = step.state.revocationList(ofAuthority: list.authority),

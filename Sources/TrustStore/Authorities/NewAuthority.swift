@@ -25,6 +25,8 @@ package struct NewAuthority: AppliedChange {
     package var listRefreshSeconds: Int64?
     /// The CAs that verify an HTTPS server of the CRL, in DER format. Nil means those of the system.
     package var listServerAuthorities: [[UInt8]]?
+    /// True if a CA with the same name and another key had a CRL when this one was added. It then needs one too.
+    package var succeedsCheckedKey: Bool = false
 
     init() {}
 
@@ -53,11 +55,12 @@ package struct NewAuthority: AppliedChange {
         visit("projects", &projects, .projects, shown: true)
         visit("name", &name, .text, shown: true)
         visit("summary", &summary, .remark)
-        visit("crl_overdue", &overdue, shown: true)
+        visit("crl_overdue", &overdue, shown: true, since: overdue.featureLevel)
         visit("crl_url", &listURL, .listURL, shown: true)
         visit("crl_refresh_seconds", &listRefreshSeconds, .range(AuthorityRecord.listRefreshRange), shown: true)
         visit(
             "crl_ca", &listServerAuthorities, .issuerAuthorities, max: StateLimits.issuerAuthoritiesMax)
+        visit("succeeds_checked_key", &succeedsCheckedKey, absent: false, since: Feature.lastingRevocations.level)
     }
 
     func summarize(to writer: inout RecordWriter) {

@@ -41,6 +41,8 @@ package struct PackedSerials: Sendable, Hashable {
         return .equal
     }
 
+    mutating func append(_ serial: ArraySlice<UInt8>) { bytes += serial }
+
     /// Appends the serial numbers that `other` has at these positions.
     mutating func append(_ positions: Range<Int>, of other: PackedSerials) {
         bytes += other.bytes[positions.lowerBound * length..<positions.upperBound * length]
@@ -72,18 +74,16 @@ package struct PackedSerials: Sendable, Hashable {
         var position: Int = 0
         var otherPosition: Int = 0
         while position < count, otherPosition < other.count {
-            switch order(of: position, and: otherPosition, in: other) {
-            case .before:
-                if isKept(true, false) { result.append(position..<position + 1, of: self) }
-                position += 1
-            case .after:
-                if isKept(false, true) { result.append(otherPosition..<otherPosition + 1, of: other) }
-                otherPosition += 1
-            case .equal:
-                if isKept(true, true) { result.append(position..<position + 1, of: self) }
-                position += 1
-                otherPosition += 1
-            }
+            // A run of serial numbers that are in the same lists is copied at once.
+            let first: Order = order(of: position, and: otherPosition, in: other)
+            let start: Int = first == .after ? otherPosition : position
+            repeat {
+                if first != .after { position += 1 }
+                if first != .before { otherPosition += 1 }
+            } while position < count && otherPosition < other.count
+                && order(of: position, and: otherPosition, in: other) == first
+            guard isKept(first != .after, first != .before) else { continue }
+            result.append(start..<(first == .after ? otherPosition : position), of: first == .after ? other : self)
         }
         if isKept(true, false) { result.append(position..<count, of: self) }
         if isKept(false, true) { result.append(otherPosition..<other.count, of: other) }
@@ -111,7 +111,9 @@ extension [PackedSerials] {
     func symmetricDifference(_ other: [PackedSerials]) -> [PackedSerials] { merged(with: other) { $0 != $1 } }
 
     private func merged(with other: [PackedSerials], isKept: (Bool, Bool) -> Bool) -> [PackedSerials] {
-        let groups: [PackedSerials] = (1...RevokedSerialsRecord.lengthMax).map { length in
+        if other.isEmpty { return isKept(true, false) ? self : [] }
+        if isEmpty { return isKept(false, true) ? other : [] }
+        let groups: [PackedSerials] = (1...RevocationSet.markedLength).map { length in
             group(ofLength: length).merged(with: other.group(ofLength: length), isKept: isKept)
         }
         return groups.filter { $0.count > 0 }
@@ -125,7 +127,7 @@ extension [PackedSerials] {
 extension RevokedSerials {
     /// Every revoked serial number. The time that this takes grows with the CRL, so it must not run on a loop.
     package var groups: [PackedSerials] {
-        let groups: [PackedSerials] = (1...RevokedSerialsRecord.lengthMax).map { length in
+        let groups: [PackedSerials] = (1...RevocationSet.markedLength).map { length in
             let chunked: PackedSerials = chunkedSerials(ofLength: length)
             return toggled[length].map(chunked.symmetricDifference) ?? chunked
         }

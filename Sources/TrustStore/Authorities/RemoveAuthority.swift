@@ -15,9 +15,8 @@ package struct RemoveAuthority: AppliedChange, ConditionalChange {
     package var identity: String?
     /// The fingerprint of another certificate with the same name and key. It takes over the CRL and its URL.
     package var heir: String?
-    /// True if a CA with the same name and another key has no CRL. Even an empty CRL is then retained, so that the
-    /// doctor keeps reporting that CA.
-    package var hasUncheckedNamesake: Bool = false
+    /// Retains even an empty CRL, which shows that a later CA with the same name needs one.
+    package var retainsEmptyList: Bool = false
     /// For the audit log.
     private var displayName: String?
 
@@ -34,7 +33,7 @@ package struct RemoveAuthority: AppliedChange, ConditionalChange {
         visit("expected_version", &expectedVersion)
         visit("identity", &identity, .text)
         visit("heir", &heir, .fingerprint)
-        visit("unchecked_namesake", &hasUncheckedNamesake, absent: false)
+        visit("unchecked_namesake", &retainsEmptyList, absent: false)
         visit("display_name", &displayName, shown: "name")
     }
 
@@ -52,12 +51,26 @@ package struct RemoveAuthority: AppliedChange, ConditionalChange {
             moveList(to: successor.fingerprint, in: &step)
         }
         if let identity, let list = step.state.revocationList(ofAuthority: fingerprint) {
-            step.retain(list, for: identity, evenIfEmpty: hasUncheckedNamesake)
+            step.retain(list, for: identity, evenIfEmpty: retainsEmptyList)
         }
         step.forgetLists { $0.authority == fingerprint }
         step.remove(AuthorityRecord.self, fingerprint)
-        if let name { try step.putRevocation(of: .formerAuthority(name: name)) }
+        try keepRevoked(in: &step)
         return step.done(fingerprint)
+    }
+
+    /// A revocation that names only this certificate would otherwise no longer reach the CA.
+    private func keepRevoked(in step: inout Step) throws(CommandRefusal) {
+        let revokedIdentity: String? = step.state.supports(.lastingRevocations) ? identity : nil
+        for var revocation in step.state.revocations(named: RevocationTarget.name(ofCertificate: fingerprint))
+        where revocation.authority == nil && revokedIdentity != nil {
+            revocation.authority = revokedIdentity
+            step.put(revocation)
+        }
+        guard let name else { return }
+        var former: BroadRevocationRecord = step.newRevocation(of: .formerAuthority(name: name), reason: nil)
+        former.authority = revokedIdentity
+        try step.putRevocation(former)
     }
 
     private func moveURL(from record: AuthorityRecord, to successor: AuthorityRecord, in step: inout Step) {
@@ -83,6 +96,8 @@ package struct RemoveAuthority: AppliedChange, ConditionalChange {
     private func moveList(to successor: String, in step: inout Step) {
         guard var list: RevocationListRecord = step.state.revocationList(ofAuthority: fingerprint) else { return }
         if let other: RevocationListRecord = step.state.revocationList(ofAuthority: successor) {
+            // Either may have revocations that the other lacks, so this one is retained.
+            if step.state.supports(.lastingRevocations) { return }
             if other.contents.supersedes(list.contents) { return step.forgetLists { $0.id == list.id } }
             guard list.contents.supersedes(other.contents) else { return }
         }

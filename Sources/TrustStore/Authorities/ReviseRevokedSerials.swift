@@ -27,7 +27,7 @@ struct ReviseRevokedSerials: AppliedChange {
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("list", &list, .key, shown: true)
         visit("base", &base, .key)
-        visit("length", &length, .range(1...Int64(RevokedSerialsRecord.lengthMax)))
+        visit("length", &length, .range(1...Int64(RevocationSet.markedLength)))
         visit("start", &start, .range(0...Int64(StateLimits.revokedSerialsMax)))
         visit("count", &count, .range(0...Int64(Self.copiedMax)))
         visit("toggled", &toggled, max: StateLimits.revokedSerialsBytesMax)

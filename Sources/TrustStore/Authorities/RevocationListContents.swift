@@ -4,7 +4,7 @@ package struct RevocationListContents: Sendable, Equatable, Record {
     package var number: String?
     /// Unix seconds.
     package var thisUpdateAt: Int64 = 0
-    /// With a delta CRL, this is the later of the two times. A missing delta CRL therefore makes no CRL overdue.
+    /// With a delta CRL, this is the later of the two times.
     package var nextUpdateAt: Int64 = 0
     /// SHA-256 of its DER.
     package var hash: [UInt8] = []
@@ -20,11 +20,15 @@ package struct RevocationListContents: Sendable, Equatable, Record {
     /// The URLs in the extension freshestCRL. Nil if the CRL announces no delta CRLs.
     package var deltaPoints: [String]?
     package var delta: RevocationListDelta?
-    /// True if its file had another partition, whose revocations are not enforced.
-    package var omitsPartition: Bool = false
+    /// When the announced delta CRL counts as overdue. Nil before `Feature.lastingRevocations`.
+    package var deltaDueAt: Int64?
+    /// False if its holds were stored like any other revocation.
+    package var hasReasons: Bool = false
+    /// Only earlier releases set it.
+    var omitsPartition: Bool = false
     /// True if its authority key identifier has the serial number of the CA's certificate.
     package var namesIssuerSerial: Bool = false
-    /// True if the operator has declared that the CA was restored from a backup before it signed this CRL.
+    /// Lets a newer CRL have a lower number, before `Feature.lastingRevocations`.
     package var followsRestore: Bool = false
 
     package static let pointsMax = 16
@@ -60,6 +64,8 @@ package struct RevocationListContents: Sendable, Equatable, Record {
         visit("authorities_only", &isForAuthoritiesOnly, absent: false)
         visit("names_issuer_serial", &namesIssuerSerial, absent: false)
         visit("follows_restore", &followsRestore, absent: false)
+        visit("delta_due_at", &deltaDueAt, .time, since: Feature.lastingRevocations.level)
+        visit("has_reasons", &hasReasons, absent: false, since: Feature.lastingRevocations.level)
     }
 
     func checkWhole() throws(CommandRefusal) {
@@ -98,7 +104,7 @@ package struct RevocationListContents: Sendable, Equatable, Record {
     }
 
     /// A CA numbers its CRLs for CA certificates separately from its other CRLs.
-    package func isOfKind(of other: RevocationListContents) -> Bool {
+    func isOfKind(of other: RevocationListContents) -> Bool {
         isForAuthoritiesOnly == other.isForAuthoritiesOnly
     }
 
@@ -112,10 +118,10 @@ package struct RevocationListContents: Sendable, Equatable, Record {
         mayFollow(other) || latestUpdateAt > other.latestUpdateAt
     }
 
-    /// Whether nothing tells which of two CRLs is newer, as when a CA without CRL numbers signs both in one second.
-    package func isTied(with other: RevocationListContents) -> Bool {
-        let areDistinct: Bool = (delta?.hash ?? hash) != (other.delta?.hash ?? other.hash)
-        return areDistinct && latestUpdateAt == other.latestUpdateAt && latestNumber == other.latestNumber
+    /// Orders two CRLs by their time, and then by their number, which a restored CA can set back.
+    package func isOlder(than other: RevocationListContents) -> Bool {
+        guard thisUpdateAt == other.thisUpdateAt else { return thisUpdateAt < other.thisUpdateAt }
+        return Self.isNumber(number, below: other.number)
     }
 
     /// Whether this CRL may replace `previous`. An older CRL would make revoked certificates valid again.
@@ -124,7 +130,7 @@ package struct RevocationListContents: Sendable, Equatable, Record {
     }
 
     /// Compares the complete CRLs, without their delta CRLs.
-    package func hasBase(notOlderThanThatOf other: RevocationListContents) -> Bool {
+    private func hasBase(notOlderThanThatOf other: RevocationListContents) -> Bool {
         thisUpdateAt >= other.thisUpdateAt && !Self.isNumber(number, below: other.number)
     }
 

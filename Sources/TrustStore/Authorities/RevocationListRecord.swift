@@ -2,7 +2,7 @@ import HashTreeCollections
 import Notation
 package import Raft
 
-/// A stored CRL, without its serial numbers. A CRL is uploaded in many log entries. The previous CRL stays in effect
+/// The stored CRLs of a CA, without their serial numbers. A list is uploaded in many log entries. The previous one stays in effect
 /// until the last entry commits the new one.
 package struct RevocationListRecord: Sendable, Equatable {
     package enum State: Sendable {
@@ -21,7 +21,10 @@ package struct RevocationListRecord: Sendable, Equatable {
     package var index = LogIndex.zero
     /// The fingerprint of one certificate of the CA that signed the CRL. Empty for a retained CRL.
     package var authority = ""
+    /// The newest of `crls`, with the count of all stored serial numbers.
     package var contents = RevocationListContents()
+    /// Nil before `Feature.lastingRevocations`.
+    package var merged: MergedCRLs?
     var isInForce = false
     /// The time of the last log entry that changed this CRL.
     package var changedAt: Int64 = 0
@@ -33,10 +36,14 @@ package struct RevocationListRecord: Sendable, Equatable {
     /// The ID of the earlier CRL whose stored serial numbers this one has taken over and amended.
     var amends: String?
     /// When a CRL with this scope replaced one that it does not cover.
-    package var narrowedAt: Int64?
+    var narrowedAt: Int64?
     var isLostByIssuer: Bool = false
 
     package var id: String { Self.id(index) }
+    /// The CA's last CRL for each scope.
+    package var crls: [RevocationListContents] { merged?.crls ?? [contents] }
+    /// How many of its serial numbers the current CRLs list.
+    package var listedCount: Int64 { contents.count - (merged?.keptCount ?? 0) }
     var isStaged: Bool { retainedFor != nil && !authority.isEmpty }
     var serialsID: String { amends ?? id }
 
@@ -67,6 +74,7 @@ extension RevocationListRecord: TableRow {
         visit("amends", &amends)
         visit("narrowed_at", &narrowedAt)
         visit("is_lost_by_issuer", &isLostByIssuer, absent: false)
+        visit("merged", &merged)
     }
 }
 

@@ -35,6 +35,9 @@ package struct RevokedSerials: Sendable, Equatable {
         return isInChunks(serial) != isToggled
     }
 
+    /// - Parameter length: The greatest length that a list can have.
+    func mayContain(length: Int) -> Bool { chunks.last?.length == length || toggled[length] != nil }
+
     private func isInChunks(_ serial: [UInt8]) -> Bool {
         guard let chunk = chunk(for: serial) else { return false }
         return PackedSerials(length: chunk.length, bytes: chunk.bytes).contains(serial)

@@ -11,12 +11,12 @@ struct ToggledSerials: Sendable, Equatable, Record {
     var packed: PackedSerials { PackedSerials(length: Int(length), bytes: bytes) }
 
     mutating func fields(_ visit: inout some FieldVisitor) {
-        visit("length", &length, max: RevokedSerialsRecord.lengthMax)
+        visit("length", &length, max: RevocationSet.markedLength)
         visit("serials", &bytes, max: StateLimits.revokedSerialsBytesMax)
     }
 
     func checkWhole() throws(CommandRefusal) {
-        try Check.range(length, 1...Int64(RevokedSerialsRecord.lengthMax), "length")
+        try Check.range(length, 1...Int64(RevocationSet.markedLength), "length")
         let hasValidSize: Bool = bytes.count <= StateLimits.revokedSerialsBytesMax && bytes.count % Int(length) == 0
         guard hasValidSize, packed.isAscending else {
             throw .invalid(

@@ -46,7 +46,7 @@ package struct RevokedSerialsRecord: AppliedChange {
         visit(
             "sequence", &sequence, .range(0...Int64(StateLimits.revokedSerialsChunksMax - 1)),
             max: StateLimits.revokedSerialsChunksMax)
-        visit("length", &octets, .range(1...Int64(Self.lengthMax)), max: Self.lengthMax)
+        visit("length", &octets, .range(1...Int64(RevocationSet.markedLength)), max: RevocationSet.markedLength)
         visit("serials", &bytes, max: StateLimits.revokedSerialsBytesMax)
     }
 

@@ -14,7 +14,7 @@ extension Step {
     mutating func retain(_ list: RevocationListRecord, for identity: String, evenIfEmpty: Bool = false) {
         guard list.contents.count > 0 || evenIfEmpty else { return }
         let earlier: [RevocationListRecord] = retainedLists.filter { !$0.isStaged }
-        if earlier.count >= StateLimits.retainedRevocationListsMax { forgetLists { $0.id == earlier[0].id } }
+        if earlier.count >= state.retainedListsMax { forgetLists { $0.id == earlier[0].id } }
         var retained: RevocationListRecord = list
         retained.authority = ""
         retained.retainedFor = identity
@@ -91,5 +91,12 @@ extension Step {
                 .revocationListUnknown, "no such CRL is on its way: it was replaced, given up, or is in force already")
         }
         return list
+    }
+}
+
+extension TrustState {
+    fileprivate var retainedListsMax: Int {
+        supports(.lastingRevocations)
+            ? StateLimits.retainedRevocationListsMax : StateLimits.earlierRetainedRevocationListsMax
     }
 }

@@ -64,8 +64,10 @@ package enum StateLimits {
     /// More than twice the size of a CRL with that many entries, so that the quota of roles never applies to it.
     package static let assembledClusterListBytesMax: Int = 16 << 20
     package static let authoritiesMax = 64
-    /// The CRLs that are retained after the removal of their CAs, or after a change of their scope.
-    package static let retainedRevocationListsMax: Int = 64
+    /// The CRLs that are retained after the removal of their CAs.
+    package static let retainedRevocationListsMax: Int = 1_024
+    /// The limit before `Feature.lastingRevocations`.
+    static let earlierRetainedRevocationListsMax: Int = 64
     /// Serial numbers in one revocation list, and in all of them together, those on their way included.
     package static let revokedSerialsMax = 2_000_000
     package static let revokedSerialsTotalMax = 6_000_000

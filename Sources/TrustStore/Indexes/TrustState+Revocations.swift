@@ -5,7 +5,7 @@ import Raft
 extension BroadRevocationRecord {
     static let indexes: [TableIndex<Self>] = [
         byPlace, sessionsByEnd, formerCertificatesByEnd, logoutsByCutoff, ofCertificates, byRole, byGroup,
-        StackedRevocations.coveredByTarget,
+        ofAuthorities, StackedRevocations.coveredByTarget,
     ]
     /// A revocation's place is the index of its log entry and its position within that entry.
     static let byPlace = TableIndex<Self>("revocations by place") { IndexRank(RevocationPlace(index: $0.index)) }
@@ -21,6 +21,10 @@ extension BroadRevocationRecord {
     static let logoutsByCutoff = TableIndex<Self>("logouts by cutoff") { record in
         guard SignOuts.issuer(of: record) != nil, let cutoff: Int64 = record.target.before else { return nil }
         return IndexRank(cutoff)
+    }
+    static let ofAuthorities = TableIndex<Self>("revoked CAs") { record in
+        record.authority != nil && record.target.kind == .certificate
+            ? IndexRank(RevocationPlace(index: record.index)) : nil
     }
     static let ofCertificates = TableIndex<Self>("revoked certificates") { record in
         switch record.target {
@@ -60,6 +64,11 @@ extension TrustState {
     /// The revocations and removals of certificates up to and including this second, newest first. The sequence is lazy.
     package func certificateRevocations(through time: Int64 = .max) -> AnySequence<BroadRevocationRecord> {
         records(BroadRevocationRecord.ofCertificates, isDescending: true) { $0.rank.major <= time }
+    }
+
+    /// The revocations of certificates that name their CA, oldest first.
+    package var authorityRevocations: AnySequence<BroadRevocationRecord> {
+        records(BroadRevocationRecord.ofAuthorities)
     }
 
     private func records<Record: TableRow>(

@@ -27,6 +27,8 @@ package struct BroadRevocationRecord: Sendable, Equatable {
     var ownCutoffs: EverythingCutoffs?
     /// Whether a reversible revocation of all tokens has deleted the cluster's own imported key.
     package var hasRemovedClusterKey: Bool = false
+    /// The name and key of the CA, if the target is one of its certificates or its former name.
+    package var authority: String?
 
     package var id: String { String(index.rawValue) }
 
@@ -52,6 +54,7 @@ extension BroadRevocationRecord: TableRow {
         visit("is_reversible", &isReversible, absent: false)
         visit("own_cutoffs", &ownCutoffs)
         visit("has_removed_cluster_key", &hasRemovedClusterKey, absent: false)
+        visit("authority", &authority)
     }
 }
 

@@ -24,6 +24,8 @@ package struct Revoke: AppliedChange {
     package var isReversible: Bool = false
     /// Only revocations of subjects and certificates store it.
     package var group: RevocationGroup?
+    /// The name and key of a CA, if the target is one of its certificates. All of them are then revoked.
+    package var authority: String?
 
     /// The maximum lifetime of an external issuer's token that belongs to a session.
     package static let sessionSecondsMax: Int64 = 30 * 86_400
@@ -73,6 +75,7 @@ package struct Revoke: AppliedChange {
         if flat.kind == .everything { visit("keeps_api_keys", &keepsAPIKeys, absent: false) }
         visit("is_reversible", &isReversible, absent: false)
         visit("group", &group)
+        visit("authority", &authority, .text, since: Feature.lastingRevocations.level)
         target = flat.target
     }
 
@@ -117,6 +120,7 @@ package struct Revoke: AppliedChange {
 
         var new: BroadRevocationRecord = step.newRevocation(of: target, reason: reason)
         if target.canAlwaysBeWithdrawn { new.group = group }
+        if target.kind == .certificate { new.authority = authority }
         if let stacked: CommandResult = step.stackRevocation(new) { return stacked }
         return try step.mergeRevocation(new)
     }

@@ -41,7 +41,7 @@ extension BroadRevocationRecord {
     /// Whether the same author has made this revocation a second time.
     fileprivate func repeats(_ earlier: BroadRevocationRecord) -> Bool {
         createdBy == earlier.createdBy && target == earlier.target && reason == earlier.reason
-            && group?.id == earlier.group?.id
+            && group?.id == earlier.group?.id && authority == earlier.authority
     }
 
     /// Returns this record with a note that it also stands for a revocation which it covers.
@@ -49,6 +49,7 @@ extension BroadRevocationRecord {
         guard state.follows(.reversibleRevocations), target.canAlwaysBeWithdrawn else { return self }
         var record: BroadRevocationRecord = self
         record.absorbedCutoff = max(absorbedCutoff ?? 0, other.target.before ?? 0)
+        record.authority = authority ?? other.authority
         // The group of an owner's revocation makes it cover the owner's certificates.
         if target.kind == .subject { record.group = group ?? other.group }
         return record

@@ -101,6 +101,7 @@ enum ChangeTemplate {
         "note_revocation_list_fetch": "tried to fetch a CRL",
         "revise_revoked_serials": "imported the changes to a CRL",
         "commit_revocation_list": "imported a CRL",
+        "activate_revocation_lists": "activated the first CRLs of several CAs",
         "remove_revocation_list": "removed a CRL",
         "publish_cluster_list": "published CRL number {number}",
         "revise_cluster_list": "updated the cluster’s CRL",

@@ -33,13 +33,13 @@ enum CertificateTargets {
 
     /// Taking the ordinary entries out of a CRL must not change what is read.
     private static func requireSameEntries(_ der: [UInt8]) {
-        func serials(_ der: [UInt8], adding taken: SerialSet.Builder) -> [SerialSet]? {
+        func serials(_ der: [UInt8], adding taken: RevocationEntries.Builder) -> RevocationEntries? {
             let list = try? RevocationList(decoding: der, adding: taken, hash: [], issuesToUsersOnly: false)
-            return list.map { [$0.serials, $0.removedSerials] }
+            return list?.entries
         }
         let plain = PlainRevocationEntries(der)
         require(
-            serials(plain.remainder, adding: plain.serials) == serials(der, adding: SerialSet.Builder()),
+            serials(plain.remainder, adding: plain.serials) == serials(der, adding: RevocationEntries.Builder()),
             "OpenSSL reads other entries")
     }
 

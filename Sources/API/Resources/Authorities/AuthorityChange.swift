@@ -1,5 +1,6 @@
 import Bodies
 import Cluster
+import Crypto
 import HashTreeCollections
 import JOSE
 import Tokens
@@ -15,7 +16,8 @@ struct AuthorityChange {
     private(set) var exchange: Exchange
     /// The fingerprints of the CA certificates that the request names.
     var subjects: [String]
-    private var fetch: FirstRevocationListFetch?
+    /// The fetch from a URL that the request sets.
+    var fetch: RevocationListFetch?
     /// The result of an import or a fetch that the request asked for.
     var imported: FetchedRevocationList?
     /// What the request reports in addition to its impact.
@@ -31,55 +33,43 @@ struct AuthorityChange {
         var change = AuthorityChange(exchange: exchange, subjects: fingerprints)
         // `POST /1.0/rehearsals` reports the impact of all its steps together.
         guard exchange.rehearsal == nil else { return try await work(&change) }
-        let isDryRun: Bool = try isDryRun(exchange)
+        let isDryRun: Bool = try exchange.query.flag(dryRun.name) ?? false
         try await exchange.member.readBarrier(timeout: exchange.conditions.timeout)
         let before: MemberView = exchange.member.view
         if isDryRun { change.exchange = exchange.with(rehearsal: Rehearsal(startingFrom: before)) }
         let answer: Answer = try await work(&change)
         let after: MemberView = change.exchange.newestView
         let effects: [AuthorityWarning] = await change.warnings(from: before.tokens, to: after.tokens)
-        return change.adding(isDryRun ? effects.map(forDryRun) : effects, to: answer)
+        return change.adding(effects, to: answer)
     }
 
-    /// A script may import a CRL only if its dry run has no warnings, and a CRL with a narrow scope can reject clients.
-    private static func forDryRun(_ effect: AuthorityWarning) -> AuthorityWarning {
-        effect.isAboutScope ? AuthorityWarning(effect.text) : effect
-    }
-
-    private static func isDryRun(_ exchange: Exchange) throws(Problem) -> Bool {
-        guard exchange.query.isGiven(dryRun.name) else { return false }
-        guard let isDryRun: Bool = try exchange.query.value(dryRun.name).flatMap(Bool.init) else {
-            throw .badRequest("query parameter dry_run must be true or false")
-        }
-        return isDryRun
-    }
-
-    /// Commits a CA's settings.
+    /// Commits the new settings of a CA.
     ///
     /// - Parameter setsURL: Whether they include a CRL URL or the CAs of its server. The URL is then tried immediately.
-    mutating func commit(_ settings: any Change, of fingerprint: String, setsURL: Bool) async throws(Problem) {
-        if setsURL { try await beginFetch(for: settings, of: fingerprint) }
-        _ = try await exchange.propose(settings)
-        await fetch?.finish()
-    }
-
-    /// Fetches nothing if the settings will be rejected.
-    private mutating func beginFetch(for settings: any Change, of fingerprint: String) async throws(Problem) {
+    mutating func commit(_ settings: any Change, of authority: AuthorityRecord, setsURL: Bool) async throws(Problem) {
+        // Nothing is fetched if the settings will be rejected.
         let trial = Rehearsal(startingFrom: exchange.newestView)
-        guard (try? trial.apply(settings, by: .system, at: exchange.member.time.roughSeconds)) != nil,
-            let record: AuthorityRecord = trial.view.state.authorities[fingerprint], record.listURL != nil
-        else { return }
-        fetch = await FirstRevocationListFetch(for: record, into: exchange.destination, by: exchange.member)
+        guard setsURL, (try? trial.apply(settings, by: .system, at: exchange.member.time.roughSeconds)) != nil,
+            let record: AuthorityRecord = trial.view.state.authorities[authority.fingerprint], record.listURL != nil,
+            let issuer: Certificate = trial.view.tokens.certificate(ofAuthority: authority.fingerprint)
+        else {
+            _ = try await exchange.propose(settings)
+            return
+        }
 
-        let certificates: [String] = [fingerprint] + trial.view.tokens.keys.authorities.siblings(of: fingerprint)
-        let trusted: String? = certificates.first { exchange.newestView.state.authorities[$0] != nil }
-        let isNewURL: Bool = exchange.newestView.state.authorities[fingerprint]?.listURL != record.listURL
-        if isNewURL, let error: RevocationListFetchError = await fetch?.unsupportedSource(under: trusted) {
+        var fetch = RevocationListFetch(of: record, issuer, into: exchange.destination)
+        await fetch.downloadComplete()
+        if record.listURL != authority.listURL, let error = fetch.error, error.isUnsupportedSource {
             throw .badRequest("the CRL URL cannot be used: \(error)")
         }
-        // Under `refuse`, the CA's clients would be rejected between storing the URL and storing the CRL.
-        let refuses: Bool = certificates.contains { trial.view.state.authorities[$0]?.overdue == .refuse }
-        if refuses, let trusted { await fetch?.store(under: trusted) }
+        await fetch.downloadDeltas()
+        // The CA's clients must not be rejected between the two changes.
+        let storesFirst: Bool = trial.view.tokens.authority(issuer.issuerIdentity).policy != .warn
+        if storesFirst { await fetch.store(by: .system) }
+        _ = try await exchange.propose(settings)
+        if !storesFirst { await fetch.store(by: .system) }
+        await fetch.note()
+        self.fetch = fetch
     }
 
     /// The change is committed by now, so a busy member must not report a failure.
@@ -100,8 +90,10 @@ struct AuthorityChange {
 
     private func adding(_ effects: [AuthorityWarning], to original: Answer) -> Answer {
         var answer: Answer = original
-        if fetch?.error == nil, let list = fetch?.result.list {
-            answer = answer.noting(Notice.fetchedList(entries: list.contents.count))
+        if let fetch, fetch.error == nil,
+            let list = exchange.newestView.tokens.authority(ofCertificate: subjects[0]).currentList
+        {
+            answer = answer.noting(Notice.fetchedList(entries: list.listedCount))
         }
         if let notes: String = Self.notice(of: effects.filter(\.isNote)) { answer = answer.noting(notes) }
         let warnings: [AuthorityWarning] = effects.filter { !$0.isNote }

@@ -106,12 +106,13 @@ extension RevocationListRecord {
             $0.number = contents.number
             $0.thisUpdate = contents.thisUpdateAt
             $0.nextUpdate = contents.nextUpdateAt
-            $0.entries = contents.count
+            $0.entries = listedCount
             $0.sha256 = Hex.encode(contents.hash)
             $0.importedAt = changedAt
             $0.importedBy = createdBy
             $0.storedWith = authority
             $0.delta = contents.delta?.body
+            if listedCount < contents.count { $0.keptEntries = contents.count - listedCount }
         }
     }
 }

@@ -29,13 +29,8 @@ enum AuthorityEndpoints {
             return Answer.sync(lookup.describe(authority).json).with(.eTag, VersionCondition.tag(authority.version))
         },
         .post("/1.0/authorities", creation, reading: NewAuthorityFields.self) { (exchange, body) async throws in
-            let chain: [Certificate] = try PastedCertificate.authorityChain(body.certificate)
-            guard chain.count == 1, body.crls == nil, body.crlURLs == nil else { return try await AuthorityChainRequest(chain, body, exchange).answer() }
-            let new: NewAuthority = try body.change(adding: body.checked(chain[0], at: exchange.member.time.roughSeconds))
-            return try await AuthorityChange.perform(on: new.fingerprint, exchange: exchange) { change in
-                try await change.commit(new, of: new.fingerprint, setsURL: new.listURL != nil)
-                return Answer.created(.null, location: "/1.0/authorities/\(new.fingerprint)")
-            }
+            let addition = try AuthorityAddition(body, at: exchange.member.time.roughSeconds)
+            return try await AuthorityChange.perform(exchange: exchange, addition.run)
         }.acceptingLongBodies(NewAuthorityFields.bytesMax),
         .patch("/1.0/authorities/{fingerprint}", change, reading: AuthorityChangeFields.self) {
             (exchange, body) async throws in
@@ -43,7 +38,7 @@ enum AuthorityEndpoints {
             let authority = try lookup.authorityOfPath()
             let settings = try VersionCondition(exchange, version: authority.version).applied(to: body.change(of: authority))
             return try await AuthorityChange.perform(on: authority.fingerprint, exchange: exchange) { change in
-                try await change.commit(settings, of: authority.fingerprint, setsURL: body.crlURL?.unlessEmpty != nil || body.crlCA != nil)
+                try await change.commit(settings, of: authority, setsURL: body.crlURL?.unlessEmpty != nil || body.crlCA != nil)
                 let view: TokenView = change.exchange.newestView.tokens
                 let updated: AuthorityDescription? = view.state.authorities[authority.fingerprint].map { lookup.describe($0, in: view) }
                 let isStillFetched: Bool = body.crlURL == "" && updated?.status.source != nil
@@ -90,7 +85,7 @@ enum AuthorityEndpoints {
 
     private static let creation = EndpointDocument(
         id: "createAuthority", tag: .authorities, access: .admin, canBeRehearsed: true, result: .nullable(AuthorityWarningFields.schema),
-        summary: "Trust a client CA, or a chain of CAs with their CRLs. Any client that presents a certificate issued by it is trusted. A request with a chain, crls or crl_urls can be repeated, and then adds what is missing. Only such a request takes wait and reports its effect",
+        summary: "Trust a client CA, or a chain of CAs with their CRLs. Any client that presents a certificate issued by it is trusted. A request with a chain, a CRL or crl_urls can be repeated, and then adds what is missing. Only such a request takes wait and reports its effect",
         query: [AuthorityChange.dryRun], statuses: [201], effect: .inHandler)
 
     private static let change = EndpointDocument(
@@ -110,7 +105,7 @@ enum AuthorityEndpoints {
 
     private static let listImport = EndpointDocument(
         id: "importCRL", tag: .authorities, access: .admin, result: .nullable(CRLFields.schema),
-        summary: "Import the CA's complete CRL, its delta CRL or both, in DER, PEM or base64. It is committed before the response, and every member enforces it within max_staleness",
+        summary: "Import the CA's complete and delta CRLs, in DER, PEM or base64. Every member enforces them within max_staleness. Earlier revocations stay in effect, unless they are holds",
         query: RevocationListUpload.parameters, body: [], bodyType: .crl,
         exceptions: [.ifMatch: "The number and the dates of a CRL decide whether it replaces the current one."])
 

@@ -34,7 +34,11 @@ struct CertificateUpdate {
         guard keepsType else {
             throw .badRequest("The certificate type cannot be changed")
         }
-        let replacement = try body.parsedCertificate(at: exchange.member.time.roughSeconds).map {
+        let certificate: Certificate? = try body.parsedCertificate(at: exchange.member.time.roughSeconds)
+        if let certificate, certificate.fingerprint != record.fingerprint {
+            try exchange.checkHasNoRevokedAuthority(certificate)
+        }
+        let replacement = certificate.map {
             exchange.view.tokens.replacement(of: record, by: $0, isRenewal: isOwn(record))
         }
         var change = ChangeCertificate(

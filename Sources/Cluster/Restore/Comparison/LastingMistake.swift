@@ -22,18 +22,12 @@ enum LastingMistake {
             let repeatedCount: Int = added.serialCount - added.subtracting(restored).serialCount
             if repeatedCount > 0 {
                 warnings.append(
-                    "a later CRL of \(name) repeats \(repeatedCount) of the mistake's revocations, so they stay in "
-                        + "effect. To undo them, correct the CRL at the CA, and import it.")
+                    "a later CRL of \(name) keeps \(repeatedCount) of the mistake's revocations in effect. To undo "
+                        + "them, correct the CRL at the CA, and import it with --accept-removals.")
             } else if !added.isEmpty, added.subtracting(latest) != added {
                 warnings.append(
                     "the mistake added \(added.serialCount) of the revocations in the CRL of \(name). Correct the CRL "
                         + "at the CA, or the next import or fetch revokes those certificates again.")
-            }
-            let released: [PackedSerials] = intended.subtracting(mistaken).subtracting(latest)
-            if !released.isEmpty, end.authorities[authority.fingerprint] != nil {
-                warnings.append(
-                    "the mistake removed \(released.serialCount) of the revocations in the CRL of \(name). Revoke those "
-                        + "certificates again at the CA, or the next import or fetch releases them.")
             }
         }
         return warnings

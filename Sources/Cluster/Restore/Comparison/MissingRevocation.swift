@@ -21,8 +21,10 @@ struct MissingRevocation {
     struct List {
         /// The fingerprint of the CA certificate under which it is stored.
         let authority: String
-        let contents: RevocationListContents
-        let serials: [PackedSerials]
+        let record: RevocationListRecord
+        /// False if only its serial numbers are needed, because the restored state has a newer CRL.
+        let isLatest: Bool
+        let revocations: RevocationSet
         /// The serial numbers that the CA has listed earlier, and no longer lists.
         let released: [PackedSerials]
     }

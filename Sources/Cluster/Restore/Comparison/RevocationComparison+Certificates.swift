@@ -66,8 +66,8 @@ extension RevocationComparison {
                 let edit = ChangeAuthority(fingerprint: kept.fingerprint, isRestricted: true, projects: projects)
                 missing.append(MissingRevocation("\(name) was restricted", change: edit))
             }
-            if old.overdue == .warn, new.overdue == .refuse, kept.overdue == .warn {
-                let edit = ChangeAuthority(fingerprint: kept.fingerprint, overdue: .refuse)
+            if new.overdue.isStricter(than: old.overdue), new.overdue.isStricter(than: kept.overdue) {
+                let edit = ChangeAuthority(fingerprint: kept.fingerprint, overdue: new.overdue)
                 missing.append(MissingRevocation("\(name) began to require a current CRL", change: edit))
             }
             if let source = newListSource(of: old, in: target) {

@@ -17,7 +17,7 @@ extension RevocationComparison {
 
     private func missing(_ list: RevocationListRecord, of identity: String, in target: TrustState) -> MissingRevocation?
     {
-        let serials: [PackedSerials] = after.serials(of: list).groups
+        let serials: [PackedSerials] = after.revocations(in: list).all
         let unknown: [PackedSerials] = serials.subtracting(target.serials(revokedBy: identity))
         // If no backup is old enough, `before` has this CRL already.
         let earlier: [PackedSerials] = before.lastCommandIndex < list.index ? before.serials(revokedBy: identity) : []
@@ -38,15 +38,13 @@ extension RevocationComparison {
         }
         guard count > 0 || isLatest else { return nil }
 
-        var contents: RevocationListContents = list.contents
-        let lost: [PackedSerials] = after.serials(lostBy: identity).subtracting(target.serials(lostBy: identity))
-        if list.retainedFor == nil, !lost.isEmpty { contents.followsRestore = true }
         let released: [PackedSerials] = earlier.subtracting(after.serials(revokedBy: identity))
         return MissingRevocation(
             "the CRL of \(Self.name(of: holder)) \(count == 0 ? "was renewed" : effect)",
             .revocationList(
                 MissingRevocation.List(
-                    authority: holder.fingerprint, contents: contents, serials: serials, released: released)),
+                    authority: holder.fingerprint, record: list, isLatest: isLatest,
+                    revocations: after.revocations(in: list), released: released)),
             serials: missing)
     }
 
@@ -60,8 +58,7 @@ extension RevocationComparison {
                 before.revocationList(ofAuthority: $0.fingerprint) == nil
             }
         }
-        let hasHigherNumber: Bool = list.contents.mayFollow(active) && !active.mayFollow(list.contents)
-        return hasHigherNumber || list.contents.latestUpdateAt > active.latestUpdateAt
+        return active.isOlder(than: list.contents) || list.contents.latestUpdateAt > active.latestUpdateAt
     }
 }
 
@@ -80,15 +77,7 @@ extension TrustState {
 
     /// The serial numbers in the active and retained CRLs of one CA.
     func serials(revokedBy issuer: String) -> [PackedSerials] {
-        serials { $0.state != .uploading && identity(of: $0) == issuer }
-    }
-
-    /// The revocations that a CA lost when it was restored from its own backup.
-    fileprivate func serials(lostBy issuer: String) -> [PackedSerials] {
-        serials { $0.state == .lost && $0.retainedFor == issuer }
-    }
-
-    private func serials(where isIncluded: (RevocationListRecord) -> Bool) -> [PackedSerials] {
-        revocationLists.values.filter(isIncluded).reduce([]) { $0.union(serials(of: $1).groups) }
+        let lists = revocationLists.values.filter { $0.state != .uploading && identity(of: $0) == issuer }
+        return lists.reduce([]) { $0.union(revocations(in: $1).all) }
     }
 }

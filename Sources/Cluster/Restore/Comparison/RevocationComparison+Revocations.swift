@@ -90,8 +90,11 @@ extension RevocationComparison {
         case .key(let kid):
             let isTrusted: Bool = target.signingKeys[kid] != nil || target.importedKeys[kid] != nil
             return !isTrusted || stored != nil
-        case .certificate:
-            return stored != nil
+        case .certificate(let fingerprint):
+            let reachesAuthority: Bool =
+                record.authority == nil || target.authorities[fingerprint] != nil
+                || target.authorityRevocations.contains { $0.authority == record.authority }
+            return stored != nil && reachesAuthority
         case .formerCertificate(let fingerprint, let until):
             // An entry overrides the CAs. `certificateRestrictions` decides whether it stays.
             let hasEntry: Bool = target.certificates[fingerprint] != nil
