@@ -33,6 +33,43 @@ def chain_with_lists(desk, cluster):
     first.command("authority", "remove", "holding")
 
 
+@flow("a CRL in the CA's file is imported, its revocations are kept, and an edit keeps ignore-delta")
+def kept_revocations(desk, cluster):
+    first = cluster.members[0]
+    samples.certificate(cluster, "foundry", is_ca=True)
+    base = cluster.folder / "foundry"
+    base.with_suffix(".crl").write_text(samples.crl(cluster, "foundry", number=1, serials=["0A", "0B"]))
+    bundle = ("-certfile", f"{base}.crt", "-in", f"{base}.crl", "-outform", "der", "-out", f"{base}.p7b")
+    samples.openssl("crl2pkcs7", *bundle)
+
+    page = desk.admin("authorities")
+    page.open_dialog("Add CA")
+    page.choose("Access", "Restricted")
+    page.pick("CA certificate", base.with_suffix(".p7b"))
+    page.until("the file is read", "document.querySelector('dialog textarea').value.includes('X509 CRL')")
+    page.choose("When the CRL is overdue or missing", "Reject, but do not require delta CRLs")
+    page.submit("Add CA")
+    page.sees("CRL with 2 revocations")
+    page.press("Done")
+
+    page.press("foundry")
+    page.sees("Reject, but do not require delta CRLs")
+    assert "earlier CRLs" not in page.text()
+    page.open_dialog("Import CRL")
+    page.submit("Import", {"CRL": samples.crl(cluster, "foundry", number=2, serials=["0B"])})
+    page.sees("keeps 1 revocation")
+    page.press("Done")
+    page.sees("Still revoked by earlier CRLs")
+
+    page.open_dialog("Edit")
+    assert page.run("document.getElementById('field-crlOverdue').value") == "ignore-delta"
+    page.submit("Save", {"Description": "Castings"})
+    stored = json.loads(first.command("authority", "show", "foundry", "--format", "json"))
+    assert (stored["description"], stored["crl_overdue"]) == ("Castings", "ignore-delta"), stored
+    desk.go(page, "settings")
+    first.command("authority", "remove", "foundry")
+
+
 @flow("a CA without its CRL is shown as blocked, and so is its certificate")
 def blocked_authority(desk, cluster):
     first = cluster.members[0]

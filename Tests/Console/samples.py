@@ -64,10 +64,15 @@ def signing_request(cluster, name):
 
 
 def empty_crl(cluster, name):
-    """A CRL of a CA that `certificate` created."""
+    return crl(cluster, name, number=1, serials=[])
+
+
+def crl(cluster, name, number, serials):
+    """A CRL of a CA that `certificate` created. The serial numbers are in hexadecimal."""
     base = cluster.folder / name
-    base.with_suffix(".index").write_text("")
-    base.with_suffix(".number").write_text("01\n")
+    rows = [f"R\t491231000000Z\t250101000000Z\t{serial}\tunknown\t/CN={serial}\n" for serial in serials]
+    base.with_suffix(".index").write_text("".join(rows))
+    base.with_suffix(".number").write_text(f"{number:02X}\n")
     base.with_suffix(".cnf").write_text(f"[ca]\ndefault_ca=own\n[own]\ndatabase={base}.index\ncrlnumber={base}.number\ndefault_md=sha256\n")
     return openssl("ca", "-gencrl", "-config", f"{base}.cnf", "-cert", f"{base}.crt", "-keyfile", f"{base}.key", "-crldays", 7)
 

@@ -32,12 +32,19 @@ function presentImpact(result) {
 }
 
 const describeTrust = authority => h('p', h('span.tags', h('strong', authority.name), accessBadge(authority), authority.restricted && tags(authority.projects),
-  authority.crl ? `CRL with ${count(authority.crl.entries, 'revocation', 'revocations')}` : 'No CRL'));
+  authority.crl ? `CRL with ${count(authority.crl.entries + (authority.crl.kept_entries ?? 0), 'revocation', 'revocations')}` : 'No CRL'));
+
+/** The values of `crl_overdue`, with their labels. The first is the default. */
+export const overduePolicies = {
+  refuse: 'Reject certificates',
+  'ignore-delta': 'Reject, but do not require delta CRLs',
+  warn: 'Accept certificates and warn',
+};
 
 const crlFields = (authority = {}) => [
   {
     name: 'crlOverdue', label: 'When the CRL is overdue or missing', value: authority.crl_overdue,
-    options: [['refuse', 'Reject the CA’s certificates'], ['warn', 'Accept them and warn']],
+    options: Object.entries(overduePolicies),
   },
   pemField('certificate', {
     name: 'crlCa', label: 'CA of the CRL server', value: authority.crl_ca?.trim(),
@@ -63,9 +70,9 @@ export const addAuthority = () => openDialog({
   title: 'Add a trusted CA',
   description: 'Every member will accept all client certificates that this CA issues.',
   fields: [
-    pemField('certificate', {
+    pemField('authority', {
       name: 'certificate', label: 'CA certificate', required: true,
-      hint: 'One certificate or a chain. Paste PEM, or choose a PEM, DER or PKCS #7 file. Private keys are never sent.',
+      hint: 'One certificate or a chain, optionally with CRLs. Paste PEM, or choose a PEM, DER or PKCS #7 file. Private keys are never sent.',
     }),
     { name: 'name', label: 'Name', hint: 'Optional. The default is the common name. In a chain, it names the issuing CA.' },
     typeField, ...accessFields(),
@@ -124,7 +131,7 @@ function crlFile(pem) {
 export const importCrl = ({ fingerprint, name }) => openDialog({
   title: `Import a CRL for ${name}`,
   target: { Fingerprint: fingerprint },
-  description: 'A complete CRL replaces the current one on every member, and a delta CRL updates it.',
+  description: 'Every member will enforce this complete or delta CRL. Earlier revocations stay in effect, unless it releases a hold.',
   fields: [pemField('crl', { name: 'crl', label: 'CRL', required: true })],
   command: () => cli('authority import-crl', {}, fingerprint, 'FILE'),
   button: 'Import',

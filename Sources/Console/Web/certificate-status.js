@@ -30,18 +30,12 @@ export function crlBadge({ crl_status: status, problems = [] }) {
   if (status === 'delta_missing') {
     return badge('warn', 'Delta missing');
   }
-  if (status === 'partial') {
-    return badge('warn', 'Partial');
-  }
   if (status !== 'current') {
     return badge('bad', capitalize(status));
   }
   const kinds = problems.map(problem => problem.kind);
   if (kinds.includes('crl_fetch_failed')) {
     return badge('warn', 'Fetch failed');
-  }
-  if (kinds.includes('crl_narrowed')) {
-    return badge('warn', 'Scope changed');
   }
   return kinds.includes('crl_due') ? badge('warn', 'Due soon') : badge('ok', 'Current');
 }

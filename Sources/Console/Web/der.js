@@ -4,7 +4,7 @@
 /** @typedef {{ kind: Kind, bytes: Uint8Array }} Item */
 /** @typedef {{ tag: number, bytes: Uint8Array, content: Uint8Array }} Value `bytes` includes the tag and the length. */
 
-const tags = { integer: 0x02, bitString: 0x03, octetString: 0x04, oid: 0x06, utcTime: 0x17, generalizedTime: 0x18, sequence: 0x30, context0: 0xa0 };
+const tags = { integer: 0x02, bitString: 0x03, octetString: 0x04, oid: 0x06, utcTime: 0x17, generalizedTime: 0x18, sequence: 0x30, context0: 0xa0, context1: 0xa1 };
 const longLength = 0x80;
 
 /**
@@ -60,7 +60,7 @@ function kindOf(value) {
 }
 
 /**
- * The certificates of a PKCS #7 bundle (RFC 2315 §9.1), or else the value itself.
+ * The certificates and CRLs of a PKCS #7 bundle (RFC 2315 §9.1), or else the value itself.
  *
  * @param {Value} value
  */
@@ -68,7 +68,7 @@ function unbundle(value) {
   const parts = childrenOf(value);
   if (!haveTags(parts, tags.oid, tags.context0)) return [value];
   const [signedData] = childrenOf(parts[1]);
-  return childrenOf(childrenOf(signedData).find(({ tag }) => tag === tags.context0));
+  return childrenOf(signedData).filter(({ tag }) => tag === tags.context0 || tag === tags.context1).flatMap(childrenOf);
 }
 
 /**

@@ -1,6 +1,6 @@
 // The trusted client CAs and their certificate revocation lists (CRLs).
 
-import { addAuthority, editAuthority, fetchCrl, importCrl, removeAuthority } from './actions-authorities.js';
+import { addAuthority, editAuthority, fetchCrl, importCrl, overduePolicies, removeAuthority } from './actions-authorities.js';
 import { get, path } from './api.js';
 import { crlBadge, historyButton, identityFacts, problemNotice, statusBadge } from './certificate-status.js';
 import { accessBadge } from './client-access.js';
@@ -58,12 +58,13 @@ async function details(view) {
       facts({
         Status: crlBadge(authority),
         'Revoked certificates': crl && number(crl.entries),
+        'Still revoked by earlier CRLs': crl?.kept_entries && number(crl.kept_entries),
         'Next update': timestamp(crl?.next_update),
         'Delta CRL issued': crl?.delta && timestamp(crl.delta.this_update),
         Source: source ? `${source.crl_url}, every ${duration(source.crl_refresh_seconds * 1000)}` : 'Imported manually',
         'Server verified by': source?.crl_url.startsWith('https:') && (source.crl_ca ? 'A private CA' : 'The system CAs'),
         'Last fetch error': authority.crl_fetch?.error,
-        'When overdue': authority.crl_overdue === 'warn' ? 'Accept certificates and warn' : 'Reject certificates',
+        'When overdue': overduePolicies[authority.crl_overdue],
       })),
     pemPanel('CA certificate', authority.certificate),
   ];

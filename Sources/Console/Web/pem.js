@@ -4,9 +4,10 @@
 
 import { derItems } from './der.js';
 
-/** @typedef {'certificate' | 'request' | 'crl'} PublicKind */
+/** @typedef {'certificate' | 'request' | 'crl' | 'authority'} PublicKind `authority` is a CA's certificates and the CRLs beside them. */
 /** @typedef {import('./der.js').Item} Item */
 
+/** @type {Record<string, string>} */
 const labels = { certificate: 'CERTIFICATE', request: 'CERTIFICATE REQUEST', crl: 'X509 CRL' };
 const nouns = { certificate: 'certificate', request: 'certificate signing request (CSR)', crl: 'CRL' };
 
@@ -85,7 +86,7 @@ function itemsOf(input) {
 
 /**
  * @param {Item[]} items
- * @param {PublicKind} wanted
+ * @param {keyof nouns} wanted
  */
 function describeMismatch(items, wanted) {
   const noun = nouns[wanted];
@@ -99,23 +100,32 @@ function describeMismatch(items, wanted) {
 /**
  * @param {string | Uint8Array} input pasted text, or the contents of a file
  * @param {PublicKind} kind
- * @returns {Uint8Array[]} at least one item
+ * @returns {Item[]} at least one item
  * @throws {Error} with a message for the user, which never quotes the input
  */
-export function extractDer(input, kind) {
+function extractItems(input, kind) {
   const items = itemsOf(input);
-  const wanted = items.filter(item => item.kind === kind);
-  if (!wanted.length) throw new Error(describeMismatch(items, kind));
-  return wanted.map(item => item.bytes);
+  const required = kind === 'authority' ? 'certificate' : kind;
+  const wanted = items.filter(item => item.kind === required);
+  if (!wanted.length) throw new Error(describeMismatch(items, required));
+  return kind === 'authority' ? [...wanted, ...items.filter(item => item.kind === 'crl')] : wanted;
 }
 
 /**
- * Like `extractDer`, with the result in PEM.
+ * Like `extractItems`, with the result in DER.
  *
  * @param {string | Uint8Array} input
  * @param {PublicKind} kind
  */
-export const extractPem = (input, kind) => extractDer(input, kind).map(bytes => {
+export const extractDer = (input, kind) => extractItems(input, kind).map(item => item.bytes);
+
+/**
+ * Like `extractItems`, with the result in PEM.
+ *
+ * @param {string | Uint8Array} input
+ * @param {PublicKind} wanted
+ */
+export const extractPem = (input, wanted) => extractItems(input, wanted).map(({ kind, bytes }) => {
   const base64 = btoa(Array.from(bytes, byte => String.fromCharCode(byte)).join(''));
   return `-----BEGIN ${labels[kind]}-----\n${base64.replace(/.{1,64}/g, '$&\n')}-----END ${labels[kind]}-----\n`;
 }).join('');
