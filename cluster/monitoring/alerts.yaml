@@ -79,7 +79,7 @@ groups:
           summary: "The CA {{ $labels.name }}, or a CA above it, expires soon"
           alarm: a-trusted-ca
       - alert: CredenceListDue
-        expr: max without (kind) (credence_authority_problem{kind=~"crl_(due|overdue|missing|delta_missing|partial|narrowed)"})
+        expr: max without (kind) (credence_authority_problem{kind=~"crl_(due|overdue|missing|delta_missing)"})
         for: 10m
         labels: { severity: warning }
         annotations:
