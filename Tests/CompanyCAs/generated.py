@@ -4,6 +4,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from ipaddress import ip_address
 from pathlib import Path
+from tempfile import mkdtemp
 
 from cryptography import x509
 from cryptography.hazmat.primitives.asymmetric import ec
@@ -12,6 +13,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption,
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
 REVOKED = x509.ReasonFlags.key_compromise
+SUPERSEDED = x509.ReasonFlags.superseded
 ON_HOLD = x509.ReasonFlags.certificate_hold
 RELEASED = x509.ReasonFlags.remove_from_crl
 LOOPBACK = x509.IPAddress(ip_address("127.0.0.1"))
@@ -45,13 +47,24 @@ Entries = dict[Identity, x509.ReasonFlags]
 class GeneratedCA:
     def __init__(self, directory: Path, name: str, parent: "GeneratedCA | None" = None, parent_crl: str = "") -> None:
         self.directory = directory
+        self.name = name
+        self.parent = parent or self
         self.subject = common_name(name)
         self.key = ec.generate_private_key(ec.SECP256R1())
         self.key_identifier = x509.AuthorityKeyIdentifier.from_issuer_public_key(self.key.public_key())
-        extensions: list[x509.ExtensionType] = [x509.BasicConstraints(ca=True, path_length=None), CA_KEY_USAGE]
+        self.extensions: list[x509.ExtensionType] = [x509.BasicConstraints(ca=True, path_length=None), CA_KEY_USAGE]
         if parent_crl:
-            extensions.append(x509.CRLDistributionPoints(distribution_points(parent_crl)))
-        self.file = (parent or self)._certify(name, self.key, *extensions)
+            self.extensions.append(x509.CRLDistributionPoints(distribution_points(parent_crl)))
+        self.file = self.parent._certify(name, self.key, *self.extensions)
+        self.identity = Identity(self.file, self._save(name, self.key))
+
+    def renewed(self) -> Path:
+        """Returns a certificate for the same name and key that expires later."""
+        return self.parent._certify(self.name, self.key, *self.extensions, is_renewal=True)
+
+    def rekeyed(self) -> "GeneratedCA":
+        """Returns a root with the same name and a new key."""
+        return GeneratedCA(Path(mkdtemp(dir=self.directory)), self.name)
 
     def client(self, name: str, *extensions: x509.ExtensionType) -> Identity:
         return self._issue(name, x509.ExtendedKeyUsage([ExtendedKeyUsageOID.CLIENT_AUTH]), *extensions)
@@ -61,10 +74,15 @@ class GeneratedCA:
         return self._issue("server", purpose, x509.SubjectAlternativeName([host]))
 
     def crl(
-        self, number: int, entries: Entries, *extensions: x509.ExtensionType, lifetime: timedelta = timedelta(days=7)
+        self,
+        number: int,
+        entries: Entries,
+        *extensions: x509.ExtensionType,
+        lifetime: timedelta = timedelta(days=7),
+        age: timedelta = timedelta(0),
     ) -> bytes:
         """Returns a CRL as DER."""
-        now = datetime.now(UTC)
+        now = datetime.now(UTC) - age
         builder = x509.CertificateRevocationListBuilder().issuer_name(self.subject)
         builder = builder.last_update(now).next_update(now + lifetime)
         for extension in (x509.CRLNumber(number), self.key_identifier, *extensions):
@@ -77,18 +95,24 @@ class GeneratedCA:
 
     def _issue(self, name: str, *extensions: x509.ExtensionType) -> Identity:
         key = ec.generate_private_key(ec.SECP256R1())
-        key_file = self.directory / f"{name}.key"
-        key_file.write_bytes(key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption()))
-        return Identity(self._certify(name, key, self.key_identifier, *extensions), key_file)
+        return Identity(self._certify(name, key, self.key_identifier, *extensions), self._save(name, key))
 
-    def _certify(self, name: str, key: ec.EllipticCurvePrivateKey, *extensions: x509.ExtensionType) -> Path:
+    def _save(self, name: str, key: ec.EllipticCurvePrivateKey) -> Path:
+        file = self.directory / f"{name}.key"
+        file.write_bytes(key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption()))
+        return file
+
+    def _certify(
+        self, name: str, key: ec.EllipticCurvePrivateKey, *extensions: x509.ExtensionType, is_renewal: bool = False
+    ) -> Path:
         now = datetime.now(UTC)
         builder = x509.CertificateBuilder().issuer_name(self.subject).subject_name(common_name(name))
         builder = builder.public_key(key.public_key()).serial_number(x509.random_serial_number())
-        builder = builder.not_valid_before(now - timedelta(hours=1)).not_valid_after(now + timedelta(days=365))
+        lifetime = timedelta(days=730 if is_renewal else 365)
+        builder = builder.not_valid_before(now - timedelta(hours=1)).not_valid_after(now + lifetime)
         for extension in (x509.SubjectKeyIdentifier.from_public_key(key.public_key()), *extensions):
             builder = builder.add_extension(extension, critical=isinstance(extension, CRITICAL))
-        file = self.directory / f"{name}.crt"
+        file = self.directory / (f"{name}-renewed.crt" if is_renewal else f"{name}.crt")
         file.write_bytes(builder.sign(self.key, SHA256()).public_bytes(Encoding.PEM))
         return file
 

@@ -25,6 +25,8 @@ class Scenario(unittest.TestCase):
     cluster_ca: str
     # The members find this CA in the system's trust store.
     system_ca: GeneratedCA
+    # A command that runs the CLI, such as one that limits its resources.
+    launcher: tuple[str, ...] = ()
 
     def setUp(self) -> None:
         self.name = self.id().rpartition(".test_")[2][:60]
@@ -43,6 +45,10 @@ class Scenario(unittest.TestCase):
         # This precedes the cleanups, so that the leader never fetches from a port that has been released.
         for record in self.authorities(self.cluster.leader).values():
             self.authority("remove", "--force", record["fingerprint"])
+
+    def unique(self, subject: str) -> str:
+        """The cluster remembers a removed CA, and would treat the next one with that subject as its successor."""
+        return f"{subject} {self.directory.name}"
 
     def web_server(self, identity: Identity | None = None) -> WebServer:
         server = WebServer(identity)
@@ -69,7 +75,7 @@ class Scenario(unittest.TestCase):
         leader = self.cluster.leader
         follower = next(member for member in self.cluster.members if member is not leader)
         return subprocess.run(
-            [self.cluster.binary, *arguments, "--address", f"unix:{follower.socket_path}"],
+            [*self.launcher, self.cluster.binary, *arguments, "--address", f"unix:{follower.socket_path}"],
             stdin=subprocess.DEVNULL,
             capture_output=True,
             text=True,
@@ -94,8 +100,9 @@ class Scenario(unittest.TestCase):
     def fetch_crl(self, exit_code: int = 0) -> str:
         return self.authority("fetch-crl", self.name, exit_code=exit_code)
 
-    def import_crl(self, content: bytes, exit_code: int = 0) -> str:
-        return self.authority("import-crl", self.name, self.write("imported.crl", content), exit_code=exit_code)
+    def import_crl(self, content: bytes, *options: str, exit_code: int = 0) -> str:
+        file = self.write("imported.crl", content)
+        return self.authority("import-crl", self.name, file, *options, exit_code=exit_code)
 
     def authorities(self, member: Member) -> dict[str, Any]:
         def read() -> tuple[int, Any] | None:
@@ -133,6 +140,14 @@ class Scenario(unittest.TestCase):
     def expect_revoked(self, *clients: Identity) -> None:
         self.expect_everywhere(403, clients)
 
+    def expect_locked_out(self, client: Identity, problem: str) -> None:
+        """The client is rejected with all others of its CA, which reports that kind of problem."""
+        for member in self.cluster.members:
+            record = self.record(member)
+            self.assertFalse(record["accepts_clients"], member.name)
+            self.assertIn(problem, [found["kind"] for found in record["problems"]])
+            self.assertEqual(self.connect(member, client), 403, member.name)
+
     def expect_everywhere(self, status: int, clients: tuple[Identity, ...]) -> None:
         for member in self.cluster.members:
             # After this linearizable read, the member has applied every acknowledged change.
@@ -169,7 +184,7 @@ class GeneratedScenario(Scenario):
 
     def setUp(self) -> None:
         super().setUp()
-        self.ca = GeneratedCA(self.directory, "Example Issuing CA")
+        self.ca = GeneratedCA(self.directory, self.unique("Issuing CA"))
         self.laptop = self.ca.client("laptop")
         self.phone = self.ca.client("phone")
         self.web = self.web_server()

@@ -1,14 +1,20 @@
 """Trusts a root and an issuing CA with one command, and makes the ordinary mistakes."""
 
+import http.client
 import json
+import ssl
 import subprocess
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
 from datetime import timedelta
+from functools import partial
 from pathlib import Path
 from urllib.parse import quote
 
 from cryptography import x509
-from generated import REVOKED, GeneratedCA, Identity, as_pem, issuing_point, only_cas
-from scenario import Scenario
+from generated import REVOKED, SUPERSEDED, GeneratedCA, Identity, as_pem, distribution_points, issuing_point, only_cas
+from scenario import SECONDS_TO_WAIT, Scenario
 
 PRINCIPAL_NAME = x509.ObjectIdentifier("1.3.6.1.4.1.311.20.2.3")
 
@@ -17,11 +23,10 @@ class Chains(Scenario):
     def setUp(self) -> None:
         super().setUp()
         self.web = self.web_server()
-        # The cluster keeps the revocations of a removed CA, and would report the next one of that name.
-        self.root_name = f"Root {self.directory.name}"
+        self.root_name = self.unique("Root")
         self.root = GeneratedCA(self.directory, self.root_name)
         self.root_url = self.web.publish("/root.crl", self.root.crl(1, {}))
-        self.issuing = GeneratedCA(self.directory, f"Issuing {self.directory.name}", self.root, self.root_url)
+        self.issuing = GeneratedCA(self.directory, self.unique("Issuing"), self.root, self.root_url)
         self.laptop = self.issuing.client("laptop")
         self.phone = self.issuing.client("phone")
         self.chain = self.join("chain.pem", self.issuing.file, self.root.file)
@@ -91,35 +96,31 @@ class Chains(Scenario):
 
     def test_a_url_is_matched_with_every_trusted_ca_above(self) -> None:
         self.authority("add", self.chain, "--restricted", "--crl", self.root_url, "--crl", self.issuing_crl)
-        lowest = GeneratedCA(self.directory, f"Lowest {self.directory.name}", self.issuing)
-        revoking = self.root.crl(2, {Identity(self.issuing.file, self.issuing.file): REVOKED})
+        lowest = GeneratedCA(self.directory, self.unique("Lowest"), self.issuing)
+        revoking = self.root.crl(2, {self.issuing.identity: REVOKED})
         url = self.web.publish("/all.crl", as_pem(revoking) + as_pem(lowest.crl(1, {})))
         self.assertIn("Its clients are rejected", self.trust(lowest.file, "--crl", url))
-        self.assertEqual(self.authorities(self.cluster.leader)[f"Root {self.directory.name}"]["crl_url"], self.root_url)
+        self.assertEqual(self.authorities(self.cluster.leader)[self.root_name]["crl_url"], self.root_url)
 
     def test_an_overdue_crl_for_cas_is_not_dropped_with_its_revocation(self) -> None:
-        issuing = Identity(self.issuing.file, self.issuing.file)
-        overdue = self.root.crl(2, {issuing: REVOKED}, only_cas(), lifetime=timedelta(0))
+        overdue = self.root.crl(2, {self.issuing.identity: SUPERSEDED}, only_cas(), lifetime=timedelta(0))
         for_clients = self.root.crl(7, {}, issuing_point(self.root_url, only_clients=True))
         both = self.write("both.crl", as_pem(overdue) + as_pem(for_clients))
-        options = ("--crl", both, "--crl", self.issuing_crl, "--crl-overdue", "warn")
-        self.expect_nothing_trusted("cannot be combined", *options)
+        self.trust(self.chain, "--crl", both, "--crl", self.issuing_crl, "--crl-overdue", "warn")
+        self.expect_locked_out(self.phone, "clients_rejected")
 
     def test_a_url_with_the_crl_of_a_roots_unknown_key_changes_nothing(self) -> None:
         self.authority("add", self.root.file, "--restricted", "--crl", self.root_crl)
-        (self.directory / "new").mkdir()
-        rekeyed = GeneratedCA(self.directory / "new", f"Root {self.directory.name}")
+        rekeyed = self.root.rekeyed()
         url = self.web.publish("/both.crl", as_pem(rekeyed.crl(2, {})) + as_pem(self.issuing_crl.read_bytes()))
         self.assertIn("not signed with the CA's key", self.trust(self.issuing.file, "--crl", url, exit_code=1))
         self.assertNotIn(self.name, self.authorities(self.cluster.leader))
 
-    def test_crls_that_cannot_be_combined_change_nothing(self) -> None:
-        files = ("--crl", self.root_crl, "--crl", self.issuing_crl)
-        issuing = Identity(self.issuing.file, self.issuing.file)
-        for_cas = self.root.crl(2, {issuing: REVOKED}, only_cas())
-        delta = self.issuing.crl(9, {self.phone: REVOKED}, x509.DeltaCRLIndicator(7))
-        for further in (for_cas, delta):
-            self.expect_nothing_trusted("cannot be combined", *files, "--crl", self.write("further.crl", further))
+    def test_a_delta_without_its_base_still_revokes(self) -> None:
+        delta = self.write("delta.crl", self.issuing.crl(9, {self.phone: REVOKED}, x509.DeltaCRLIndicator(7)))
+        said = self.trust(self.chain, "--crl", self.root_crl, "--crl", self.issuing_crl, "--crl", delta)
+        self.assertRegex(said, "WARNING: .*needs the CA's complete CRL with number 7")
+        self.expect_revoked(self.laptop, self.phone)
 
     def test_a_retry_with_an_idempotency_key_succeeds(self) -> None:
         body = {"certificate": self.root.file.read_text(), "restricted": True, "crl_urls": [self.root_url]}
@@ -130,40 +131,70 @@ class Chains(Scenario):
             subprocess.run(["curl", "--silent", "--fail", *socket, *request], check=True, capture_output=True)
         self.assertEqual([ca["crl_url"] for ca in self.authorities(self.cluster.leader).values()], [self.root_url])
 
-    def test_a_root_with_two_crls_uses_the_one_for_cas(self) -> None:
-        for_clients = self.root.crl(7, {}, issuing_point(self.root_url, only_clients=True))
+    def test_a_root_has_one_crl_for_cas_and_one_for_clients(self) -> None:
+        direct = self.root.client("direct")
+        for_clients = self.root.crl(7, {direct: REVOKED}, issuing_point(self.root_url, only_clients=True))
         both = self.write("both.crl", as_pem(self.root.crl(1, {}, only_cas())) + as_pem(for_clients))
         self.trust(self.chain, "--crl", both, "--crl", self.issuing_crl)
         self.authority("import-crl", both, self.issuing_crl)
-        self.expect_revoked(self.laptop)
-        self.expect_accepted(self.phone)
+        self.expect_revoked(self.laptop, direct)
+        self.expect_accepted(self.phone, self.root.client("other"))
         self.expect_no_warning()
 
-    def test_a_roots_crl_for_clients_can_be_replaced_from_the_same_file(self) -> None:
-        for_clients = self.root.crl(7, {}, issuing_point(self.root_url, only_clients=True))
-        both = self.write("both.crl", as_pem(self.root.crl(1, {}, only_cas())) + as_pem(for_clients))
+        self.authority(
+            "import-crl", self.write("cas.crl", self.root.crl(2, {self.issuing.identity: SUPERSEDED}, only_cas()))
+        )
+        self.expect_locked_out(self.phone, "clients_rejected")
+
+    def test_first_crls_take_effect_together(self) -> None:
         self.trust(self.chain)
-        self.assertIn("CAs below this one need", self.authority("import-crl", self.root_name, both))
-        self.assertIn("import-crl --moved", self.authority("import-crl", self.issuing_crl))
-        self.assertIn("--moved", self.authority("import-crl", both, exit_code=1))
-        self.authority("import-crl", "--moved", self.root_name, both)
+        self.expect_accepted(self.laptop, self.phone)
+        context = ssl.create_default_context(cadata=self.cluster_ca)
+        context.load_cert_chain(self.phone.certificate, self.phone.key)
+        port = self.cluster.leader.port
+        connection = http.client.HTTPSConnection("127.0.0.1", port, context=context, timeout=SECONDS_TO_WAIT)
+        statuses = set()
+        with closing(connection), ThreadPoolExecutor() as pool:
+            importing = pool.submit(self.authority, "import-crl", self.root_crl, self.issuing_crl)
+            while not importing.done():
+                connection.request("GET", "/1.0/certificates")
+                response = connection.getresponse()
+                response.read()
+                statuses.add(response.status)
+            importing.result()
+        self.assertEqual(statuses - {503}, {200})
+        self.expect_status("current")
+        self.expect_revoked(self.laptop)
+
+    def test_a_rejected_first_crl_locks_no_client_out(self) -> None:
+        self.trust(self.chain)
+        overdue = self.write("overdue.crl", self.root.crl(1, {}, lifetime=timedelta(0)))
+        self.assertIn("is not active until", self.authority("import-crl", overdue, self.issuing_crl, exit_code=1))
         self.expect_accepted(self.phone)
+        self.expect_revoked(self.laptop)
 
-    def test_a_skipped_crl_with_revocations_is_refused_or_stays_reported(self) -> None:
-        for_clients = self.root.crl(
-            7, {self.root.client("direct"): REVOKED}, issuing_point(self.root_url, only_clients=True)
-        )
-        both = self.write("both.crl", as_pem(self.root.crl(1, {}, only_cas())) + as_pem(for_clients))
-        self.expect_nothing_trusted("cannot be combined", "--crl", both, "--crl", self.issuing_crl)
-        self.trust(self.chain)
-        self.authority("import-crl", both, self.issuing_crl)
-        self.assertIn("partial", {ca["crl_status"] for ca in self.authorities(self.cluster.leader).values()})
+        self.authority("import-crl", self.root_crl, self.issuing_crl)
+        self.expect_status("current")
+        self.expect_accepted(self.phone)
+        self.expect_revoked(self.laptop)
 
-    def test_a_url_whose_crl_would_be_displaced_changes_nothing(self) -> None:
-        url = self.web.publish("/cas.crl", self.root.crl(5, {}, only_cas()))
-        self.expect_nothing_trusted(
-            "cannot be combined", "--crl", url, "--crl", self.root_crl, "--crl", self.issuing_crl
+    def test_each_url_is_downloaded_once(self) -> None:
+        delta_url = self.web.publish(
+            "/delta.crl", self.issuing.crl(2, {self.laptop: REVOKED}, x509.DeltaCRLIndicator(1))
         )
+        base = self.issuing.crl(1, {}, x509.FreshestCRL(distribution_points(delta_url)), age=timedelta(minutes=1))
+        url = self.web.publish("/both.crl", as_pem(self.root_crl.read_bytes()) + as_pem(base))
+        # The leader's schedule starts when a CA is committed, so only earlier requests are the command's.
+        early: Counter[str] = Counter()
+
+        def count(path: str) -> None:
+            if self.name not in self.authorities(self.cluster.leader):
+                early[path] += 1
+
+        self.web.before_response = {path: partial(count, path) for path in ("/both.crl", "/delta.crl")}
+        self.trust(self.chain, "--crl", url, "--crl", url)
+        self.assertEqual(early, {"/both.crl": 1, "/delta.crl": 1})
+        self.expect_revoked(self.laptop)
 
     def test_a_chain_is_removed_from_the_bottom_without_force(self) -> None:
         for_cas = self.write("cas.crl", self.root.crl(1, {}, only_cas()))
@@ -185,17 +216,27 @@ class Chains(Scenario):
         self.expect_revoked(self.laptop)
         self.expect_accepted(self.phone)
 
-    def test_restored_says_when_it_cannot_apply(self) -> None:
+    def test_removals_are_accepted_for_one_ca_at_a_time(self) -> None:
         self.trust_with_files()
-        said = self.authority("import-crl", "--restored", self.issuing_crl, self.root_crl, exit_code=1)
+        empty = self.write("empty.crl", self.issuing.crl(2, {}))
+        said = self.authority("import-crl", "--accept-removals", empty, self.root_crl, exit_code=1)
         self.assertIn("several CAs", said)
-        self.assertIn("was active already", self.authority("import-crl", "--restored", self.issuing_crl))
+        self.expect_revoked(self.laptop)
 
-    def test_a_crl_inside_the_chain_file_is_reported(self) -> None:
+    def test_a_crl_inside_a_pkcs7_file_is_imported(self) -> None:
         bundle = self.directory / "chain.p7b"
         inputs = ("-inform", "DER", "-in", self.issuing_crl, "-certfile", self.chain)
         subprocess.run(["openssl", "crl2pkcs7", *inputs, "-out", bundle], check=True)
-        self.assertIn("was not imported; run `openssl pkcs7", self.trust(bundle))
+        self.assertIn("has no CRL", self.trust(bundle, exit_code=1))
+        self.trust(bundle, "--crl", self.root_crl)
+        self.expect_revoked(self.laptop)
+        self.expect_accepted(self.phone)
+
+    def test_the_base64_download_of_ad_cs_is_read(self) -> None:
+        pem = subprocess.check_output(["openssl", "crl2pkcs7", "-nocrl", "-certfile", self.chain])
+        self.trust(self.write("certnew.p7b", pem.replace(b" PKCS7-", b" CERTIFICATE-").replace(b"\n", b"\r\n")))
+        self.assertEqual(set(self.authorities(self.cluster.leader)), {self.name, self.root_name})
+        self.expect_accepted(self.phone)
 
     def test_a_repetition_finishes_the_chain_but_changes_no_setting(self) -> None:
         self.authority("add", self.root.file, "--restricted")
@@ -209,7 +250,7 @@ class Chains(Scenario):
         self.trust_with_files()
         newer = as_pem(self.issuing.crl(2, {self.laptop: REVOKED, self.phone: REVOKED}))
         bundle = self.write("bundle.crl", newer + as_pem(self.root.crl(2, {})))
-        said = self.authority("import-crl", f"Root {self.directory.name}", bundle)
+        said = self.authority("import-crl", self.root_name, bundle)
         self.assertIn('WARNING: The CRL of CA "NAME" in the file was skipped', said)
         self.expect_accepted(self.phone)
 

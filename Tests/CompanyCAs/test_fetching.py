@@ -1,9 +1,9 @@
-"""Conditional requests, redirects, TLS, and the sources of revocations that are not supported."""
+"""Conditional requests, redirects, TLS, partitions, and the sources of revocations that are not supported."""
 
 from cryptography import x509
 from cryptography.hazmat.primitives.serialization import Encoding
 from cryptography.x509 import ocsp
-from generated import REVOKED, GeneratedCA, as_pem, distribution_points, issuing_point
+from generated import ON_HOLD, REVOKED, Entries, GeneratedCA, Identity, as_pem, distribution_points, issuing_point
 from scenario import GeneratedScenario
 
 
@@ -90,6 +90,65 @@ class TLS(WithCurrentCRL):
         self.assertEqual(web.log, [])
 
 
+class Partitions(GeneratedScenario):
+    def client(self, name: str, partition: str) -> Identity:
+        return self.ca.client(name, x509.CRLDistributionPoints(distribution_points(self.web.url(partition))))
+
+    def crl(self, partition: str, number: int, entries: Entries, *extensions: x509.ExtensionType) -> bytes:
+        return as_pem(self.ca.crl(number, entries, issuing_point(self.web.url(partition)), *extensions))
+
+    def test_each_import_adds_one(self) -> None:
+        held, lost, valid = self.client("held", "/a"), self.client("lost", "/b"), self.client("valid", "/b")
+        self.trust(self.ca.file)
+        self.import_crl(self.crl("/a", 1, {held: ON_HOLD}))
+        # No CRL covers the valid client yet.
+        self.expect_revoked(held, valid)
+
+        self.import_crl(self.crl("/b", 2, {lost: REVOKED}))
+        self.expect_revoked(held, lost)
+        self.expect_accepted(valid)
+
+        self.import_crl(self.crl("/a", 3, {}))
+        self.expect_accepted(held, valid)
+        self.expect_revoked(lost)
+        self.expect_no_warning()
+
+    def test_one_url_serves_all_with_their_deltas(self) -> None:
+        first, second = self.client("first", "/a"), self.client("second", "/b")
+        url = self.web.publish("/all.crl", self.crl("/a", 1, {}) + self.crl("/b", 2, {}))
+        self.trust(self.ca.file, "--crl-url", url)
+        self.expect_accepted(first, second)
+
+        freshest = x509.FreshestCRL(distribution_points(self.web.url("/delta.crl")))
+        self.web.publish("/all.crl", self.crl("/a", 3, {}, freshest) + self.crl("/b", 4, {second: REVOKED}))
+        self.web.publish("/delta.crl", self.crl("/a", 5, {first: REVOKED}, x509.DeltaCRLIndicator(3)))
+        self.fetch_crl()
+        self.expect_revoked(first, second)
+        self.expect_status("current")
+
+    def test_removals_need_all_of_them(self) -> None:
+        first, second = self.client("first", "/a"), self.client("second", "/b")
+        other = self.crl("/b", 2, {second: REVOKED})
+        self.trust(self.ca.file)
+        self.import_crl(self.crl("/a", 1, {first: REVOKED}) + other)
+        emptied = self.crl("/a", 3, {})
+        self.assertIn("all partitions", self.import_crl(emptied, "--accept-removals", exit_code=1))
+        self.expect_revoked(first, second)
+
+        self.import_crl(emptied + other, "--accept-removals")
+        self.expect_accepted(first)
+        self.expect_revoked(second)
+
+    def test_url_in_use_may_change_its_distribution_point(self) -> None:
+        self.trust(self.ca.file, "--crl-url", self.web.publish("/crl", self.crl("/old", 1, {self.laptop: REVOKED})))
+        for number in (2, 3):
+            self.web.publish("/crl", self.crl("/new", number, {self.phone: REVOKED}))
+            self.fetch_crl()
+        self.expect_status("current")
+        self.expect_revoked(self.laptop, self.phone)
+        self.expect_accepted(self.ca.client("tablet"))
+
+
 class Unsupported(GeneratedScenario):
     def expect_add_fails(self, url: str, cause: str) -> None:
         self.assertRegex(self.trust(self.ca.file, "--crl-url", url, exit_code=1), cause)
@@ -133,56 +192,3 @@ class Unsupported(GeneratedScenario):
         url = self.web.publish("/2.crl", signer.crl(2, {}, issuing_point(self.web.url("/2.crl"), indirect=True)))
         self.expect_add_fails(url, "(?i)indirect")
         self.expect_edit_fails(url, "(?i)indirect")
-
-    def test_file_with_empty_partitions_changes_nothing(self) -> None:
-        self.trust(self.ca.file)
-        partitions = [self.ca.crl(number, {}, issuing_point(self.web.url(f"/{number}.crl"))) for number in (1, 2)]
-        self.expect_import_fails(b"".join(map(as_pem, partitions)), "(?i)partition")
-        self.import_crl(as_pem(self.ca.crl(0, {})) + as_pem(partitions[0]))
-
-    def test_partition_in_use_is_refreshed_from_a_file_with_others(self) -> None:
-        own, other = (issuing_point(self.web.url(f"/{number}.crl")) for number in (1, 2))
-        self.trust(self.ca.file, "--crl-url", self.web.publish("/all.crl", self.ca.crl(1, {}, own)))
-        for number, other_number in (3, 2), (4, 5):
-            scopes = {number: own, other_number: other}
-            self.web.publish("/all.crl", b"".join(as_pem(self.ca.crl(n, {}, scopes[n])) for n in sorted(scopes)))
-            for _ in range(2):
-                self.assertEqual(self.fetch_crl().count("the revocations of the others are not enforced"), 1)
-            self.assertEqual(self.record()["crl"]["number"], str(number))
-            self.expect_status("partial")
-
-    def test_delta_of_the_partition_in_use_is_fetched(self) -> None:
-        own, other = (issuing_point(self.web.url(f"/{number}.crl")) for number in (1, 2))
-        self.trust(self.ca.file, "--crl-url", self.web.publish("/all.crl", self.ca.crl(1, {}, own)))
-        base = self.ca.crl(2, {}, own, x509.FreshestCRL(distribution_points(self.web.url("/delta.crl"))))
-        self.web.publish("/delta.crl", self.ca.crl(3, {self.laptop: REVOKED}, own, x509.DeltaCRLIndicator(2)))
-        self.web.publish("/all.crl", as_pem(base) + as_pem(self.ca.crl(4, {}, other)))
-        self.fetch_crl()
-        self.expect_revoked(self.laptop)
-
-    def test_file_is_partial_until_one_crl_has_all_of_its_revocations(self) -> None:
-        self.trust(self.ca.file)
-        point = issuing_point(self.web.url("/1.crl"))
-        complete = as_pem(self.ca.crl(1, {self.laptop: REVOKED}))
-        self.assertIn("not enforced", self.import_crl(complete + as_pem(self.ca.crl(2, {self.phone: REVOKED}, point))))
-        self.expect_status("partial")
-        self.expect_revoked(self.phone)
-
-        complete = as_pem(self.ca.crl(3, {self.laptop: REVOKED, self.phone: REVOKED}))
-        self.import_crl(complete + as_pem(self.ca.crl(4, {self.phone: REVOKED}, point)))
-        self.expect_status("current")
-        self.expect_revoked(self.laptop, self.phone)
-
-    def test_url_in_use_may_change_its_distribution_point(self) -> None:
-        old, new = (issuing_point(self.web.url(path)) for path in ("/old.crl", "/new.crl"))
-        self.trust(self.ca.file, "--crl-url", self.web.publish("/crl", self.ca.crl(1, {self.laptop: REVOKED}, old)))
-        self.web.publish("/crl", self.ca.crl(2, {self.phone: REVOKED}, new))
-        self.fetch_crl()
-        self.expect_status("current")
-        self.expect_revoked(self.laptop, self.phone)
-        self.expect_accepted(self.ca.client("tablet"))
-
-    def test_second_partition_changes_nothing(self) -> None:
-        crl = self.ca.crl(2, {self.phone: REVOKED}, issuing_point(self.web.url("/2.crl")))
-        self.expect_edit_fails(self.web.publish("/2.crl", crl), "(?i)partition")
-        self.expect_import_fails(crl, "(?i)partition")

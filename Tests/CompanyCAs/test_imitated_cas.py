@@ -108,6 +108,31 @@ class ADCS(GeneratedScenario):
         self.expect_accepted(self.phone)
         self.expect_missing_delta()
 
+    def test_delta_that_is_missing_for_a_day_is_overdue_unless_it_is_ignored(self) -> None:
+        freshest = x509.FreshestCRL(distribution_points(self.LDAP_URL))
+        base = self.ca.crl(1, {self.laptop: REVOKED}, freshest, age=timedelta(hours=25))
+        url = self.web.publish(self.BASE_PATH, base)
+        self.assertIn("--crl-overdue ignore-delta", self.trust(self.ca.file, "--crl", url, exit_code=1))
+        self.assertIn("--crl-overdue ignore-delta", self.trust(self.ca.file, "--crl-url", url))
+        self.expect_locked_out(self.phone, "crl_overdue")
+
+        self.warnings.clear()
+        self.edit("--crl-overdue", "ignore-delta")
+        self.expect_accepted(self.phone)
+        self.expect_revoked(self.laptop)
+        self.expect_no_warning()
+
+    def test_overdue_delta_rejects_clients_until_the_next_one(self) -> None:
+        freshest = x509.FreshestCRL(distribution_points(self.web.url(self.DELTA_PATH)))
+        base = self.ca.crl(1, {}, freshest, age=timedelta(hours=3))
+        overdue = self.ca.crl(2, {}, x509.DeltaCRLIndicator(1), age=timedelta(hours=2), lifetime=timedelta(hours=1))
+        self.publish_and_trust(base, overdue)
+        self.expect_locked_out(self.phone, "crl_overdue")
+
+        self.web.publish(self.DELTA_PATH, self.delta(3, {}))
+        self.fetch_crl()
+        self.expect_accepted(self.phone)
+
     def test_delta_takes_effect_while_the_base_is_unavailable(self) -> None:
         self.publish_and_trust(self.base(1, {}), self.delta(2, {}))
 
@@ -153,7 +178,8 @@ class ADCS(GeneratedScenario):
         delta = self.delta(3, {self.laptop: REVOKED})
         self.web.publish("/5.crl", delta)
         self.trust(self.ca.file, "--crl-url", self.web.publish(self.BASE_PATH, base))
-        self.expect_missing_delta()
+        self.expect_status("overdue")
+        self.assertNotIn("/5.crl", [path for path, _ in self.web.log])
 
         self.web.publish("/3.crl", lagging)
         self.web.publish("/4.crl", delta)

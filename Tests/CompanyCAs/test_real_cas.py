@@ -48,6 +48,10 @@ class EasyRSA(RealCA):
     def easyrsa(self, *arguments: str) -> None:
         self.call("easyrsa", "--batch", *arguments)
 
+    def build_ca(self) -> None:
+        self.easyrsa("init-pki")
+        self.easyrsa(f"--req-cn={self.unique('CA')}", "build-ca", "nopass")
+
     def issue(self, name: str) -> Identity:
         self.easyrsa("build-client-full", name, "nopass")
         # easy-rsa moves these files when it revokes the certificate.
@@ -60,8 +64,7 @@ class EasyRSA(RealCA):
         return (self.directory / "pki/crl.pem").read_bytes()
 
     def test_imported_crl_revokes(self) -> None:
-        self.easyrsa("init-pki")
-        self.easyrsa("build-ca", "nopass")
+        self.build_ca()
         laptop = self.issue("laptop")
         phone = self.issue("phone")
         self.trust(self.directory / "pki/ca.crt")
@@ -76,9 +79,9 @@ class EasyRSA(RealCA):
 
     def test_two_tiers_take_one_command(self) -> None:
         self.easyrsa("--pki-dir=root", "init-pki")
-        self.easyrsa("--pki-dir=root", "--req-cn=Root", "build-ca", "nopass")
+        self.easyrsa("--pki-dir=root", f"--req-cn={self.unique('Root')}", "build-ca", "nopass")
         self.easyrsa("init-pki")
-        self.easyrsa("--req-cn=Issuing", "build-ca", "nopass", "subca")
+        self.easyrsa(f"--req-cn={self.unique('Issuing')}", "build-ca", "nopass", "subca")
         self.easyrsa("--pki-dir=root", "import-req", "pki/reqs/ca.req", "issuing")
         self.easyrsa("--pki-dir=root", "sign-req", "ca", "issuing")
         shutil.copy(self.directory / "root/issued/issuing.crt", self.directory / "pki/ca.crt")
@@ -100,12 +103,70 @@ class EasyRSA(RealCA):
         self.expect_revoked(laptop, phone)
         self.expect_no_warning()
 
+    def test_restored_ca_revives_no_client(self) -> None:
+        self.build_ca()
+        laptop = self.issue("laptop")
+        phone = self.issue("phone")
+        tablet = self.issue("tablet")
+        shutil.copytree(self.directory / "pki", self.directory / "backup")
+        self.easyrsa("revoke", "laptop")
+        web = self.web_server()
+        self.trust(self.directory / "pki/ca.crt", "--crl-url", web.publish("/crl.pem", self.crl()))
+
+        shutil.copytree(self.directory / "backup", self.directory / "pki", dirs_exist_ok=True)
+        self.easyrsa("revoke", "phone")
+        web.publish("/crl.pem", self.crl())
+        self.fetch_crl()
+        self.expect_revoked(laptop, phone)
+        self.expect_accepted(tablet)
+        self.expect_no_warning()
+
+    def test_renewal_with_the_same_key_prints_no_warning(self) -> None:
+        self.build_ca()
+        laptop = self.issue("laptop")
+        phone = self.issue("phone")
+        self.easyrsa("revoke", "laptop")
+        self.trust(self.directory / "pki/ca.crt", "--crl", self.write("first.crl", self.crl()))
+        old = self.record()["fingerprint"]
+        # This keeps the serial number, which the clients of easy-rsa name.
+        self.call("openssl", "x509", "-in=pki/ca.crt", "-key=pki/private/ca.key", "-days=5000", "-out=new.crt")
+        shutil.copy(self.directory / "new.crt", self.directory / "pki/ca.crt")
+        self.trust(self.directory / "pki/ca.crt")
+        self.authority("remove", old)
+        self.import_crl(self.crl())
+        self.expect_accepted(phone, self.issue("tablet"))
+        self.expect_revoked(laptop)
+        self.expect_no_warning()
+
+    def test_renewal_with_a_new_key_prints_no_warning(self) -> None:
+        self.build_ca()
+        laptop = self.issue("laptop")
+        old = ("--name", "old", "--restricted", "--crl", self.write("old.crl", self.crl()))
+        self.authority("add", self.directory / "pki/ca.crt", *old)
+
+        shutil.rmtree(self.directory / "pki")
+        self.build_ca()
+        phone = self.issue("phone")
+        tablet = self.issue("tablet")
+        self.trust(self.directory / "pki/ca.crt", "--crl", self.write("new.crl", self.crl()))
+        self.easyrsa("revoke", "tablet")
+        self.authority("import-crl", self.write("new.crl", self.crl()), self.directory / "old.crl")
+        self.expect_accepted(laptop, phone)
+        self.expect_revoked(tablet)
+        self.expect_no_warning()
+
+        # Removing the old key does reject clients.
+        self.assertIn("its clients are rejected", self.authority("remove", "old"))
+        self.warnings.clear()
+        self.expect_revoked(laptop)
+        self.expect_accepted(phone)
+        self.expect_no_warning()
+
     def test_renewal_names_the_clients_that_need_the_old_certificate(self) -> None:
-        self.easyrsa("init-pki")
-        self.easyrsa("build-ca", "nopass")
+        self.build_ca()
         laptop = self.issue("laptop")
         self.trust(self.directory / "pki/ca.crt", "--crl", self.write("first.crl", self.crl()))
-        renewal = ("-key=pki/private/ca.key", "-subj=/CN=Easy-RSA CA", "-days=5000", "-out=new.crt")
+        renewal = ("-key=pki/private/ca.key", f"-subj=/CN={self.unique('CA')}", "-days=5000", "-out=new.crt")
         self.call("openssl", "req", "-x509", *renewal, "-addext=keyUsage=keyCertSign,cRLSign")
         self.assertIn("name its serial number", self.authority("add", self.directory / "new.crt", "--restricted"))
         self.expect_accepted(laptop)
@@ -126,7 +187,7 @@ class CFSSL(RealCA):
 
     def generate(self, name: str, *options: str) -> Identity:
         request = json.loads(self.call("cfssl", "print-defaults", "csr"))
-        request["CN"] = name
+        request["CN"] = self.unique(name)
         output = self.call("cfssl", "gencert", *options, "-", stdin=json.dumps(request).encode())
         self.call("cfssljson", "-bare", name, stdin=output)
         return Identity(self.directory / f"{name}.pem", self.directory / f"{name}-key.pem")
@@ -176,7 +237,7 @@ class Vault(RealCA):
         super().setUp()
         self.start_vault()
         self.call("vault", "secrets", "enable", "pki")
-        root = self.vault_write("pki/root/generate/internal", "common_name=Vault CA")
+        root = self.vault_write("pki/root/generate/internal", f"common_name={self.unique('Vault CA')}")
         self.ca_file = self.write("ca.crt", root["certificate"].encode())
         self.vault_write("pki/roles/client", "allow_any_name=true")
         self.laptop = self.issue("laptop")

@@ -1,7 +1,8 @@
 """Results on which scripts that import CRLs depend."""
 
-import time
+from datetime import timedelta
 
+from cryptography import x509
 from generated import REVOKED, issuing_point
 from scenario import GeneratedScenario
 
@@ -14,14 +15,21 @@ class ImportScripts(GeneratedScenario):
         self.assertRegex(said, "WARNING: .*another distribution point")
         self.assertRegex(self.authority("import-crl", self.name, file), "NOTE: .*another distribution point")
 
-    def test_lower_number_has_an_error_code(self) -> None:
+    def test_older_crl_has_an_error_code(self) -> None:
         self.trust(self.ca.file)
         self.import_crl(self.ca.crl(5, {}))
-        # The next CRL must have a later thisUpdate, which has whole seconds.
-        time.sleep(1)
-        file = self.write("lower.crl", self.ca.crl(3, {}))
-        said = self.authority("import-crl", self.name, file, "--format", "json", exit_code=1)
-        self.assertIn("revocation_list_older", said)
+        older = self.ca.crl(6, {}, age=timedelta(minutes=1))
+        self.assertIn("revocation_list_older", self.import_crl(older, "--format", "json", exit_code=1))
+
+    def test_large_files_are_refused_before_they_exhaust_the_memory(self) -> None:
+        padding = x509.UnrecognizedExtension(x509.ObjectIdentifier("2.999.1"), bytes(33 << 20))
+        file = self.write("large.crl", self.ca.crl(1, {}, padding))
+        self.launcher = ("prlimit", "--core=0", f"--as={2 << 30}")
+        self.assertIn("64 MiB", self.trust(self.ca.file, *["--crl", file] * 32, exit_code=1))
+        self.trust(self.ca.file)
+        self.assertIn("64 MiB", self.authority("import-crl", *[file] * 32, exit_code=1))
+        self.import_crl(self.ca.crl(1, {self.laptop: REVOKED}))
+        self.expect_revoked(self.laptop)
 
     def test_summary_says_that_a_fetch_is_pending(self) -> None:
         said = self.trust(self.ca.file, "--crl-url", self.web.url("/missing.crl"))
