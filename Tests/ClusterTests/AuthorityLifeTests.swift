@@ -76,14 +76,10 @@ extension ClusterTests {
                 try await company.expectAccepted(["laptop", "stolen"])
 
                 try await company.run("PART=1 crl office stolen; PART=2 crl office; cat office[12].crl > both.crl")
-                try await company.run(
-                    "credence authority import-crl office both.crl", exitCode: 1, says: "several partitions")
-                try await company.run("credence authority import-crl office office1.crl")
+                try await company.run("credence authority import-crl office both.crl")
                 try await company.run(
                     "credence audit list --subject office --kind commit --format json", says: #""target_name":"office""#
                 )
-                try await company.run(
-                    "credence authority import-crl office office2.crl", exitCode: 1, says: "would undo 1 revocation")
                 try await company.expectAccepted([])
                 try await company.run(
                     "credence doctor --brief --format csv", exitCode: 1, says: #""trusted CA office",failure"#)
@@ -99,7 +95,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("a moved CRL that looks like a partition is imported with the option that the error names")
+        @Test("a moved CRL needs no option, and undoes a revocation only if removals are accepted")
         func movedList() async throws {
             try await withCluster(["m1"]) { cluster in
                 let company = try await Company(cluster)
@@ -107,15 +103,19 @@ extension ClusterTests {
                     """
                     PART=1 crl office stolen; PART=2 crl office laptop
                     credence authority add office.crt --admin; credence authority import-crl office office1.crl
+                    credence authority import-crl office office2.crl --dry-run
                     """)
-                try await company.run("credence authority import-crl office office2.crl", exitCode: 1, says: "--moved")
-                try await company.run("credence authority import-crl office office2.crl --moved --dry-run")
                 try await company.expectAccepted(["laptop"])
-                try await company.run(
-                    "credence authority import-crl office office2.crl --moved >result; ! grep warning result",
-                    says: "omits 1 revocation")
+                try await company.run("credence authority import-crl office office2.crl >result; ! grep warning result")
                 try await company.expectAccepted([])
                 try await company.run("PART=2 crl office; credence authority import-crl office office2.crl")
+                try await company.expectAccepted([])
+                try await company.run(
+                    "credence authority import-crl office office2.crl --accept-removals", exitCode: 1,
+                    says: "every current CRL")
+                try await company.run(
+                    "credence authority import-crl office1.crl office2.crl --accept-removals",
+                    says: "undoes 1 revocation")
                 try await company.expectAccepted(["laptop"])
             }
         }

@@ -12,7 +12,10 @@ extension ClusterTests {
         private struct Authority {
             let shell: ClusterShell
             var random: SplitMix64
-            private(set) var serials: Set<String> = []
+            /// What its newest CRL lists.
+            private var serials: Set<String> = []
+            /// What the CRLs that the cluster has imported list together.
+            private(set) var imported: Set<String> = []
 
             init(_ shell: ClusterShell, seed: UInt64) async throws {
                 self.shell = shell
@@ -53,6 +56,15 @@ extension ClusterTests {
             func importCommand(on member: Member) -> String {
                 "credence authority import-crl office office.crl --data \(member.data)"
             }
+
+            /// Repeats the import until it succeeds, because the cluster may be electing a leader.
+            mutating func importList(on member: Member, acceptsRemovals: Bool = false) async throws {
+                let command = importCommand(on: member) + (acceptsRemovals ? " --accept-removals" : "")
+                _ = try await eventually("the CRL is imported") { [shell] in
+                    try await shell.attempt(command).exitCode == 0 ? true : nil
+                }
+                imported = acceptsRemovals ? serials : imported.union(serials)
+            }
         }
 
         /// Waits until the member has the CA's newest CRL, and returns the serial numbers in its state.
@@ -88,14 +100,14 @@ extension ClusterTests {
             return found
         }
 
-        @Test("every member ends with exactly the CA's list after crashes, snapshots and a replayed restore", .ci)
+        @Test("every member has exactly the imported revocations after crashes, snapshots and a replayed restore", .ci)
         func exactList() async throws {
             try await withCluster(arguments: Self.options) { cluster in
                 let members = await cluster.members
                 let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
                 var authority = try await Authority(shell, seed: 1)
                 try await authority.sign()
-                try await shell.run(authority.importCommand(on: members[0]))
+                try await authority.importList(on: members[0])
                 try await shell.run("credence snapshot save backup --key-in-clear")
                 for round in 0..<3 {
                     if round == 1 { authority.addMany() }
@@ -107,18 +119,16 @@ extension ClusterTests {
                     try await Task.sleep(for: .milliseconds(Int.random(in: 0..<300, using: &authority.random)))
                     try await cluster.kill(victim)
                     _ = try await attempt
-                    for _ in 0..<4 {
+                    // The interrupted import may have succeeded. Accepting removals once leads to a known state.
+                    for step in 0..<4 {
                         try await authority.sign()
-                        let command = authority.importCommand(on: members[0])
-                        _ = try await eventually("the CRL is imported") {
-                            try await shell.attempt(command).exitCode == 0 ? true : nil
-                        }
+                        try await authority.importList(on: members[0], acceptsRemovals: step == 0)
                     }
                     try await cluster.start(victim, arguments: Self.options)
-                    #expect(try await serials(on: victim, shell) == authority.serials, "\(victim.name)")
+                    #expect(try await serials(on: victim, shell) == authority.imported, "\(victim.name)")
                 }
                 #expect(members.contains { Files.text($0.log).contains("state with a snapshot") })
-                for member in members { #expect(try await serials(on: member, shell) == authority.serials) }
+                for member in members { #expect(try await serials(on: member, shell) == authority.imported) }
 
                 try await shell.run("credence audit export export --since-backup backup")
                 try await shell.run("credence audit list --kind revise_revoked_serials | grep changed=")
@@ -129,10 +139,10 @@ extension ClusterTests {
                     "credence snapshot restore backup --data \(restored.data) --name r1 --advertise \(restored.address) "
                         + "--encrypt-keystore false --yes --replay export")
                 try await cluster.start(restored)
-                #expect(try await serials(on: restored, shell) == authority.serials)
+                #expect(try await serials(on: restored, shell) == authority.imported)
                 try await authority.sign()
-                try await shell.run(authority.importCommand(on: restored))
-                #expect(try await serials(on: restored, shell) == authority.serials)
+                try await authority.importList(on: restored)
+                #expect(try await serials(on: restored, shell) == authority.imported)
             }
         }
     }

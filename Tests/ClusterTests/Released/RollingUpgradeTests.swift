@@ -261,10 +261,12 @@ extension ClusterTests {
                 let revocation = try await change(
                     "POST", "/1.0/revocations", ["certificate": .string(client.fingerprint)])
                 _ = try await change("DELETE", "/1.0/revocations/\(revocation.metadata["id"]?.stringValue ?? "")")
+                // Before feature level 9, a CA that is revoked and removed blocks every later CA with its subject.
+                let subject = "/CN=CA \(client.fingerprint.prefix(12))"
                 let authority = try await cluster.run(
                     [
                         "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout",
-                        "/dev/null", "-subj", "/CN=CA",
+                        "/dev/null", "-subj", subject,
                     ], binary: "openssl")
                 let added = try await change(
                     "POST", "/1.0/authorities", ["name": "other", "certificate": .string(authority.output)])
