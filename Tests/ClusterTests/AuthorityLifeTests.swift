@@ -108,7 +108,8 @@ extension ClusterTests {
                 try await company.expectAccepted(["laptop"])
                 try await company.run("credence authority import-crl office office2.crl >result; ! grep warning result")
                 try await company.expectAccepted([])
-                try await company.run("PART=2 crl office; credence authority import-crl office office2.crl")
+                try await company.run(
+                    "PART=2 crl office; credence authority import-crl office office2.crl", says: "keeps 1 revocation")
                 try await company.expectAccepted([])
                 try await company.run(
                     "credence authority import-crl office office2.crl --accept-removals", exitCode: 1,

@@ -155,9 +155,7 @@ class EasyRSA(RealCA):
         self.expect_revoked(tablet)
         self.expect_no_warning()
 
-        # Removing the old key does reject clients.
         self.assertIn("its clients are rejected", self.authority("remove", "old"))
-        self.warnings.clear()
         self.expect_revoked(laptop)
         self.expect_accepted(phone)
         self.expect_no_warning()

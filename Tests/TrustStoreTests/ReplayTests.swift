@@ -215,7 +215,7 @@ struct ReplayTests {
         }
         // A renewal needs a renewable certificate in the second half of its lifetime, which random commands do not reach.
         var renewing = Log.founded()
-        for change in Fixtures.renewals + APIKeyCommandTests.changes + APIKeyCommandTests.edits + AdmissionTests.changes where renewing.apply(change, after: 20_000).refusal == nil { granted.insert(change.kind) }
+        for change in Fixtures.renewals + APIKeyCommandTests.changes + APIKeyCommandTests.edits + AdmissionTests.changes + ImportedRotationTests.changes where renewing.apply(change, after: 20_000).refusal == nil { granted.insert(change.kind) }
         for change in PreviousVerifierTests.rareChanges where renewing.apply(change).refusal == nil { granted.insert(change.kind) }
         // A difference needs the ID of an earlier CRL, which random commands do not name.
         var refreshing = Log.founded()

@@ -254,9 +254,14 @@ struct RevocationReviewTests {
         try world.apply(LastingRevocationTests.upload(at: world.log.index, in: world.log.state))
         try world.apply([LastingRevocationTests.revocation])
 
-        let (_, state, left) = try world.restore(earlier.state)
+        let comparison = RevocationComparison(
+            before: world.backup, after: world.log.state, sinceIndex: world.backup.lastCommandIndex)
+        var rebuilding = try makeRebuilding(of: earlier.state)
+        rebuilding.repeatRevocations(of: comparison)
+        let state = rebuilding.state
         let list = try #require(state.revocationList(ofAuthority: Fixtures.fingerprint("c")))
-        #expect(left == [] && state.revocations(in: list) == LastingRevocationTests.revocations)
+        #expect(
+            rebuilding.missing(comparison).isEmpty && state.revocations(in: list) == LastingRevocationTests.revocations)
         #expect(state.authorityRevocations.map(\.authority) == [LastingRevocationTests.revocation.authority])
     }
 
