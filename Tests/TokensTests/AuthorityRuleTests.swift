@@ -397,7 +397,7 @@ struct RevocationListRefusalTests {
         try await shop.revocationList("good", by: "ca")
         #expect(try RevocationList(shop.read("good.crl"), issuer: ca).number == "1")
         let der = try PEM.decode(String(decoding: shop.read("good.crl"), as: UTF8.self))[0].bytes
-        #expect(try RevocationList(der, issuer: ca).serials.count == 0)
+        #expect(try RevocationList(der, issuer: ca).serials.serialCount == 0)
         func refusal(_ bytes: [UInt8], _ issuer: Certificate) -> RevocationListError? {
             do throws(RevocationListError) {
                 _ = try RevocationList(bytes, issuer: issuer)
@@ -431,7 +431,7 @@ struct RevocationListRefusalTests {
         #expect(refusal(Array(der.dropLast(1)), ca) == .malformed)
     }
 
-    @Test("of a file with the lists of several authorities each one finds its own, and the newest of two")
+    @Test("of a file with the lists of several authorities each one finds its own")
     func files() async throws {
         let shop = try Shop()
         try await shop.root("ca")
@@ -441,9 +441,9 @@ struct RevocationListRefusalTests {
         try await shop.revocationList("theirs", by: "other")
         try await shop.revocationList("delta", by: "ca", extensions: ["2.5.29.27=critical,DER:020101"])
         func file(_ names: [String]) throws -> [UInt8] { try names.flatMap { try shop.read("\($0).crl") } }
-        #expect(try RevocationList(file(["theirs", "first", "delta"]), issuer: ca).serials.count == 1)
-        #expect(try RevocationList(file(["theirs", "first"]), issuer: other).serials.count == 0)
-        #expect(try RevocationListFile(file(["theirs", "delta"]), issuer: ca).completeLists.isEmpty)
+        #expect(try RevocationList(file(["theirs", "first", "delta"]), issuer: ca).serials.serialCount == 1)
+        #expect(try RevocationList(file(["theirs", "first"]), issuer: other).serials.serialCount == 0)
+        #expect(try RevocationList(file(["theirs", "delta"]), issuer: ca).isDelta)
         #expect(throws: RevocationListError.wrongIssuer) { try RevocationList(file(["theirs", "theirs"]), issuer: ca) }
     }
 
@@ -557,9 +557,9 @@ struct RevocationListRefusalTests {
         let draft = RevocationListDraft(number: 1, thisUpdateAt: 10, nextUpdateAt: 20, serials: serials)
         let text = PEM.encode(label: "X509 CRL", try draft.signed(by: key, issuer: ca))
         #expect(text.utf8.count > 4 * PEM.textBytesMax)
-        #expect(try RevocationList(Array(text.utf8), issuer: ca).serials.count == 30_000)
+        #expect(try RevocationList(Array(text.utf8), issuer: ca).serials.serialCount == 30_000)
         let padding = [UInt8](repeating: UInt8(ascii: "\n"), count: RevocationList.derBytesMax - text.utf8.count)
-        #expect(try RevocationList(padding + Array(text.utf8), issuer: ca).serials.count == 30_000)
+        #expect(try RevocationList(padding + Array(text.utf8), issuer: ca).serials.serialCount == 30_000)
         #expect(throws: RevocationListError.tooLarge) { try RevocationList([UInt8(ascii: "\n")] + padding + Array(text.utf8), issuer: ca) }
     }
 
@@ -573,7 +573,7 @@ struct RevocationListRefusalTests {
         let draft = RevocationListDraft(number: 256, thisUpdateAt: 10, nextUpdateAt: 20, serials: serials + [[1], [0, 200]])
         let list = try RevocationList(draft.signed(by: key, issuer: ca), issuer: ca)
         #expect(list.number == "100" && list.thisUpdateAt == 10 && list.nextUpdateAt == 20)
-        #expect(list.serials.count == 102 && list.serials.groups.map(\.length) == [1, 2, 16])
-        #expect(list.serials.groups[2].bytes.first == UInt8(28))
+        #expect(list.serials.serialCount == 102 && list.serials.map(\.length) == [1, 2, 16])
+        #expect(list.serials[2].bytes.first == UInt8(28))
     }
 }

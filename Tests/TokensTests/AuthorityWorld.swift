@@ -49,13 +49,13 @@ struct AuthorityWorld {
     mutating func hold(_ bytes: [UInt8], of authority: Certificate) throws {
         let list = try RevocationList(bytes, issuer: authority)
         let contents = RevocationListContents(
-            number: list.number, thisUpdateAt: list.thisUpdateAt, nextUpdateAt: list.nextUpdateAt, hash: list.hash, count: Int64(list.serials.count),
+            number: list.number, thisUpdateAt: list.thisUpdateAt, nextUpdateAt: list.nextUpdateAt, hash: list.hash, count: Int64(list.serials.serialCount),
             isForUsersOnly: list.isForUsersOnly, points: list.points)
         guard case .done(let begun) = apply(BeginRevocationList(authority: authority.fingerprint, contents: contents)) else {
             throw Refused()
         }
         var sequence: Int64 = 0
-        for group in list.serials.groups {
+        for group in list.serials {
             for start in stride(from: 0, to: group.bytes.count, by: 3 * group.length) {
                 let bytes = Array(group.bytes[start..<min(start + 3 * group.length, group.bytes.count)])
                 apply(RevokedSerialsRecord(list: begun.id, sequence: sequence, length: group.length, bytes: bytes))
@@ -87,9 +87,15 @@ struct AuthorityWorld {
 }
 
 extension RevocationList {
-    /// The newest complete CRL in a file, or else its newest delta CRL.
+    /// The issuer's first CRL in a file.
     init(_ bytes: [UInt8], issuer: Certificate) throws(RevocationListError) {
-        let file = try RevocationListFile(bytes, issuer: issuer)
-        self = (file.completeLists + file.deltas)[0]
+        self = try RevocationListBundle(bytes, issuers: [issuer]).requiringPart().lists(of: issuer)[0]
+    }
+
+    /// Every serial number that it lists, without reasons.
+    var serials: [PackedSerials] {
+        [entries.revoked, entries.compromised, entries.held].reduce([]) { all, set in
+            all.union(set.groups.map { PackedSerials(length: $0.length, bytes: $0.bytes) })
+        }
     }
 }

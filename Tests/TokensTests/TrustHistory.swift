@@ -26,7 +26,7 @@ struct TrustHistory {
     }
 
     private(set) var state = TrustState()
-    private var rows: [StateCollection: [String: [UInt8]]] = [:]
+    private(set) var rows: [StateCollection: [String: [UInt8]]] = [:]
     private var index: UInt64 = 0
     /// The first one has the index 1.
     private(set) var commands: [Command] = []
@@ -87,13 +87,13 @@ struct TrustHistory {
 
     /// Imports a CRL as a member does.
     mutating func hold(_ bytes: [UInt8], of authority: Certificate) throws {
-        let list = try RevocationListFile(bytes, issuer: authority).completeLists[0]
+        let list = try RevocationList(bytes, issuer: authority)
         let contents = RevocationListContents(
             number: list.number, thisUpdateAt: list.thisUpdateAt, nextUpdateAt: list.nextUpdateAt, hash: list.hash,
-            count: Int64(list.serials.count))
+            count: Int64(list.serials.serialCount))
         guard case .done(let begun) = apply(BeginRevocationList(authority: authority.fingerprint, contents: contents))
         else { return }
-        for (sequence, group) in list.serials.groups.enumerated() {
+        for (sequence, group) in list.serials.enumerated() {
             apply(
                 RevokedSerialsRecord(
                     list: begun.id, sequence: Int64(sequence), length: group.length, bytes: Array(group.bytes)))

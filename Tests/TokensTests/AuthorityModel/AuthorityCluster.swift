@@ -13,10 +13,10 @@ struct AuthorityCluster {
 
     var now: Int64 { history.now }
 
-    init(now: Int64) throws {
+    init(now: Int64, featureLevel: Int64 = TrustState.featureLevel) throws {
         signingKey = try PrivateKey.generate(.p256)
         let key = try JWSSigningKey(.es256, secret: signingKey.pkcs8())
-        history = TrustHistory(now: now, signing: key)
+        history = TrustHistory(now: now, signing: key, featureLevel: featureLevel)
         view = history.view
     }
 
@@ -29,7 +29,9 @@ struct AuthorityCluster {
 
     /// Returns the ID in the result, or nil if the change is rejected.
     @discardableResult mutating func apply(_ change: any Change) -> String? {
-        guard case .done(let result) = history.apply(change) else { return nil }
+        guard change.isKnown(at: view.state.featureLevel), case .done(let result) = history.apply(change) else {
+            return nil
+        }
         var keys = view.keys
         if history.state.authorities != view.state.authorities {
             keys.follow(authoritiesIn: history.state)
@@ -39,10 +41,25 @@ struct AuthorityCluster {
         return result.id
     }
 
-    mutating func trust(_ certificate: Certificate, as name: String, overdue: OverduePolicy = .refuse) {
-        apply(
-            NewAuthority(
-                fingerprint: certificate.fingerprint, certificate: certificate.der, name: name, overdue: overdue))
+    /// Returns false if the CA is rejected.
+    @discardableResult mutating func trust(
+        _ certificate: Certificate, as name: String, overdue: OverduePolicy = .refuse
+    ) -> Bool {
+        var addition = NewAuthority(
+            fingerprint: certificate.fingerprint, certificate: certificate.der, name: name, overdue: overdue)
+        addition.succeedsCheckedKey = view.succeedsCheckedKey(certificate.issuerIdentity)
+        guard view.refusal(ofAuthority: certificate, in: view.applying([addition], at: now)) == nil else {
+            return false
+        }
+        return apply(addition) != nil
+    }
+
+    /// Adds a trust store entry. Returns false if it is rejected.
+    @discardableResult mutating func enter(_ certificate: Certificate, as name: String) -> Bool {
+        guard view.refusal(ofEntry: certificate) == nil else { return false }
+        let entry = NewCertificate(
+            fingerprint: certificate.fingerprint, certificate: certificate.der, type: .client, name: name)
+        return apply(entry) != nil
     }
 
     /// Returns false if the removal is rejected.
@@ -64,33 +81,47 @@ struct AuthorityCluster {
 
     /// Imports one PEM file with these CRLs. Returns nil if the import is rejected.
     @discardableResult mutating func importFile(
-        _ lists: [[UInt8]], of certificate: Certificate, from source: RevocationListImport.Source = .request
-    ) throws
-        -> RevocationListImport?
-    {
-        let file = try RevocationListFile(lists.flatMap { PEM.encode(label: "X509 CRL", $0).utf8 }, issuer: certificate)
-        guard let plan = try? RevocationListImport(file, of: certificate.fingerprint, from: source, in: view, at: now)
-        else {
-            return nil
-        }
-        guard plan.isNeeded else { return plan }
-        guard let id = apply(BeginRevocationList(authority: plan.holder, contents: plan.contents)) else { return nil }
-        let entries = plan.entries(asList: id, in: view.state)
-        for part in entries.parts { apply(part) }
-        return apply(entries.commit) == nil ? nil : plan
+        _ lists: [[UInt8]], of certificate: Certificate, acceptsRemovals: Bool = false
+    ) throws -> RevocationListImport? {
+        guard case .success(let plan) = try plan(lists, of: certificate, acceptsRemovals: acceptsRemovals, in: view)
+        else { return nil }
+        return upload(plan) ? plan : nil
     }
 
-    /// Stores a CRL for a CA that `addition` will add.
-    mutating func stage(_ list: [UInt8], for addition: NewAuthority) throws {
-        let certificate = try Certificate(der: addition.certificate)
-        let plan = try RevocationListImport(
-            RevocationListFile(list, issuer: certificate), of: certificate.fingerprint, from: .request,
-            in: view.applying([addition], at: now), at: now)
-        var begin = BeginRevocationList(authority: plan.holder, contents: plan.contents)
-        begin.stagedFor = certificate.issuerIdentity.text
-        guard plan.isNeeded, let id = apply(begin) else { return }
+    /// Why an import would be rejected.
+    func refusal(of lists: [[UInt8]], by certificate: Certificate, acceptsRemovals: Bool = false) throws
+        -> RevocationListRefusal?
+    {
+        guard case .failure(let cause) = try plan(lists, of: certificate, acceptsRemovals: acceptsRemovals, in: view)
+        else { return nil }
+        return cause
+    }
+
+    /// Stores a CRL that is not active until its CA is added, or until `ActivateRevocationLists`.
+    mutating func stage(_ list: [UInt8], of certificate: Certificate, adding additions: NewAuthority...) throws {
+        let plan = try plan([list], of: certificate, in: view.applying(additions, at: now)).get()
+        _ = upload(plan, stagedFor: plan.authority.currentList == nil ? certificate.issuerIdentity.text : nil)
+    }
+
+    private func plan(
+        _ lists: [[UInt8]], of certificate: Certificate, acceptsRemovals: Bool = false, in view: TokenView
+    ) throws -> Result<RevocationListImport, RevocationListRefusal> {
+        let file = lists.flatMap { PEM.encode(label: "X509 CRL", $0).utf8 }
+        let verified = try RevocationListBundle(file, issuers: [certificate]).requiringPart().lists(of: certificate)
+        return Result { () throws(RevocationListRefusal) in
+            try RevocationListImport(
+                verified, of: view.authority(certificate.issuerIdentity), acceptsRemovals: acceptsRemovals,
+                in: view.state, at: now)
+        }
+    }
+
+    private mutating func upload(_ plan: RevocationListImport, stagedFor identity: String? = nil) -> Bool {
+        guard var begin = plan.begin else { return true }
+        begin.stagedFor = identity
+        guard let id = apply(begin) else { return false }
         let entries = plan.entries(asList: id, in: view.state)
-        for change in entries.parts + [entries.commit] { apply(change) }
+        for part in entries.parts { apply(part) }
+        return apply(entries.commit) != nil
     }
 
     mutating func noteFetch(of certificate: Certificate, error: String?, deltaError: String? = nil) {
@@ -103,7 +134,32 @@ struct AuthorityCluster {
 
     /// Revokes what a name or a fingerprint identifies, and returns the plans.
     mutating func revoke(_ text: String, extent: AccessRevocation.Extent = .own) -> [RevocationPlan] {
-        Resolver(in: view, at: now).resolve(text, acceptsUnseen: true).map { match in
+        revoke(Resolver(in: view, at: now).resolve(text, acceptsUnseen: true), extent: extent)
+    }
+
+    /// Revokes a certificate that the cluster need not have stored.
+    mutating func revoke(fileOf certificate: Certificate) -> [RevocationPlan] {
+        let file = PEM.encode(label: "CERTIFICATE", certificate.der)
+        return revoke(Resolver(in: view, at: now).secrets(among: [file]), extent: .own)
+    }
+
+    /// Undoes every revocation of this certificate.
+    mutating func undoRevocations(of certificate: Certificate) {
+        undoRevocations(named: RevocationTarget.name(ofCertificate: certificate.fingerprint))
+    }
+
+    /// Undoes the revocation that the removal of a revoked CA adds.
+    mutating func undoRevocations(ofFormerAuthority certificate: Certificate) {
+        undoRevocations(named: RevocationTarget.name(ofFormerAuthority: certificate.issuerName))
+    }
+
+    private mutating func undoRevocations(named name: String) {
+        for record in view.state.revocations(named: name) { apply(WithdrawRevocation(id: record.id)) }
+    }
+
+    /// `AccessRevocation` calls `authority(revokedWith:given:)`.
+    private mutating func revoke(_ matches: [Match], extent: AccessRevocation.Extent) -> [RevocationPlan] {
+        matches.map { match in
             var revocation = AccessRevocation(of: match, extent: extent)
             let plan = RevocationPlan(of: revocation, in: view, at: now)
             for action in revocation.nextRound(in: view, at: now, plan: plan) { apply(action.change) }

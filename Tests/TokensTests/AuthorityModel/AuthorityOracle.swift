@@ -31,7 +31,8 @@ struct AuthorityOracle {
         let issuer: Int
         let expiresAt: Int64
         let issuedUnder: Int
-        var partition: Int?
+        /// Its distribution point.
+        var point: Int?
         /// The position of the CA certificate that it sends over TLS.
         var sent: Int?
         var hasEntry = false
@@ -42,38 +43,11 @@ struct AuthorityOracle {
         var name: String { "client\(serial)" }
     }
 
-    struct List {
-        let issuer: Int
-        let number: Int
-        let validity: ClosedRange<Int64>
-        let partition: Int?
-        /// Both are complete, even if only a delta CRL is published.
-        let revoked: Set<Int>
-        let onHold: Set<Int>
-        /// Set for a delta CRL: the number of its base.
-        var base: Int?
-        /// The position of the CA certificate that its authority key identifier names.
-        var issuedUnder = 0
-
-        var listed: Set<Int> { revoked.union(onHold) }
-    }
-
-    /// What the cluster has been told about one CA.
-    struct Knowledge {
-        /// The last complete CRL.
-        var lastList: List?
-        /// The delta CRL that is newer than every other CRL.
-        var lastDelta: List?
-        var hadURL = false
-        /// A URL was set, and no CRL has arrived.
-        var awaitsList = false
-        /// The serial numbers that must be rejected.
-        var listed: Set<Int> = []
-        /// The serial numbers that may be rejected. Only a complete CRL clears them.
-        var suspected: Set<Int> = []
-        var highestNumber = 0
-        /// It was trusted without a CRL when a CA with its name, another key and a CRL was removed.
-        var outlivedNamesakeList = false
+    /// A reason why a client must be rejected.
+    enum Cause {
+        case serialRevoked, issuerCertificatesRevoked
+        case authorityRevoked
+        case onHold, revokedByOperator, listNeverFetched, newKeyWithoutList
     }
 
     static let rootCount = 2
@@ -82,9 +56,10 @@ struct AuthorityOracle {
     var certificates: [AuthorityCertificate] = []
     var clients: [Client] = []
     var knowledge = Array(repeating: Knowledge(), count: authorityCount)
-    /// What the CAs have decided, whether or not they have published it.
-    var revoked: Set<Int> = []
-    var onHold: Set<Int> = []
+    /// The CAs that a removal has revoked, because it would have ended what their parent says about them.
+    var revokedByRemoval: Set<Int> = []
+    /// The same, where the oracle cannot know what the cluster has kept from a CRL.
+    var mayBeRevokedByRemoval: Set<Int> = []
     var now: Int64
     /// Pairs of CAs with one name. The second is the first with a new key.
     var namesakes: [Int: Int] = [:]
@@ -99,25 +74,25 @@ struct AuthorityOracle {
     /// Whether the client names a serial number, although nothing that the cluster has from its CA does.
     func hasHiddenDependence(_ client: Client) -> Bool {
         let named = certificates[client.issuedUnder]
-        let evidence = [named.issuedUnder, knowledge[client.issuer].lastList?.issuedUnder].compactMap(\.self)
+        let evidence = [named.issuedUnder, knowledge[client.issuer].newestList?.issuedUnder].compactMap(\.self)
         return named.tool == .namingSerials && !evidence.contains { certificates[$0].tool == .namingSerials }
     }
 
-    /// Whether the operator may think that a CRL applies to this CA, because it did before the CA got a new key.
-    func lacksListOfNamesake(_ authority: Int) -> Bool {
-        let known = knowledge[authority]
-        guard let other = namesakes[authority], known.lastList == nil, !known.hadURL else { return false }
-        return known.outlivedNamesakeList || knowledge[other].lastList != nil || knowledge[other].hadURL
+    /// Whether a CA with this one's name and another key has or had a CRL.
+    func hasCheckedNamesake(_ authority: Int) -> Bool {
+        guard let other = namesakes[authority].map({ knowledge[$0] }) else { return false }
+        return !other.scopes.isEmpty || other.hadURL || other.succeedsCheckedKey
     }
 
     func trusted(_ authority: Int) -> [AuthorityCertificate] {
         certificates.filter { $0.isTrusted && $0.subject == authority }
     }
 
-    /// The serial numbers to which a CRL of this CA and partition applies.
-    func serials(of issuer: Int, partition: Int?) -> Set<Int> {
-        let covered = clients.filter {
-            $0.issuer == issuer && (partition == nil || $0.partition == nil || $0.partition == partition)
+    /// The serial numbers that a CRL with this distribution point lists. Odd points serve one partition, and even ones the other.
+    func serials(of issuer: Int, point: Int?) -> Set<Int> {
+        let covered = clients.filter { client in
+            guard let point, let own = client.point else { return client.issuer == issuer }
+            return client.issuer == issuer && own % 2 == point % 2
         }
         return Set(covered.map(\.serial) + certificates.filter { $0.issuer == issuer }.map(\.serial))
     }
@@ -131,22 +106,68 @@ struct AuthorityOracle {
         return found
     }
 
-    /// Records a CRL whose import was reported as a success.
-    mutating func learn(_ list: List) {
-        var known = knowledge[list.issuer]
-        let listed = list.listed
-        if list.number >= known.highestNumber {
-            known.highestNumber = list.number
-            known.lastDelta = list.base == nil ? nil : list
-            known.listed.subtract(serials(of: list.issuer, partition: list.partition))
-            known.listed.formUnion(listed)
-            if list.partition == nil { known.suspected = [] }
-        }
-        known.suspected.formUnion(listed)
-        if list.base == nil { known.lastList = list }
-        known.awaitsList = false
-        knowledge[list.issuer] = known
+    // MARK: Revoked CAs
+
+    func isRevoked(_ authority: Int) -> Bool {
+        let isRevokedByOperator = certificates.contains { $0.subject == authority && $0.isRevokedByOperator }
+        return isRevokedByOperator || revokedByRemoval.contains(authority) || isListed(authority, in: \.compromised)
     }
+
+    func mayBeRevoked(_ authority: Int) -> Bool {
+        isRevoked(authority) || mayBeRevokedByRemoval.contains(authority) || isListed(authority, in: \.doubted)
+    }
+
+    /// Whether a trusted parent has any trusted certificate of the CA among these serial numbers.
+    private func isListed(_ authority: Int, in serials: KeyPath<Knowledge, Set<Int>>) -> Bool {
+        trusted(authority).contains {
+            hasTrustedParent($0) && knowledge[$0.issuer][keyPath: serials].contains($0.serial)
+        }
+    }
+
+    private func hasTrustedParent(_ certificate: AuthorityCertificate) -> Bool {
+        certificate.issuer != certificate.subject && !trusted(certificate.issuer).isEmpty
+    }
+
+    /// Whether the CA's certificate is listed, and its issuer is no longer there to show that.
+    func isListedByRemovedParent(_ certificate: AuthorityCertificate, in serials: KeyPath<Knowledge, Set<Int>>) -> Bool
+    {
+        !hasTrustedParent(certificate) && knowledge[certificate.issuer][keyPath: serials].contains(certificate.serial)
+    }
+
+    mutating func add(_ position: Int, refuses: Bool) {
+        let authority = certificates[position].subject
+        if trusted(authority).isEmpty { knowledge[authority].succeedsCheckedKey = hasCheckedNamesake(authority) }
+        certificates[position].isTrusted = true
+        certificates[position].refuses = refuses
+    }
+
+    mutating func remove(_ position: Int) {
+        let before = self
+        let removed = certificates[position].subject
+        for (index, client) in clients.enumerated() where client.hasEntry {
+            let ancestors = ancestors(of: client.issuer)
+            let chain = [client.serial] + certificates.filter { ancestors.contains($0.subject) }.map(\.serial)
+            let isSuspected = ancestors.contains { !knowledge[$0].suspected.isDisjoint(with: chain) }
+            if isSuspected, ancestors.contains(removed) { clients[index].mayStayRevoked = true }
+        }
+        certificates[position].isTrusted = false
+        if trusted(removed).isEmpty { knowledge[removed].forgetSettings() }
+        for authority in 0..<Self.authorityCount {
+            if before.isRevoked(authority), !isRevoked(authority) { revokedByRemoval.insert(authority) }
+            if before.mayBeRevoked(authority), !mayBeRevoked(authority) { mayBeRevokedByRemoval.insert(authority) }
+            let current = trusted(authority).filter { now < $0.expiresAt }
+            guard trusted(removed).isEmpty, current.contains(where: { $0.issuer == removed }) else { continue }
+            let areAllIn = { (serials: KeyPath<Knowledge, Set<Int>>) in
+                current.allSatisfy {
+                    before.hasTrustedParent($0) && before.knowledge[$0.issuer][keyPath: serials].contains($0.serial)
+                }
+            }
+            if areAllIn(\.listed) { revokedByRemoval.insert(authority) }
+            if areAllIn(\.suspected) { mayBeRevokedByRemoval.insert(authority) }
+        }
+    }
+
+    // MARK: Verdicts
 
     /// Whether nothing is wrong with the client's own certificate.
     func isValid(_ client: Client) -> Bool {
@@ -154,48 +175,68 @@ struct AuthorityOracle {
         return now < client.expiresAt && !isSuspected && !client.isRevokedByOperator && !client.mayStayRevoked
     }
 
-    /// Why the client must be rejected, or nil if it need not be.
-    func revocation(of client: Client, sendsChain: Bool) -> String? {
-        if client.isRevokedByOperator { return "the operator revoked it" }
+    /// Why the client must be rejected. An entry is trusted for itself, so only CRLs and its own revocation reach it.
+    func causes(ofRejecting client: Client, sendsChain: Bool) -> [Cause] {
         let known = knowledge[client.issuer]
-        if known.listed.contains(client.serial) { return "its CA revoked it" }
-        var issuers = trusted(client.issuer)
-        if known.awaitsList, revoked.contains(client.serial), issuers.contains(where: \.refuses) {
-            return "its CA revoked it in a CRL that was never fetched"
-        }
-        if !client.hasEntry {
-            if issuers.contains(where: \.isRevokedByOperator) { return "the operator revoked its CA" }
-            if sendsChain, let sent = client.sent { issuers.append(certificates[sent]) }
-        }
-        let current = issuers.filter { now < $0.expiresAt }
-        let areListed = current.allSatisfy {
-            knowledge[$0.issuer].listed.contains($0.serial) && !trusted($0.issuer).isEmpty
-        }
-        return !current.isEmpty && areListed ? "every certificate of its CA is in a CRL" : nil
+        let sent = sendsChain && !client.hasEntry ? client.sent : nil
+        let lacksList = !known.hasActiveList && trusted(client.issuer).contains(where: \.refuses)
+        let conditions: [(Cause, Bool)] = [
+            (.serialRevoked, known.revoked.contains(client.serial)),
+            (.issuerCertificatesRevoked, hasOnlyCertificates(client.issuer, sent: sent, in: \.revoked)),
+            (.authorityRevoked, !client.hasEntry && hasOnlyRevokedChains(client.issuer, sent: sent, below: [])),
+            (.onHold, known.held.contains(client.serial) || hasOnlyHeldCertificates(client.issuer, sent: sent)),
+            (.revokedByOperator, client.isRevokedByOperator),
+            (.listNeverFetched, lacksList && known.hadURL),
+            (.newKeyWithoutList, lacksList && known.succeedsCheckedKey),
+        ]
+        return conditions.filter(\.1).map(\.0)
     }
 
-    /// Whether the client has a chain of valid, trusted CAs, of which either all or none have a CRL.
+    private func currentCertificates(of authority: Int, sent: Int?) -> [AuthorityCertificate] {
+        (trusted(authority) + [sent].compactMap(\.self).map { certificates[$0] }).filter { now < $0.expiresAt }
+    }
+
+    private func hasOnlyCertificates(_ authority: Int, sent: Int?, in serials: KeyPath<Knowledge, Set<Int>>) -> Bool {
+        let current = currentCertificates(of: authority, sent: sent)
+        return !current.isEmpty && current.allSatisfy { knowledge[$0.issuer][keyPath: serials].contains($0.serial) }
+    }
+
+    /// A removed parent can no longer release a hold, so the hold need not last.
+    private func hasOnlyHeldCertificates(_ authority: Int, sent: Int?) -> Bool {
+        hasOnlyCertificates(authority, sent: sent, in: \.listed)
+            && currentCertificates(of: authority, sent: sent).allSatisfy(hasTrustedParent)
+    }
+
+    private func hasOnlyRevokedChains(_ authority: Int, sent: Int?, below: [Int]) -> Bool {
+        if isRevoked(authority) { return true }
+        let current = currentCertificates(of: authority, sent: sent)
+        guard !below.contains(authority), !current.isEmpty else { return false }
+        return current.allSatisfy {
+            hasTrustedParent($0) && hasOnlyRevokedChains($0.issuer, sent: nil, below: below + [authority])
+        }
+    }
+
+    /// Whether the client has a chain of valid, trusted CAs, of which none has a CRL, or each has what its policy needs.
     func mustAccept(_ client: Client) -> Bool {
         guard isValid(client) else { return false }
         return soundChains(under: client.issuedUnder, below: []).contains { chain in
-            let known = chain.map { knowledge[$0] }
-            if known.allSatisfy({ $0.lastList == nil && !$0.hadURL }) { return true }
-            return known.allSatisfy { known in
-                let isCurrent = [known.lastList, known.lastDelta].contains { now < $0?.validity.upperBound ?? 0 }
-                return isCurrent && known.lastList?.partition == nil
+            if chain.allSatisfy({ knowledge[$0].needsNoList }) { return true }
+            return chain.allSatisfy { authority in
+                let point = authority == client.issuer ? client.point : nil
+                return knowledge[authority].covers(point, at: now) || !trusted(authority).contains(where: \.refuses)
             }
         }
     }
 
     private func soundChains(under position: Int, below: [Int]) -> [[Int]] {
         let authority = certificates[position].subject
-        let candidates = trusted(authority)
-        if below.contains(authority) || candidates.contains(where: \.isRevokedByOperator) { return [] }
-        let sound = candidates.filter { now < $0.expiresAt && !knowledge[$0.issuer].suspected.contains($0.serial) }
+        if below.contains(authority) || mayBeRevoked(authority) { return [] }
+        let sound = trusted(authority).filter {
+            now < $0.expiresAt && !knowledge[$0.issuer].suspected.contains($0.serial)
+        }
         return sound.filter { canUse($0, issuedUnder: position) }.flatMap { certificate in
-            let isAnchor = certificate.issuer == authority || trusted(certificate.issuer).isEmpty
-            return isAnchor
-                ? [below + [authority]] : soundChains(under: certificate.issuedUnder, below: below + [authority])
+            hasTrustedParent(certificate)
+                ? soundChains(under: certificate.issuedUnder, below: below + [authority]) : [below + [authority]]
         }
     }
 }

@@ -44,21 +44,23 @@ struct ModelSigner {
         case authorities = 0x82
     }
 
-    /// - Parameter base: Makes it a delta CRL for the CRL with this number.
+    /// - Parameters:
+    ///   - revoked: These are listed as superseded, unless they are in one of the other sets.
+    ///   - base: Makes it a delta CRL for the CRL with this number.
     func list(
-        number: Int, validity: ClosedRange<Int64>, revoked: Set<Int> = [], onHold: Set<Int> = [], partition: Int? = nil,
-        base: Int? = nil, removed: Set<Int> = [], deltaURLs: [String] = [], url: String? = nil, only kind: Kind? = nil
-    )
-        throws -> [UInt8]
-    {
-        let entries = revoked.union(onHold).union(removed).sorted().flatMap { serial in
-            var reason: UInt8 = onHold.contains(serial) ? 6 : 1
-            if removed.contains(serial) { reason = 8 }
+        number: Int?, validity: ClosedRange<Int64>, revoked: Set<Int> = [], compromised: Set<Int> = [],
+        onHold: Set<Int> = [], partition: Int? = nil, base: Int? = nil, removed: Set<Int> = [],
+        deltaURLs: [String] = [], only kind: Kind? = nil
+    ) throws -> [UInt8] {
+        // RFC 5280 §5.3.1: removeFromCRL, certificateHold, keyCompromise and superseded.
+        let reasons: [(serials: Set<Int>, code: UInt8)] = [(removed, 8), (onHold, 6), (compromised, 1), (revoked, 4)]
+        let entries = Set(reasons.flatMap(\.serials)).sorted().flatMap { serial in
+            let reason = reasons.first { $0.serials.contains(serial) }?.code ?? 0
             return sequence(integer(serial), time(validity.lowerBound), sequence(field(21, element(0x0A, [reason]))))
         }
-        var extensions = authorityKeyID + field(20, integer(number))
+        var extensions = authorityKeyID
+        if let number { extensions += field(20, integer(number)) }
         if let partition { extensions += field(28, point(partition), isCritical: true) }
-        if let url { extensions += field(28, point(at: url), isCritical: true) }
         if let kind { extensions += field(28, sequence(element(kind.rawValue, [0xFF])), isCritical: true) }
         if let base { extensions += field(27, integer(base), isCritical: true) }
         if !deltaURLs.isEmpty { extensions += field(46, sequence(deltaURLs.flatMap(point(at:)))) }
