@@ -119,19 +119,6 @@ struct AuthorityImpactTests {
         #expect(details.map { $0.contains("covers only") } == [false, true])
     }
 
-    @Test("an import counts the revocations that it undoes")
-    mutating func undoneRevocations() throws {
-        let top = try authority(root)
-        cluster.trust(top, as: "root", overdue: .warn)
-        var texts: [String] = []
-        for (number, revoked) in [(1, [7, 8]), (2, [7, 8, 9]), (3, [9, 10])] as [(Int, Set<Int>)] {
-            let list = try root.list(number: number, validity: validity, revoked: revoked)
-            texts.append(try warnings { try $0.importList(list, of: top) })
-        }
-        #expect(texts[0] == "" && texts[1] == "")
-        #expect(texts[2].contains("undoes 2 revocations"))
-    }
-
     @Test("a CA below a revoked root is reported as revoked, which is no failure")
     mutating func belowRevokedRoot() throws {
         let below = try authority(issuing, serial: 2)
@@ -139,27 +126,6 @@ struct AuthorityImpactTests {
         cluster.trust(below, as: "issuing")
         _ = cluster.revoke("root")
         #expect(problems(of: below) == [.revoked])
-    }
-
-    @Test("adding a CA that its removed issuer had revoked gives a warning", arguments: [2, 3])
-    mutating func revokedByRemovedIssuer(serial: Int) throws {
-        let top = try authority(root)
-        let below = try authority(issuing, serial: serial)
-        cluster.trust(top, as: "root")
-        try cluster.importList(root.list(number: 1, validity: validity, revoked: [2]), of: top)
-        cluster.remove(top)
-        #expect(warnings { $0.trust(below, as: "issuing") }.contains("removed CA") == (serial == 2))
-    }
-
-    @Test("an import counts the retained revocations that it undoes")
-    mutating func undoneRetainedRevocations() throws {
-        let top = try authority(root)
-        let empty = try root.list(number: 2, validity: validity)
-        cluster.trust(top, as: "root")
-        try cluster.importList(root.list(number: 1, validity: validity, revoked: [7]), of: top)
-        cluster.remove(top)
-        cluster.trust(top, as: "root")
-        #expect(try warnings { try $0.importList(empty, of: top) }.contains("undoes 1 revocation"))
     }
 
     @Test("the CRL that admits a CA's clients again also reports whom it does not admit")

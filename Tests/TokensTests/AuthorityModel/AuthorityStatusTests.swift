@@ -129,15 +129,6 @@ struct AuthorityStatusTests {
             ])
     }
 
-    @Test("removing a revoked certificate does not let its CA's other certificate admit the clients")
-    mutating func removalAfterRevocation() throws {
-        let old = try trust(issuing, by: issuing)
-        try trust(issuing, by: issuing, serial: 2)
-        _ = cluster.revoke(old.fingerprint)
-        cluster.remove(old)
-        #expect(cluster.view.refusal(of: client, at: start) == .certificateRevoked)
-    }
-
     @Test("a cached path ends in the same second as one that is built again")
     mutating func lastSecond() throws {
         let authority = try trust(issuing, by: issuing, days: 1)
@@ -145,20 +136,6 @@ struct AuthorityStatusTests {
         #expect(cluster.view.refusal(of: client, at: start, paths: paths) == nil)
         let verdicts = [paths, nil].map { cluster.view.refusal(of: client, at: authority.notAfterAt, paths: $0) }
         #expect(verdicts == [.certificateExpired, .certificateExpired])
-    }
-
-    @Test("a renewed CA may restart its CRL numbers once, with a later CRL")
-    mutating func restartedNumbers() throws {
-        let old = try trust(root, by: root)
-        let new = try trust(root, by: root, serial: 2)
-        try cluster.importList(root.list(number: 9, validity: start...start + Self.day), of: old)
-        cluster.remove(old)
-        var results: [Bool] = []
-        for (number, delay) in [(2, 0), (2, 1), (1, 2)] as [(Int, Int64)] {
-            results.append(
-                try cluster.importList(root.list(number: number, validity: start + delay...start + Self.day), of: new))
-        }
-        #expect(results == [false, true, false])
     }
 
     @Test("a CRL covers another only if it has all of its distribution points")

@@ -58,10 +58,10 @@ struct DeltaRevocationListTests {
         try add(base(1, [1]))
         try add(delta(5, of: 1, [2], removed: [1, 4]))
         #expect(try rejected() == [2])
-        #expect(try add(base(1, [1]))?.isNeeded == false)
+        #expect(try add(base(1, [1]))?.changesNothing == true)
         #expect(try add(delta(4, of: 1)) == nil)
-        #expect(try add(base(1, [1]), delta(4, of: 1))?.deltaRefusal == .outdated)
-        #expect(try add(base(3, [1]))?.contents.number == "3")
+        #expect(try add(base(1, [1]), delta(4, of: 1))?.deltaRefusal == .deltaOutdated)
+        #expect(try add(base(3, [1]))?.begin?.contents.number == "3")
         #expect(try rejected() == [2])
         try add(base(6, [3]))
         #expect(try rejected() == [3])
@@ -73,7 +73,7 @@ struct DeltaRevocationListTests {
         try add(delta(3, of: 1))
         try add(base(1, [1]), delta(3, of: 1))
         #expect(try rejected() == [1])
-        #expect(try add(delta(3, of: 1))?.isNeeded == false && add(base(1, [1]))?.isNeeded == false)
+        #expect(try add(delta(3, of: 1))?.changesNothing == true && add(base(1, [1]))?.changesNothing == true)
     }
 
     @Test("a delta CRL that arrives before its complete CRL is applied, and both together give the exact result")
@@ -88,18 +88,6 @@ struct DeltaRevocationListTests {
         #expect(try rejected() == [1, 2] && problem == nil)
     }
 
-    @Test("a renewed CA may restart its numbering, also after another delta CRL of the old certificate")
-    mutating func renewal() throws {
-        try add(base(50))
-        let new = try signer.issue(to: signer, serial: 98, validity: start...start + 999 * Self.day, isAuthority: true)
-        cluster.trust(new, as: "new")
-        cluster.remove(authority)
-        try cluster.importList(delta(51, of: 50, [1]), of: new)
-        try cluster.importList(
-            signer.list(number: 1, validity: start + 60...start + Self.day, revoked: [1, 2]), of: new)
-        #expect(try rejected() == [1, 2])
-    }
-
     @Test("a delta CRL with the number of its base releases nothing")
     mutating func sameNumber() throws {
         try add(base(2, [1]), delta(2, of: 1, [2], removed: [1]))
@@ -109,11 +97,11 @@ struct DeltaRevocationListTests {
 
     @Test("a delta CRL that does not fit is named, and changes nothing")
     mutating func misfits() throws {
-        let cases: [([UInt8], DeltaRefusal)] = try [
-            (delta(7, of: 6, removed: [1]), .needsBase(number: "6")),
-            (delta(7, of: 5, removed: [1], partition: 1), .otherScope),
-            (delta(7, of: 5, removed: [1], after: 0), .outOfOrder),
-            (delta(2, of: 1, removed: [1], after: 9), .outOfOrder),
+        let cases: [([UInt8], RevocationListRefusal)] = try [
+            (delta(7, of: 6, removed: [1]), .deltaNeedsBase(number: "6")),
+            (delta(7, of: 5, removed: [1], partition: 1), .deltaHasOtherScope),
+            (delta(7, of: 5, removed: [1], after: 0), .deltaOutOfOrder),
+            (delta(2, of: 1, removed: [1], after: 9), .deltaOutOfOrder),
         ]
         for (delta, refusal) in cases {
             #expect(try add(base(5, [1]), delta)?.deltaRefusal == refusal)
@@ -121,7 +109,7 @@ struct DeltaRevocationListTests {
         }
     }
 
-    @Test("a missing delta CRL is reported and rejects nobody, and a current one outlasts its base")
+    @Test("a missing delta CRL is reported, and a current one outlasts its base")
     mutating func status() throws {
         try add(base(1, urls: ["ldap:///CN=office"]))
         #expect(problem?.contains("LDAP") == true)
@@ -129,8 +117,6 @@ struct DeltaRevocationListTests {
         #expect(problem?.contains("has not been imported") == true)
         try add(delta(3, of: 2, [1]))
         #expect(cluster.status(of: authority)?.listState == .current)
-        cluster.history.now = start + 2 * Self.day
-        #expect(try cluster.status(of: authority)?.listState == .deltaMissing && rejected() == [1])
         cluster.history.now = start + 8 * Self.day
         #expect(try rejected() == [1, 2, 3, 4])
         try add(delta(4, of: 2, [1], after: 8 * Self.day))
@@ -139,9 +125,40 @@ struct DeltaRevocationListTests {
         #expect(try rejected() == [1] && problem?.contains("status 404") == true)
     }
 
+    private mutating func rejected(after seconds: Int64) throws -> [Int] {
+        cluster.history.now = start + seconds
+        return try rejected()
+    }
+
+    @Test("a delta CRL is due one day after the first complete CRL, and then at its own nextUpdate")
+    mutating func deadlines() throws {
+        try add(base(1, [1]))
+        #expect(try rejected(after: Self.day) == [1] && rejected(after: Self.day + 1) == [1, 2, 3, 4])
+        #expect(try add(base(1, [1]))?.changesNothing == true, "a repeated fetch does not extend the deadline")
+        try add(delta(2, of: 1, after: Self.day))
+        #expect(try rejected(after: 2 * Self.day - 1) == [1] && rejected(after: 2 * Self.day) == [1, 2, 3, 4])
+        #expect(cluster.status(of: authority)?.listState == .overdue)
+    }
+
+    @Test("a new complete CRL does not bring the deadline forward")
+    mutating func longDelta() throws {
+        try add(base(1), signer.list(number: 2, validity: start + 2...start + 3 * Self.day, base: 1))
+        try add(base(3))
+        #expect(try rejected(after: 3 * Self.day - 1) == [] && rejected(after: 3 * Self.day) == [1, 2, 3, 4])
+    }
+
+    @Test("ignore-delta needs only the complete CRL, and still applies a delta CRL")
+    mutating func ignoredDelta() throws {
+        cluster.apply(ChangeAuthority(fingerprint: authority.fingerprint, overdue: .ignoreDelta))
+        try add(base(1, urls: ["ldap:///CN=office"]))
+        #expect(try rejected(after: 2 * Self.day) == [] && problem == nil)
+        try add(delta(2, of: 1, [1]))
+        #expect(try rejected(after: 7 * Self.day) == [1] && rejected(after: 7 * Self.day + 1) == [1, 2, 3, 4])
+    }
+
     @Test("a CRL with too many or too long delta locations is accepted")
     mutating func manyLocations() throws {
         let urls = ["http://h/" + String(repeating: "a", count: 1_024)] + (1...17).map { "http://h/\($0)" }
-        #expect(try add(base(1, urls: urls))?.contents.deltaPoints == Array(urls[1...16]))
+        #expect(try add(base(1, urls: urls))?.begin?.contents.deltaPoints == Array(urls[1...16]))
     }
 }

@@ -46,17 +46,20 @@ struct RenewedAuthorityTests {
         #expect(try pki.refusal(of: 9, from: previous) == .unknownCertificate)
     }
 
-    @Test("a new key is reported until it has a CRL of its own, even after the old CA is removed")
-    mutating func newKey() throws {
+    @Test(
+        "a new key needs a CRL of its own if the old key had one, unless its policy is warn",
+        arguments: [OverduePolicy.refuse, .warn], [false, true])
+    mutating func newKey(policy: OverduePolicy, isOldRemovedFirst: Bool) throws {
         let rekeyed = try ModelSigner("root", seed: 1)
         let new = try rekeyed.issue(to: rekeyed, serial: 3, validity: later, isAuthority: true)
         let old = pki.rootCertificate
         try pki.cluster.importList(pki.root.list(number: 1, validity: TwoTiers.validity), of: old)
-        #expect(pki.effects { $0.trust(new, as: "new") }.map(\.problem) == [.listOfOtherKey])
-        #expect(pki.effects { $0.remove(old) }.contains { $0.text.contains("CA \"new\" has another key") })
-        #expect(pki.problems(of: new) == [.listOfOtherKey])
+        if isOldRemovedFirst { pki.cluster.remove(old) }
+        #expect(pki.effects { $0.trust(new, as: "new", overdue: policy) }.map(\.problem) == [.listMissing])
+        pki.cluster.remove(old)
+        #expect(try (pki.refusal(of: 9, from: rekeyed) == nil) == (policy == .warn))
         try pki.cluster.importList(rekeyed.list(number: 1, validity: TwoTiers.validity), of: new)
-        #expect(pki.problems(of: new) == [])
+        #expect(try pki.problems(of: new) == [] && pki.refusal(of: 9, from: rekeyed) == nil)
     }
 
     @Test("a change that stops the clients of an untrusted namesake says so")

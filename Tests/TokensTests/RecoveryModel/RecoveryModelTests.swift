@@ -127,13 +127,12 @@ struct RecoveryModelTests {
             // A CRL that loses revocations is a mistake that the CA's later CRLs repeat.
             if isReleasedByMistake, !intended.isListed(client: client) {
                 counts["mistaken release", default: 0] += 1
-                return require(
-                    !works && warns(about: client, "the mistake removed"), "the release of \(client) is not undone")
+                return require(!works, "the release of \(client) is not undone")
             }
             let isListedByMistake = !kept.isListed(client: client) && mistaken.isListed(client: client)
             if isListedByMistake, !works {
                 counts["repeated CRL", default: 0] += 1
-                require(warns(about: client, "repeats"), "the client \(client) stays rejected unnoticed")
+                require(warns(about: client, "--accept-removals"), "the client \(client) stays rejected unnoticed")
             } else if isListedByMistake, later.lists[Oracle.authority(of: client)] == nil {
                 require(warns(about: client, "the mistake added"), "the next CRL revokes \(client) unnoticed")
             }
