@@ -82,6 +82,9 @@ struct RevocationHistory: Sendable {
         if old.crl.hash == new.crl.hash, old.crl.hasReasons { return old }
         var combined = Scope(crl: new.crl, holds: new.holds.union(old.holds))
         guard let delta: RevocationListDelta = old.crl.delta else { return combined }
+        // A later delta CRL that had its base knows every hold of this CRL, and may have released it.
+        let isBehind: Bool = RevocationListContents.isNumber(new.crl.number, below: delta.number)
+        if isBehind, delta.basis != .older, old.crl.hasReasons { combined.holds = old.holds }
         combined.crl.delta = delta
         combined.crl.nextUpdateAt = max(new.crl.nextUpdateAt, delta.nextUpdateAt)
         if old.crl.hash != new.crl.hash { combined.crl.delta?.basis = .older }
