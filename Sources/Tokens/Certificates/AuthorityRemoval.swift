@@ -81,7 +81,9 @@ extension TokenView {
         trustedCAs.byIdentity.values.filter { old in
             let new: TrustedCA = after.authority(old.identity)
             if new.isRevoked { return false }
-            let staysTrusted: Bool = !new.certificates.isEmpty
+            let staysTrusted: Bool = new.certificates.contains {
+                certificate(ofAuthority: $0.fingerprint).map { now < $0.notAfterAt } ?? false
+            }
             return old.compromise != nil || (staysTrusted && isListed(old, at: now) && !after.isListed(new, at: now))
         }.compactMap(\.certificates.first?.fingerprint)
     }
