@@ -82,6 +82,9 @@ package struct AuthorityImpact {
         let hasParent: Bool = before.keys.authorities.certificates(from: old.record.fingerprint).count > 1
         var text: String = "its clients are rejected, unless they have a trust store entry"
         text += hasParent ? " or send a chain that another trusted CA accepts." : "."
+        if old.authority.isRevoked {
+            text += " Because it is revoked, clients of untrusted intermediate CAs with its subject are rejected too."
+        }
         if let namesake: AuthorityRecord = after.namesakes(of: old.issuer).flatMap(\.certificates).first {
             let label: String = AuthorityWords(in: after, at: now).label(of: namesake)
             text += " CA \(label) has another key, so it takes over neither the clients nor a CRL."
