@@ -8,6 +8,8 @@ internal import TrustStore
 final class TrustedCAs: Sendable {
     let byIdentity: [AuthorityIdentity: TrustedCA]
     let hasRevoked: Bool
+    /// By fingerprint, the trusted certificates that the retained CRL of a CA with their issuer's name lists.
+    let listedByRemovedIssuer: [String: AuthoritySet.Link]
 
     init(in state: TrustState, _ set: AuthoritySet) {
         var lists: [AuthorityIdentity: [RevocationListRecord]] = [:]
@@ -33,6 +35,16 @@ final class TrustedCAs: Sendable {
                 compromise: fingerprints.compactMap(set.certificate).compactMap(set.link(above:)).first(
                     where: isCompromised))
         }
+        var listed: [String: AuthoritySet.Link] = [:]
+        for issuer in byIdentity.values where issuer.certificates.isEmpty && state.supports(.lastingRevocations) {
+            for certificate in state.authorities.keys.compactMap(set.certificate)
+            where set.link(above: certificate) == nil && certificate.namesAsIssuer(issuer.identity) {
+                let link = AuthoritySet.Link(certificate, issuer: issuer.identity)
+                guard issuer.list(revoking: link, in: state) != nil, !certificate.isSelfSigned else { continue }
+                listed[certificate.fingerprint] = link
+            }
+        }
+        listedByRemovedIssuer = listed
         self.byIdentity = byIdentity
         hasRevoked = byIdentity.values.contains(where: \.isRevoked)
     }

@@ -34,7 +34,10 @@ extension TokenView {
     }
 
     func obstacle(on path: VouchedPath, at now: Int64) -> CertificateObstacle? {
-        revocation(on: path) ?? listObstacle(on: path.links, admittedBy: path.authority, at: now)
+        if let revoked: CertificateObstacle = revocation(on: path) { return revoked }
+        let listed: [String: AuthoritySet.Link] = trustedCAs.listedByRemovedIssuer
+        if !listed.isEmpty, let link = path.fingerprints.compactMap({ listed[$0] }).first { return .listed(link) }
+        return listObstacle(on: path.links, admittedBy: path.authority, at: now)
     }
 
     private func obstacle(on chain: AuthorityChain, at now: Int64) -> CertificateObstacle? {

@@ -51,6 +51,7 @@ extension TokenView {
         // Of an entry that the ring does not have nobody can say here who issued it.
         guard let key = keys.trustedKey(for: record) else { return .listMissing(issuer: .unknown) }
         guard !keys.authorities.isEmpty, let link = key.link(in: keys.authorities) else { return nil }
+        if let listed: CertificateObstacle = obstacleFromRemovedIssuer(of: link.issuer, at: now) { return listed }
         guard let obstacle = listObstacle(on: keys.authorities.links(from: link), admittedBy: nil, at: now) else {
             return missingFirstList(forEntryWith: link, at: now)
         }
@@ -62,6 +63,16 @@ extension TokenView {
             results.append(listObstacle(on: [link] + chain.path.links.filter(\.isSubordinate), admittedBy: nil, at: now))
         }
         return results.min { CertificateObstacle.rank($0) < CertificateObstacle.rank($1) } ?? obstacle
+    }
+
+    /// Set if every current certificate of the CA is listed, and one of them by an issuer that has been removed.
+    private func obstacleFromRemovedIssuer(of identity: AuthorityIdentity, at now: Int64) -> CertificateObstacle? {
+        let listed: [String: AuthoritySet.Link] = trustedCAs.listedByRemovedIssuer
+        guard !listed.isEmpty else { return nil }
+        let set: AuthoritySet = keys.authorities
+        let current: [Certificate] = set.fingerprints(ofIssuer: identity).compactMap(set.certificate).filter { now < $0.notAfterAt }
+        guard current.allSatisfy({ listed[$0.fingerprint] != nil || set.link(above: $0).map(isListed) == true }) else { return nil }
+        return current.compactMap { listed[$0.fingerprint] }.first.map { .listed($0) }
     }
 
     /// A link that only revokes needs no current CRL. It does need a first one, because nothing is known about it until then.
