@@ -22,9 +22,11 @@ struct LastingRevocationTests {
         var contents = Fixtures.list("1", count: 3)
         contents.hasReasons = true
         contents.deltaPoints = ["http://ca.example/delta.crl"]
+        contents.delta = RevocationListDelta(number: "2", thisUpdateAt: 1, nextUpdateAt: 2, hash: contents.hash)
+        contents.delta?.count = 1
         contents.deltaDueAt = contents.nextUpdateAt
         var begin = BeginRevocationList(authority: fingerprint, contents: contents)
-        begin.merged = MergedCRLs(crls: [contents], keptCount: 1)
+        begin.merged = MergedCRLs(crls: [contents])
         if isStaged { begin.stagedFor = identity }
         return begin
     }

@@ -173,7 +173,9 @@ package struct CRLFields: Fields {
 
     package let number = NullableField("number", .string, "The CRL number in hexadecimal.")
     package let thisUpdate = Field("this_update", .time)
-    package let nextUpdate = Field("next_update", .time, "With a delta CRL: the later of their two times.")
+    package let nextUpdate = Field(
+        "next_update", .time,
+        "With a delta CRL: the later of their two times. With several CRLs: the one that is due first.")
     package let entries = Field("entries", .integer)
     package let sha256 = Field("sha256", .string)
     package let importedAt = OptionalField("imported_at", .time, "Absent for the CRL of the cluster CA.")

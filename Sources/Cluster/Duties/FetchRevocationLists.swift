@@ -11,6 +11,8 @@ struct FetchRevocationLists: Duty {
         let url: String
         let refreshSeconds: Int64
         let serverAuthorities: [[UInt8]]?
+        /// A higher level stores more of a CRL.
+        let featureLevel: Int64
     }
 
     private typealias Source = FetchSchedule<Settings>.Source
@@ -72,7 +74,7 @@ struct FetchRevocationLists: Duty {
         guard let url: String = authority.listURL else { return nil }
         let settings = Settings(
             url: url, refreshSeconds: authority.listRefreshSeconds ?? AuthorityRecord.listRefreshSecondsDefault,
-            serverAuthorities: authority.listServerAuthorities)
+            serverAuthorities: authority.listServerAuthorities, featureLevel: round.state.featureLevel)
         var source = Source(name: authority.fingerprint, version: settings, refreshSeconds: settings.refreshSeconds)
         if isFirstRound {
             let crls: [RevocationListContents] =

@@ -90,8 +90,7 @@ package struct RevocationListFetch: Sendable {
         }
         hasFailedLocation = !errors.isEmpty
         let hasUsableDelta: Bool = currentDeltas.contains { delta in
-            let known: [RevocationListContents] = (complete + stored).filter(delta.contents.hasScope)
-            return !known.contains { RevocationListContents.isNumber(delta.number, below: $0.latestNumber) }
+            !(complete + stored).filter(delta.contents.hasScope).contains(where: delta.contents.isOlder(thanLatestOf:))
         }
         result.deltaError = hasUsableDelta ? nil : errors.first
     }
@@ -102,8 +101,11 @@ package struct RevocationListFetch: Sendable {
     package mutating func store(by actor: TrustStore.Actor) async {
         guard !lists.isEmpty else { return }
         let earlier: FetchedRevocationList = result
+        var importer = RevocationListImporter(into: destination)
+        // A CA's URL serves all of its CRLs. Any other one would never be refreshed.
+        importer.options.replacesScopes = true
         do throws(RevocationListFetchError) {
-            result = try await RevocationListImporter(into: destination).run(lists, of: issuer.issuerIdentity, by: actor)
+            result = try await importer.run(lists, of: issuer.issuerIdentity, by: actor)
             result.deltaError = earlier.deltaError
             result.skipped = earlier.skipped
             result.isNew = result.isNew || earlier.isNew

@@ -2,7 +2,7 @@ package import Crypto
 import EventLoop
 import HashTreeCollections
 import Raft
-import Tokens
+package import Tokens
 package import TrustStore
 
 /// Writes the log entries that `RevocationListImport` plans. The steps are in Sources/Tokens/Authorities/DESIGN.md.
@@ -15,7 +15,7 @@ package struct RevocationListImporter: Sendable {
     package var additions: [NewAuthority] = []
     /// Stages the first CRL of a trusted CA too. The caller then commits `ActivateRevocationLists`.
     package var stagesFirstList: Bool = false
-    package var acceptsRemovals: Bool = false
+    package var options: RevocationListImport.Options = RevocationListImport.Options()
 
     package init(into destination: ChangeDestination) { self.destination = destination }
 
@@ -57,7 +57,7 @@ package struct RevocationListImporter: Sendable {
         let plan: Result<RevocationListImport, RevocationListRefusal> = await offLoop { [now = destination.now] in
             Result { () throws(RevocationListRefusal) in
                 try RevocationListImport(
-                    lists, of: view.authority(identity), acceptsRemovals: acceptsRemovals, in: view.state, at: now)
+                    lists, of: view.authority(identity), options: options, in: view.state, at: now)
             }
         }
         return try plan.mapError(RevocationListFetchError.refused).get()

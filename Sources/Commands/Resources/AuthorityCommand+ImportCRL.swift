@@ -26,6 +26,11 @@ extension AuthorityCommand {
                 "Undo the revocations that the CA's earlier CRLs had, and that these omit. Pass every current CRL of one CA."
         )
         var acceptRemovals: Bool = false
+        @Flag(
+            help:
+                "These CRLs replace all of the CA's other CRLs, such as one with a previous distribution point. Its revocations stay in effect."
+        )
+        var moved: Bool = false
         @OptionGroup var change: AuthorityChangeOptions
         @OptionGroup var connection: ConnectionOptions
 
@@ -81,7 +86,8 @@ extension AuthorityCommand {
         }
 
         private func send(_ bytes: [UInt8], to path: String, at remote: Remote) async throws(CommandFailure) -> JSON {
-            let target: String = change.target(acceptRemovals ? path + "?accept_removals=true" : path)
+            let options: [String] = (acceptRemovals ? ["accept_removals=true"] : []) + (moved ? ["moved=true"] : [])
+            let target: String = change.target(options.isEmpty ? path : path + "?" + options.joined(separator: "&"))
             return change.report(try await remote.put(target, bytes, contentType: "application/pkix-crl"))
         }
     }

@@ -31,7 +31,7 @@ extension AuthorityCommand {
                 columns: [
                     .init("FINGERPRINT") { .string(String($0.fingerprint.prefix(12))) },
                     .init("NAME", \.name), .init("TYPE", \.type).optional(), .init("RESTRICTED", \.restricted).optional(priority: 3), .init("PROJECTS", \.projects).optional(priority: 2),
-                    .init("CRL NUMBER") { $0.crl?[\.number] }.optional(), .init("REVOKED", heading: onTerminal("CRL ENTRIES")) { $0.crl?[\.entries] }.optional(priority: 1),
+                    .init("CRL NUMBER") { $0.crl?[\.number] }.optional(), .init("REVOKED", heading: onTerminal("CRL ENTRIES")) { $0.crl.map { .integer($0.entries + ($0.keptEntries ?? 0)) } }.optional(priority: 1),
                     .init("NEXT UPDATE") { $0.crl?[\.nextUpdate] }.shortened(to: .date).optional(priority: 1), .init("OVERDUE", \.crlOverdue, heading: onTerminal("IF OVERDUE")).optional(priority: 1),
                     .init("FETCHED FROM", \.crlURL, heading: "CRL URL").optional(), .init("LAST FETCH") { $0.crlFetch?.error.map(JSON.string) ?? $0.crlFetch?[\.succeededAt] }.shortened(to: .date).optional(),
                     .init("STATUS", \.status), .init("CRL", \.crlStatus), .init("ACCEPTED UNTIL", \.acceptedUntil).shortened(to: .date),

@@ -39,7 +39,7 @@ struct AuthorityComparison {
             effects.append(AuthorityWarning("its clients have \(access), instead of \(oldAccess)."))
         }
         // Rule 5.
-        let keptCount: Int64 = (new.list?.merged?.keptCount ?? 0) - (old?.list?.merged?.keptCount ?? 0)
+        let keptCount: Int64 = (new.list?.keptCount ?? 0) - (old?.list?.keptCount ?? 0)
         if keptCount > 0 {
             effects.append(
                 .note("the cluster keeps \(AuthorityWords.count(Int(keptCount), "revocation")) that the new CRL omits.")

@@ -20,13 +20,13 @@ struct AuthorityReview {
 
     var problems: [AuthorityProblem] {
         var problems: [AuthorityProblem] = [
-            rejection, defect, revocationByParent ?? revocationByRemovedParent, expiry, dependentClients,
+            rejection, defect, revocationByParent, expiry, dependentClients,
             listOfOtherKey,
         ]
         .compactMap(\.self)
         if let list, !problems.contains(where: { $0.kind == list.kind }) { problems.append(list) }
         if let fetch { problems.append(fetch) }
-        if let delta, status.listState != .overdue { problems.append(delta) }
+        if let delta { problems.append(delta) }
         if let overriddenSettings { problems.append(overriddenSettings) }
         return problems
     }
@@ -72,16 +72,6 @@ struct AuthorityReview {
                 "its issuer revoked this certificate, but its clients are accepted through another certificate with the same key",
             advice: "If the key is compromised, run `credence revoke \(status.record.fingerprint.prefix(12))`. "
                 + "Otherwise, run \(words.command("remove", status.record)).")
-    }
-
-    private var revocationByRemovedParent: AuthorityProblem? {
-        guard status.acceptsClients,
-            view.certificate(ofAuthority: status.record.fingerprint).map(view.isListedByRemovedIssuer) == true
-        else { return nil }
-        return AuthorityProblem(
-            kind: .revoked,
-            detail: "the CRL of a removed CA with the name of its issuer lists it, but its clients are accepted",
-            advice: "To enforce that CRL, add the issuer again, or run \(words.command("remove", status.record)).")
     }
 
     private var overriddenSettings: AuthorityProblem? {
@@ -184,13 +174,12 @@ struct AuthorityReview {
         guard let crl: RevocationListContents = firstDueList else { return nil }
         let dueAt: Int64 = authority.dueAt(crl)
         let name: String = "its \(AuthorityWords.name(of: crl, of: authority))"
-        // Another scope's CRL may be the successor of this one, which the cluster cannot tell.
         if authority.crls.count > 1 {
-            advice += " If the CA no longer publishes that CRL, this ends with its next one."
+            advice += " If the CA no longer publishes that CRL, import its current ones with --moved."
         }
         guard now < dueAt else {
             return AuthorityProblem(
-                kind: status.listState == .overdue ? .listOverdue : .listDue,
+                kind: .listOverdue,
                 detail: "\(name) has been overdue since \(RFC3339.text(dueAt)), so newer revocations are not enforced",
                 advice: advice)
         }

@@ -76,7 +76,7 @@ package struct AuthorityWords {
             // The cluster stores only the serial numbers of a CRL, and not the time of each entry.
             guard let list: RevocationListRecord = view.authority(link.issuer).list(revoking: link, in: view.state)
             else { break }
-            if list.merged?.keptCount ?? 0 > 0 || list.state != .active {
+            if list.keptCount > 0 || list.state != .active {
                 return "\(cause(of: obstacle)), or was in an earlier one"
             }
             return "\(cause(of: obstacle)), which the CA issued at \(RFC3339.text(list.contents.latestUpdateAt))"
@@ -147,7 +147,7 @@ package struct AuthorityWords {
                 "Add a new certificate for that CA with \(commandToAdd(like: fingerprint(of: link))), or revoke and remove the CA."
         case .listed(let link):
             let advice: String = "Get a new certificate, unless the CA has only put this one on hold."
-            guard view.authority(link.issuer).currentList?.merged?.keptCount ?? 0 > 0 else { return advice }
+            guard view.authority(link.issuer).currentList?.keptCount ?? 0 > 0 else { return advice }
             return advice
                 + " If the CA has undone the revocation on purpose, run `credence authority import-crl --accept-removals FILE`."
         case .listMissing(let issuer) where view.authority(issuer).certificates.isEmpty:
@@ -225,7 +225,9 @@ package struct AuthorityWords {
     private static func scope(of contents: RevocationListContents) -> String {
         if contents.isForAuthoritiesOnly { return "CA certificates" }
         let kind: String = contents.isForUsersOnly ? "end-entity certificates" : "certificates"
-        guard let point: String = contents.points.first else { return kind }
+        guard let point: String = contents.points.first else {
+            return contents.isForUsersOnly ? kind : "all certificates"
+        }
         return "\(kind) with the distribution point \(PrintableText.of(point))"
     }
 

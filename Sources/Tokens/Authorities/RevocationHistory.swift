@@ -2,34 +2,41 @@ internal import Crypto
 internal import TrustStore
 
 /// Everything that one CA has revoked, and its last CRL for each scope. A scope is the set of certificates to which a CRL
-/// applies. The rules for a further CRL are:
+/// applies. CRLs are ordered by their time, and then by their number. The rules for a further CRL are:
 ///
-/// 1. Its revocations are added, and no CRL takes one away.
+/// 1. Its permanent revocations are added, even if it is outdated. No CRL takes one away.
 /// 2. A complete CRL replaces the older CRLs whose scope it covers, and releases the holds that it omits from them.
 /// 3. A delta CRL updates the CRL with its scope, and releases the holds that it removes.
-/// 4. A CRL that was overdue when the CA signed its newest one is dropped, and its holds become permanent.
+/// 4. An announced delta CRL is due at the `nextUpdate` of the last one, or else a day after its complete CRL. A new
+///    complete CRL never brings that time forward.
+/// 5. A scope is dropped only on request, and its holds then become permanent.
 struct RevocationHistory: Sendable {
     struct Scope: Sendable {
         var crl: RevocationListContents
         var holds: [PackedSerials] = []
     }
 
-    /// How long a new complete CRL may be without the delta CRL that it announces. AD CS publishes one daily.
-    static let deltaWaitSeconds: Int64 = 86_400
+    /// AD CS publishes a delta CRL daily.
+    private static let deltaWaitSeconds: Int64 = 86_400
 
     private(set) var scopes: [Scope] = []
     private var permanent: RevocationSet = RevocationSet()
     /// Stored without their reasons. They are permanent, unless a CRL now shows that they are holds.
     private var unclassified: [PackedSerials] = []
+    /// Before `Feature.lastingRevocations`, every revocation counts as a hold.
+    private let hasReasons: Bool
 
     init(of lists: [RevocationListRecord], in state: TrustState) {
+        hasReasons = state.supports(.lastingRevocations)
         for list in lists {
             var stored: RevocationSet = state.revocations(in: list)
-            if list.state != .lost, !list.crls.allSatisfy(\.hasReasons) {
+            if !hasReasons {
+                stored.holds = [stored.revoked]
+            } else if list.state == .lost || list.crls.allSatisfy(\.hasReasons) {
+                permanent.revoked = permanent.revoked.union(stored.revoked)
+            } else {
                 unclassified = unclassified.union(stored.revoked)
-                stored.revoked = []
             }
-            permanent.revoked = permanent.revoked.union(stored.revoked)
             permanent.compromised = permanent.compromised.union(stored.compromised)
             if list.state == .active || list.merged != nil { scopes += zip(list.crls, stored.holds).map(Scope.init) }
         }
@@ -42,53 +49,63 @@ struct RevocationHistory: Sendable {
         return set
     }
 
-    /// Rule 1. Returns the CRL's holds, which the caller must put into a scope.
-    private mutating func addRevocations(of list: RevocationList) -> [PackedSerials] {
+    /// Rule 1.
+    private mutating func addPermanentRevocations(of list: RevocationList) {
         permanent.revoked = permanent.revoked.union(list.entries.revoked.packed)
         permanent.compromised = permanent.compromised.union(list.entries.compromised.packed)
-        unclassified = unclassified.subtracting(list.entries.held.packed)
-        return list.entries.held.packed
+    }
+
+    private func holds(of list: RevocationList) -> [PackedSerials] {
+        let held: [PackedSerials] = list.entries.held.packed
+        return hasReasons ? held : held.union(list.entries.revoked.packed).union(list.entries.compromised.packed)
     }
 
     /// Rule 2.
     mutating func add(complete list: RevocationList) throws(RevocationListRefusal) {
-        var new = Scope(crl: list.contents)
-        if let newer: Scope = scopes.first(where: { $0.crl.covers(new.crl) && new.crl.isOlder(than: $0.crl) }) {
-            throw .older(new.crl, than: newer.crl)
+        addPermanentRevocations(of: list)
+        let crl: RevocationListContents = list.contents
+        if let newer: Scope = scopes.first(where: { $0.crl.covers(crl) && crl.isOlder(than: $0.crl) }) {
+            throw .older(crl, than: newer.crl)
         }
-        new.holds = addRevocations(of: list)
-        new.crl.hasReasons = true
-        let listedHolds: [PackedSerials] = new.holds
-        var dueAt: Int64 = list.thisUpdateAt + Self.deltaWaitSeconds
+        var new = Scope(crl: crl, holds: holds(of: list))
+        new.crl.hasReasons = hasReasons
         var replaced: [Int] = []
         for (position, old) in scopes.enumerated() {
-            let isNewer: Bool = old.crl.isOlder(than: new.crl) && !list.contents.isBehindDelta(of: old.crl)
-            // A hold belongs to the newest CRL that lists it, so that a CRL which has moved can release it.
-            if isNewer { scopes[position].holds = old.holds.subtracting(listedHolds) }
-            guard isNewer ? new.crl.covers(old.crl) : new.crl.hasScope(of: old.crl) else { continue }
-            if !isNewer { new = Self.combining(new, with: old) }
-            let isSameCRL: Bool = old.crl.hash == list.hash
-            let oldDueAt: Int64 = old.crl.deltaDueAt ?? old.crl.nextUpdateAt
-            dueAt = isSameCRL || new.crl.delta != nil ? oldDueAt : max(dueAt, oldDueAt)
-            replaced.append(position)
+            if old.crl.isOlder(than: crl), !crl.isOlder(thanLatestOf: old.crl) {
+                // A hold belongs to the newest CRL that lists it, so that a CRL which has moved can release it.
+                scopes[position].holds = old.holds.subtracting(holds(of: list))
+                if crl.covers(old.crl) { replaced.append(position) }
+            } else if crl.hasScope(of: old.crl) {
+                new = combining(new, with: old)
+                replaced.append(position)
+            }
         }
-        if list.deltaPoints != nil { new.crl.deltaDueAt = dueAt }
+        if hasReasons, crl.deltaPoints != nil { new.crl.deltaDueAt = deltaDueAt(of: new.crl, replacing: replaced) }
+        unclassified = unclassified.subtracting(new.holds)
         for position in replaced.reversed() { scopes.remove(at: position) }
         scopes.insert(new, at: replaced.first ?? scopes.count)
     }
 
     /// For a complete CRL that is not newer than the stored one with its delta CRL. It releases nothing.
-    private static func combining(_ new: Scope, with old: Scope) -> Scope {
-        if old.crl.hash == new.crl.hash, old.crl.hasReasons { return old }
+    private func combining(_ new: Scope, with old: Scope) -> Scope {
         var combined = Scope(crl: new.crl, holds: new.holds.union(old.holds))
         guard let delta: RevocationListDelta = old.crl.delta else { return combined }
-        // A later delta CRL that had its base knows every hold of this CRL, and may have released it.
-        let isBehind: Bool = RevocationListContents.isNumber(new.crl.number, below: delta.number)
-        if isBehind, delta.basis != .older, old.crl.hasReasons { combined.holds = old.holds }
         combined.crl.delta = delta
         combined.crl.nextUpdateAt = max(new.crl.nextUpdateAt, delta.nextUpdateAt)
+        combined.crl.hasReasons = old.crl.hasReasons
         if old.crl.hash != new.crl.hash { combined.crl.delta?.basis = .older }
+        // A later delta CRL that had its base knows every hold of this CRL, and may have released it.
+        let isBehind: Bool = RevocationListContents.isNumber(new.crl.number, below: delta.number)
+        if old.crl.hash == new.crl.hash || (isBehind && delta.basis != .older) { combined.holds = old.holds }
         return combined
+    }
+
+    /// Rule 4.
+    private func deltaDueAt(of new: RevocationListContents, replacing positions: [Int]) -> Int64 {
+        let replaced: [RevocationListContents] = positions.map { scopes[$0].crl }
+        let earlier: Int64 = replaced.map { $0.deltaDueAt ?? $0.nextUpdateAt }.max() ?? 0
+        let bringsNothingNewer: Bool = new.delta != nil || replaced.contains { $0.hash == new.hash }
+        return bringsNothingNewer ? earlier : max(earlier, new.thisUpdateAt + Self.deltaWaitSeconds)
     }
 
     /// Rule 3, after RFC 5280 §5.2.4. An overdue delta CRL is applied too, because it is still the newest information.
@@ -96,59 +113,46 @@ struct RevocationHistory: Sendable {
     /// - Parameter bases: The complete CRLs that came with it. Some CAs release a hold by omitting it from the next delta
     ///   CRL, which shows only if that is applied to its complete CRL alone.
     mutating func add(delta list: RevocationList, bases: [RevocationList]) throws(RevocationListRefusal) {
+        addPermanentRevocations(of: list)
+        let needsBase: RevocationListRefusal = .deltaNeedsBase(number: list.baseNumber ?? "")
         guard let position: Int = scopes.firstIndex(where: { $0.crl.hasScope(of: list.contents) }) else {
-            permanent.revoked = addRevocations(of: list).union(permanent.revoked)
-            throw scopes.isEmpty ? .deltaNeedsBase(number: list.baseNumber ?? "") : .deltaHasOtherScope
+            throw scopes.isEmpty ? needsBase : .deltaHasOtherScope
         }
-        let old: Scope = scopes[position]
-        let refusal: RevocationListRefusal? = Self.refusal(of: list, after: old.crl)
-        if refusal == .deltaOutdated {
+        var scope: Scope = scopes[position]
+        defer { scopes[position] = scope }
+        guard !list.contents.isOlder(thanLatestOf: scope.crl) else {
             // After a new complete CRL, a CA may serve its last delta CRL until that is due.
-            if old.crl.delta == nil {
-                scopes[position].crl.deltaDueAt = old.crl.deltaDueAt.map { max($0, list.nextUpdateAt) }
-            }
+            if scope.crl.delta == nil { scope.crl.deltaDueAt = scope.crl.deltaDueAt.map { max($0, list.nextUpdateAt) } }
             throw .deltaOutdated
         }
-        let holds: [PackedSerials] = addRevocations(of: list)
-        scopes[position].holds = old.holds.union(holds)
-        if let refusal { throw refusal }
+        scope.holds = scope.holds.union(holds(of: list))
+        guard !RevocationListContents.isNumber(scope.crl.latestNumber, below: list.baseNumber) else { throw needsBase }
 
-        let lacksBase: Bool = RevocationListContents.isNumber(old.crl.number, below: list.baseNumber)
-        let base: RevocationList? = lacksBase ? nil : bases.first { $0.hash == old.crl.hash }
-        if base == nil, list.hash == old.crl.delta?.hash { return }
-        // CRLs that are issued together share a number (RFC 5280 §5.2.3), so neither overrules the other.
-        let previousNumber: String? = base == nil ? old.crl.latestNumber : old.crl.number
-        let released: [PackedSerials] = list.number == previousNumber ? [] : list.entries.removed.packed
-        scopes[position].holds = (base?.entries.held.packed ?? old.holds).subtracting(released).union(holds)
-
-        var delta = RevocationListDelta(
-            number: list.number ?? "", thisUpdateAt: list.thisUpdateAt, nextUpdateAt: list.nextUpdateAt, hash: list.hash
-        )
-        if base == nil, let earlier: RevocationListDelta = old.crl.delta {
+        var delta: RevocationListDelta = list.delta
+        var previousNumber: String? = scope.crl.latestNumber
+        let lacksBase: Bool = RevocationListContents.isNumber(scope.crl.number, below: list.baseNumber)
+        if !lacksBase, let base: RevocationList = bases.first(where: { $0.hash == scope.crl.hash }) {
+            scope.holds = holds(of: base)
+            scope.crl.hasReasons = hasReasons
+            previousNumber = base.number
+        } else if let earlier: RevocationListDelta = scope.crl.delta {
+            if earlier.hash == list.hash { return }
             delta.basis = lacksBase || earlier.basis == .older ? .older : .merged
         }
-        scopes[position].crl.delta = delta
-        scopes[position].crl.nextUpdateAt = max(old.crl.nextUpdateAt, list.nextUpdateAt)
-        if old.crl.deltaPoints != nil { scopes[position].crl.deltaDueAt = list.nextUpdateAt }
+        unclassified = unclassified.subtracting(scope.holds.union(holds(of: list)))
+        // CRLs that are issued together share a number (RFC 5280 §5.2.3), so neither overrules the other.
+        if list.number != previousNumber { scope.holds = scope.holds.subtracting(list.entries.removed.packed) }
+        scope.holds = scope.holds.union(holds(of: list))
+        scope.crl.delta = delta
+        scope.crl.nextUpdateAt = max(scope.crl.nextUpdateAt, list.nextUpdateAt)
+        if hasReasons, scope.crl.deltaPoints != nil { scope.crl.deltaDueAt = list.nextUpdateAt }
     }
 
-    private static func refusal(of delta: RevocationList, after crl: RevocationListContents) -> RevocationListRefusal? {
-        let hasLowerNumber: Bool = RevocationListContents.isNumber(delta.number, below: crl.latestNumber)
-        if hasLowerNumber || delta.thisUpdateAt < crl.latestUpdateAt {
-            let hasHigherNumber: Bool = RevocationListContents.isNumber(crl.latestNumber, below: delta.number)
-            return hasHigherNumber || delta.thisUpdateAt > crl.latestUpdateAt ? .deltaOutOfOrder : .deltaOutdated
-        }
-        let needsBase: Bool = RevocationListContents.isNumber(crl.latestNumber, below: delta.baseNumber)
-        return needsBase ? .deltaNeedsBase(number: delta.baseNumber ?? "") : nil
-    }
-
-    /// Rule 4. Beyond the limit on scopes, the oldest CRLs are dropped too.
-    mutating func dropEndedScopes() {
-        while let newest: Scope = scopes.max(by: { $0.crl.isOlder(than: $1.crl) }), scopes.count > 1 {
-            let ended: Int? = scopes.firstIndex { $0.crl.nextUpdateAt <= newest.crl.thisUpdateAt }
-            guard ended != nil || scopes.count > MergedCRLs.countMax else { return }
-            let oldest: Int? = scopes.indices.min { scopes[$0].crl.isOlder(than: scopes[$1].crl) }
-            permanent.revoked = permanent.revoked.union(scopes.remove(at: ended ?? oldest ?? 0).holds)
-        }
+    /// Rule 5. Returns whether it dropped any.
+    mutating func keepOnlyScopes(of crls: [RevocationListContents]) -> Bool {
+        let dropped: [Scope] = scopes.filter { !crls.contains(where: $0.crl.hasScope) }
+        scopes.removeAll { !crls.contains(where: $0.crl.hasScope) }
+        permanent.revoked = dropped.reduce(permanent.revoked) { $0.union($1.holds) }
+        return !dropped.isEmpty
     }
 }

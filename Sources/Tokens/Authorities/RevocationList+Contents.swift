@@ -17,6 +17,14 @@ extension RevocationList {
         contents.deltaPoints = Array(fitting.prefix(RevocationListContents.pointsMax))
         return contents
     }
+
+    /// For a delta CRL.
+    var delta: RevocationListDelta {
+        var delta = RevocationListDelta(
+            number: number ?? "", thisUpdateAt: thisUpdateAt, nextUpdateAt: nextUpdateAt, hash: hash)
+        delta.count = max(0, contents.count - Int64(entries.removed.count))
+        return delta
+    }
 }
 
 extension SerialSet {

@@ -7,6 +7,15 @@ package import TrustStore
 ///
 /// Unless the CRLs are active already, the time that this takes grows with them, so it must not run on a loop.
 package struct RevocationListImport: Sendable {
+    package struct Options: Sendable {
+        /// Undoes the revocations that these CRLs omit.
+        package var acceptsRemovals: Bool = false
+        /// Drops the CA's CRLs for other scopes, but not their revocations.
+        package var replacesScopes: Bool = false
+
+        package init() {}
+    }
+
     /// How far a CA's clock may run ahead.
     private static let aheadSecondsMax: Int64 = 300
 
@@ -19,57 +28,39 @@ package struct RevocationListImport: Sendable {
     /// The number of revocations that an administrator undoes by accepting removals.
     package private(set) var undoneCount: Int = 0
     private var serials: [PackedSerials] = []
+    /// The stored lists that the new one includes.
     private let replaced: [RevocationListRecord]
+    /// Set if the revocations that the new list omits get a list of their own.
+    private var retainedFor: String?
 
-    /// - Parameters:
-    ///   - authority: A CA that has a trusted certificate in `state`.
-    ///   - acceptsRemovals: Keeps only what these CRLs list.
+    /// - Parameter authority: A CA that has a trusted certificate in `state`.
     package init(
-        _ lists: [RevocationList], of authority: TrustedCA, acceptsRemovals: Bool = false, in state: TrustState,
+        _ lists: [RevocationList], of authority: TrustedCA, options: Options = Options(), in state: TrustState,
         at now: Int64
     ) throws(RevocationListRefusal) {
         self.authority = authority
         let supportsMerging: Bool = state.supports(.lastingRevocations)
-        // The previous release would drop the revocations of a retained list from the active one.
         replaced = supportsMerging ? authority.lists : authority.activeLists
         if lists.isEmpty { return }
         try Self.checkTimes(of: lists, at: now)
         let active: RevocationListRecord? = replaced.count == 1 ? authority.currentList : nil
-        if !acceptsRemovals, let active, Self.are(lists, storedIn: active, of: state) { return }
+        if let active, Self.changeNothing(lists, in: active, options: options, state) { return }
 
         var history = RevocationHistory(of: replaced, in: state)
         deltaRefusal = try Self.add(lists, to: &history)
-        let crls: [RevocationListContents] = history.scopes.map(\.crl)
-        let current: [RevocationList] = lists.filter { crls.flatMap(\.hashes).contains($0.hash) }
-        let missing: RevocationListContents? = crls.first { !$0.hashes.allSatisfy(current.map(\.hash).contains) }
-        var listed = RevocationHistory(of: [], in: state)
-        if missing == nil { _ = try Self.add(current, to: &listed) }
+        let complete: [RevocationListContents] = lists.filter { !$0.isDelta }.map(\.contents)
+        let hasDroppedScope: Bool = options.replacesScopes && !complete.isEmpty && history.keepOnlyScopes(of: complete)
+        if options.acceptsRemovals { history = try keepingOnly(lists, of: history, in: state) }
 
-        var revocations: RevocationSet = history.revocations
-        var keptCount: Int = Int(authority.currentList?.merged?.keptCount ?? 0)
-        if missing == nil {
-            keptCount = revocations.all.serialCount - listed.revocations.all.serialCount
-        } else if crls.allSatisfy({ $0.delta == nil }) {
-            // This is too low by the serial numbers that several scopes list.
-            keptCount = crls.reduce(revocations.all.serialCount) { $0 - Int($1.count) }
+        var first: BeginRevocationList
+        if supportsMerging {
+            first = try mergedList(of: history)
+        } else {
+            first = try singleList(of: history, refreshedBy: lists)
+            if hasDroppedScope, !options.acceptsRemovals { retainedFor = authority.identity.text }
         }
-        if acceptsRemovals {
-            if let missing { throw .removalsNeed(missing) }
-            history = listed
-            revocations = listed.revocations
-            undoneCount = keptCount
-            keptCount = 0
-        }
-
-        let merged = MergedCRLs(crls: history.scopes.map(\.crl), keptCount: Int64(max(0, keptCount)))
-        serials = supportsMerging ? revocations.stored : revocations.all
         guard serials.serialCount <= StateLimits.revokedSerialsMax else { throw .tooManyEntries }
-        var contents: RevocationListContents =
-            supportsMerging ? merged.newest : try onlyList(among: merged.crls, refreshedBy: current)
-        contents.count = Int64(serials.serialCount)
-        var first = BeginRevocationList(authority: holder, contents: contents)
-        if supportsMerging { first.merged = merged }
-
+        first.contents.count = Int64(serials.serialCount)
         let hasSameMetadata: Bool = active?.contents == first.contents && active?.merged == first.merged
         if hasSameMetadata, active.map({ state.serials(of: $0).groups }) == serials { return }
         begin = first
@@ -80,8 +71,8 @@ package struct RevocationListImport: Sendable {
     /// - Parameter id: The ID of the upload.
     package func entries(asList id: String, in state: TrustState) -> (parts: [any Change], commit: CommitRevocationList)
     {
-        let others: [RevocationListRecord] = replaced.filter { $0.authority != holder }
-        return RevocationListParts.plan(serials, asList: id, superseding: others.map(\.id), in: state)
+        let others: [String] = replaced.filter { $0.authority != holder }.map(\.id)
+        return RevocationListParts.plan(serials, asList: id, superseding: others, retainingFor: retainedFor, in: state)
     }
 
     /// The certificate under which the list is stored. A certificate that is about to be added has the highest version.
@@ -99,12 +90,14 @@ package struct RevocationListImport: Sendable {
     }
 
     /// Spares most fetches any work. A delta CRL that was applied without its complete CRL is applied again with it.
-    private static func are(_ lists: [RevocationList], storedIn list: RevocationListRecord, of state: TrustState)
-        -> Bool
-    {
+    private static func changeNothing(
+        _ lists: [RevocationList], in list: RevocationListRecord, options: Options, _ state: TrustState
+    ) -> Bool {
         let lacksReasons: Bool = state.supports(.lastingRevocations) && !list.crls.allSatisfy(\.hasReasons)
-        guard !lacksReasons, list.crls.allSatisfy({ ($0.delta?.basis ?? .complete) == .complete }) else { return false }
-        return lists.map(\.hash).allSatisfy(list.crls.flatMap(\.hashes).contains)
+        let isExact: Bool = list.crls.allSatisfy { ($0.delta?.basis ?? .complete) == .complete }
+        let mayRemove: Bool = options.acceptsRemovals || (options.replacesScopes && list.crls.count > 1)
+        return isExact && !lacksReasons && !mayRemove
+            && lists.map(\.hash).allSatisfy(list.crls.flatMap(\.hashes).contains)
     }
 
     /// Adds the CRLs, oldest first. Throws if none can be used, and otherwise returns why a delta CRL cannot.
@@ -125,29 +118,50 @@ package struct RevocationListImport: Sendable {
             }
         }
         if !isAnyUsed, let (_, cause) = refused.last(where: { !$0.list.isDelta }) ?? refused.last { throw cause }
-        history.dropEndedScopes()
         return refused.last(where: \.list.isDelta)?.cause
     }
 
-    /// Before `Feature.lastingRevocations`, a list has the metadata of one CRL. That must be the one in use.
-    private func onlyList(among crls: [RevocationListContents], refreshedBy current: [RevocationList])
-        throws(RevocationListRefusal) -> RevocationListContents
+    /// The history of only the current CRLs. The removals of one must not undo the revocations of another.
+    private mutating func keepingOnly(_ lists: [RevocationList], of history: RevocationHistory, in state: TrustState)
+        throws(RevocationListRefusal) -> RevocationHistory
     {
-        var crl: RevocationListContents = crls[0]
-        let isRefreshed: Bool = authority.activeLists.count == 1 && current.contains { crl.hashes.contains($0.hash) }
-        guard crls.count == 1 || isRefreshed else { throw .scopesNeedFeatureLevel }
-        crl.deltaDueAt = nil
-        crl.hasReasons = false
-        crl.followsRestore = authority.currentList.map { !crl.mayFollow($0.contents) } ?? false
-        return crl
+        let crls: [RevocationListContents] = history.scopes.map(\.crl)
+        if let missing = crls.first(where: { !$0.hashes.allSatisfy(lists.map(\.hash).contains) }) {
+            throw .removalsNeed(missing)
+        }
+        var current = RevocationHistory(of: [], in: state)
+        _ = try Self.add(lists.filter { crls.flatMap(\.hashes).contains($0.hash) }, to: &current)
+        undoneCount = history.revocations.all.subtracting(current.revocations.all).serialCount
+        return current
+    }
+
+    private mutating func mergedList(of history: RevocationHistory) throws(RevocationListRefusal) -> BeginRevocationList
+    {
+        let crls: [RevocationListContents] = history.scopes.map(\.crl)
+        guard crls.count <= MergedCRLs.countMax else { throw .tooManyScopes }
+        serials = history.revocations.stored
+        var first = BeginRevocationList(
+            authority: holder, contents: crls.reduce(crls[0]) { $0.isOlder(than: $1) ? $1 : $0 })
+        first.merged = MergedCRLs(crls: crls)
+        return first
+    }
+
+    /// Before `Feature.lastingRevocations`, a list has the metadata of one CRL. That must be the one in use.
+    private mutating func singleList(of history: RevocationHistory, refreshedBy lists: [RevocationList])
+        throws(RevocationListRefusal) -> BeginRevocationList
+    {
+        var crl: RevocationListContents = history.scopes[0].crl
+        let isRefreshed: Bool = lists.contains { crl.hashes.contains($0.hash) } && authority.crls.allSatisfy(crl.covers)
+        guard history.scopes.count == 1 || (isRefreshed && !authority.crls.isEmpty) else {
+            throw .scopesNeedFeatureLevel
+        }
+        serials = history.scopes.reduce([]) { $0.union($1.holds) }
+        crl.delta?.count = 0
+        return BeginRevocationList(authority: holder, contents: crl)
     }
 }
 
 extension RevocationListContents {
     /// Of the complete CRL and of its delta CRL.
     package var hashes: [[UInt8]] { [hash, delta?.hash].compactMap(\.self) }
-}
-
-extension MergedCRLs {
-    fileprivate var newest: RevocationListContents { crls.reduce(crls[0]) { $0.isOlder(than: $1) ? $1 : $0 } }
 }

@@ -10,10 +10,8 @@ package enum RevocationListRefusal: Error, Equatable, Sendable, CustomStringConv
     case deltaHasOtherScope
     /// The CA has published a newer CRL or delta CRL.
     case deltaOutdated
-    /// Its number and its time disagree about whether it is newer.
-    case deltaOutOfOrder
     case tooManyEntries
-    /// The removals of one CRL must not undo the revocations of another.
+    case tooManyScopes
     case removalsNeed(RevocationListContents)
     case scopesNeedFeatureLevel
 
@@ -27,15 +25,16 @@ package enum RevocationListRefusal: Error, Equatable, Sendable, CustomStringConv
             "the delta CRL needs the CA's complete CRL with number \(number) (hexadecimal) or later"
         case .deltaHasOtherScope: "the delta CRL has a different issuing distribution point than the complete CRL"
         case .deltaOutdated: "the delta CRL is older than the current CRL"
-        case .deltaOutOfOrder: "the delta CRL's number and thisUpdate do not both follow those of the current CRL"
+        case .tooManyScopes:
+            "the CA would have more than \(MergedCRLs.countMax) CRLs; to drop those that it no longer publishes, import the others with --moved"
         case .tooManyEntries:
             "the CA would have more than \(StateLimits.revokedSerialsMax) revocations, including those of its earlier CRLs; "
                 + "to drop those, run `credence authority import-crl --accept-removals FILE`"
         case .removalsNeed(let crl):
             "to accept removals, pass every current CRL of the CA together, including the one for "
-                + "\(AuthorityWords.scope(of: [crl]))\(crl.delta == nil ? "" : " and its delta CRL")"
+                + "\(AuthorityWords.scope(of: [crl]))\(crl.delta == nil ? "" : " and its delta CRL"); if the CA no longer publishes that one, add --moved"
         case .scopesNeedFeatureLevel:
-            "a CRL that covers other certificates than the current one needs feature level 9; finish the upgrade first"
+            "a CRL that covers other certificates than the current one needs feature level 9; if it replaces that one, pass --moved"
         }
     }
 

@@ -2,9 +2,9 @@ package import Crypto
 internal import HashTreeCollections
 internal import Raft
 internal import Synchronization
-internal import TrustStore
+package import TrustStore
 
-/// Every CA of which a view has a certificate, a list or a revocation.
+/// Every CA of which a view has a certificate or a list.
 final class TrustedCAs: Sendable {
     let byIdentity: [AuthorityIdentity: TrustedCA]
     let hasRevoked: Bool
@@ -18,20 +18,19 @@ final class TrustedCAs: Sendable {
             else { continue }
             lists[identity, default: []].append(list)
         }
-        let revocations = Dictionary(grouping: state.authorityRevocations) { AuthorityIdentity($0.authority ?? "") }
 
         func isCompromised(_ link: AuthoritySet.Link) -> Bool {
             lists[link.issuer]?.contains { state.isListedAsCompromised(link.serial, in: $0) } ?? false
         }
         var byIdentity: [AuthorityIdentity: TrustedCA] = [:]
-        for identity in Set(lists.keys).union(revocations.keys).union(set.identities) {
+        for identity in Set(lists.keys).union(set.identities) {
             let fingerprints: [String] = set.fingerprints(ofIssuer: identity)
             let byFingerprint: [BroadRevocationRecord] = fingerprints.compactMap {
                 state.broadRevocations[RevocationTarget.name(ofCertificate: $0)]
             }
             byIdentity[identity] = TrustedCA(
                 identity, certificates: fingerprints.compactMap { state.authorities[$0] }, lists: lists[identity] ?? [],
-                revocation: byFingerprint.first ?? revocations[identity]?.first,
+                revocation: byFingerprint.first ?? state.revocation(ofAuthority: identity.text),
                 compromise: fingerprints.compactMap(set.certificate).compactMap(set.link(above:)).first(
                     where: isCompromised))
         }
@@ -46,18 +45,25 @@ final class TrustedCAs: Sendable {
         }
         listedByRemovedIssuer = listed
         self.byIdentity = byIdentity
-        hasRevoked = byIdentity.values.contains(where: \.isRevoked)
+        hasRevoked = byIdentity.values.contains(where: \.isRevoked) || state.authorityRevocations.contains { _ in true }
     }
 }
 
 extension TokenView {
+    /// A view that can judge only CAs.
+    package convenience init(ofAuthoritiesIn state: TrustState) {
+        var keys = KeyRing()
+        keys.follow(authoritiesIn: state)
+        self.init(state: state, keys: keys)
+    }
+
     /// Built on first use, because each log entry creates a view.
     var trustedCAs: TrustedCAs {
         knownCAs.load() ?? knownCAs.storeIfNil(TrustedCAs(in: state, keys.authorities))
     }
 
     package func authority(_ identity: AuthorityIdentity) -> TrustedCA {
-        trustedCAs.byIdentity[identity] ?? TrustedCA(identity)
+        trustedCAs.byIdentity[identity] ?? TrustedCA(identity, revocation: state.revocation(ofAuthority: identity.text))
     }
 
     /// - Parameter fingerprint: Any trusted certificate of the CA.

@@ -10,7 +10,7 @@ package struct AuthorityRemoval: Sendable {
     package var successors: [String] = []
     /// Trusted CAs that this CA issued, and that would lose the restrictions of the CAs above them.
     package var freed: [String] = []
-    /// The trust store entries and CAs that only a CRL rejects, which would no longer reach them.
+    /// The trust store entries and CAs whose revocation by an issuer would no longer reach them.
     package var revokedEntries: [String] = []
     /// Trusted certificates that are rejected only because this CA's CRL is past its nextUpdate time.
     package var overdueEntries: [String] = []
@@ -22,10 +22,12 @@ package struct AuthorityRemoval: Sendable {
     package var liftedRejection: String?
     /// Nil if this member cannot read the certificate.
     var identity: AuthorityIdentity?
+    var retainsEmptyList: Bool = false
 
     /// The commands that remove the CA. Certificates in `revokedEntries` are revoked first, so that they stay revoked.
     package func commands(removing authority: AuthorityRecord) -> [any Change] {
-        let reason = "its issuer revoked it, which the removal of CA \(authority.fingerprint.prefix(12)) must not undo"
+        let reason =
+            "it was revoked through its issuer, which the removal of CA \(authority.fingerprint.prefix(12)) must not undo"
         let revocations: [any Change] = revokedEntries.map { Revoke(.certificate(fingerprint: $0), reason: reason) }
         return revocations + [change(removing: authority.fingerprint)]
     }
@@ -34,7 +36,7 @@ package struct AuthorityRemoval: Sendable {
         var change = RemoveAuthority(fingerprint: fingerprint, name: revokedName)
         change.identity = identity?.text
         change.heir = heir
-        change.retainsEmptyList = true
+        change.retainsEmptyList = retainsEmptyList
         return change
     }
 }
@@ -49,6 +51,7 @@ extension TokenView {
         guard let removed = chain.first else { return removal }
         removal.heir = set.siblings(of: fingerprint).first
         removal.identity = removed.issuerIdentity
+        removal.retainsEmptyList = state.supports(.lastingRevocations)
         if authority(removed.issuerIdentity).isRevoked {
             if removal.heir == nil { removal.revokedName = removed.issuerName }
         } else {
@@ -76,23 +79,18 @@ extension TokenView {
         return removal
     }
 
-    /// One certificate of each CA that its parent lists, and that the removal would release.
+    /// One certificate of each CA that is revoked through another certificate, and that the removal would release.
     private func authorities(releasedIn after: TokenView, at now: Int64) -> [String] {
-        trustedCAs.byIdentity.values.filter { old in
+        trustedCAs.byIdentity.values.compactMap { old in
             let new: TrustedCA = after.authority(old.identity)
-            if new.isRevoked { return false }
-            let staysTrusted: Bool = new.certificates.contains {
-                certificate(ofAuthority: $0.fingerprint).map { now < $0.notAfterAt } ?? false
-            }
-            return old.compromise != nil || (staysTrusted && isListed(old, at: now) && !after.isListed(new, at: now))
-        }.compactMap(\.certificates.first?.fingerprint)
-    }
-
-    /// Whether a CRL lists every certificate of the CA that has not expired.
-    private func isListed(_ authority: TrustedCA, at now: Int64) -> Bool {
-        let all: [Certificate] = authority.certificates.compactMap { certificate(ofAuthority: $0.fingerprint) }
-        let current: [Certificate] = all.filter { now < $0.notAfterAt }
-        return !current.isEmpty && current.allSatisfy { keys.authorities.link(above: $0).map(isListed) ?? false }
+            if new.isRevoked { return nil }
+            if old.compromise != nil { return old.certificates.first?.fingerprint }
+            guard !new.certificates.isEmpty,
+                obstacle(forClientsOf: old.identity, at: now)?.reason == .certificateRevoked
+            else { return nil }
+            let remaining: RejectionReason? = after.obstacle(forClientsOf: old.identity, at: now)?.reason
+            return remaining == nil || remaining == .crlOverdue ? new.certificates[0].fingerprint : nil
+        }
     }
 
     /// The policy constraints of a trust anchor do not apply, so a CA loses even its own when it becomes one.
@@ -102,16 +100,11 @@ extension TokenView {
         }
     }
 
-    /// The revocation or the overdue CRL of this certificate, if it would stop applying to the CA's other certificates.
+    /// The overdue CRL of this certificate, if it would stop applying to the CA's other certificates.
     private func obstacle(liftedByRemoving authority: Certificate, resultingIn after: TokenView, at now: Int64)
         -> CertificateObstacle?
     {
         let issuer: AuthorityIdentity = authority.issuerIdentity
-        if let revoked: CertificateObstacle = self.authority(issuer).revocationObstacle, case .revoked = revoked {
-            // Before `Feature.lastingRevocations`, a revocation reaches only the CAs that have its certificate.
-            return after.authority(issuer).isRevoked ? nil : revoked
-        }
-
         let overdue = CertificateObstacle.listOverdue(issuer: issuer)
         guard state.revocationList(ofAuthority: authority.fingerprint) != nil,
             obstacle(forClientsOf: issuer, at: now) == overdue

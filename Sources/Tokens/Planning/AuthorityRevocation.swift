@@ -24,21 +24,36 @@ struct AuthorityRevocation {
         let named: TrustedCA? = change.authority.map { view.authority(AuthorityIdentity($0)) }
         if holder.kind == .certificate, let record = view.state.authorities[holder.id] ?? named?.certificates.first {
             addClients(of: record, after: view.applying([change], at: now), for: revocation, in: view, at: now)
-        } else if named != nil {
-            stops = [
-                PlanEntry(
-                    kind: Self.clientsKind, id: holder.id,
-                    summary:
-                        "All clients of this CA without a trust store entry, under any certificate for its name and key"
-                )
-            ]
-        } else if holder.certificate?.isAuthority == true, view.state.certificates[holder.id] == nil {
-            warnings = ["Until the cluster has feature level 9, this revokes only this certificate, and not its CA."]
+        } else if let certificate = holder.certificate, certificate.isAuthority,
+            view.state.certificates[holder.id] == nil
+        {
+            addUntrusted(certificate, isRevokedAsAuthority: named != nil, in: view, at: now)
         } else if holder.way == .name {
             let namesakes: [String] = view.state.authorities.values.filter { $0.name == holder.name }.map(\.fingerprint)
             warnings = namesakes.sorted().map {
                 "A trusted CA has the same name, and is not affected. To revoke it, run `\(Remedy.revoke($0).command)`."
             }
+        }
+    }
+
+    /// A trusted CA below one that is not trusted is a trust anchor, so the revocation does not reach it.
+    private mutating func addUntrusted(
+        _ certificate: Certificate, isRevokedAsAuthority: Bool, in view: TokenView, at now: Int64
+    ) {
+        if isRevokedAsAuthority {
+            let summary: String = "Any clients that send a certificate of this CA in their chain"
+            stops = [PlanEntry(kind: Self.clientsKind, id: certificate.fingerprint, summary: summary)]
+        } else {
+            warnings = ["Until the cluster has feature level 9, this revokes only this certificate, and not its CA."]
+        }
+        for below in view.authorityCertificates where below.isSigned(by: certificate) {
+            guard let record: AuthorityRecord = view.state.authorities[below.fingerprint] else { continue }
+            let label: String = AuthorityWords(in: view, at: now).label(of: record)
+            stillWorks.append(
+                PlanEntry(
+                    kind: Self.clientsKind, id: record.fingerprint,
+                    summary: "The clients of the CA \(label), which is trusted without its issuer",
+                    remedy: .revoke(record.fingerprint)))
         }
     }
 

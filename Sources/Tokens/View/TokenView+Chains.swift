@@ -14,7 +14,9 @@ extension TokenView {
             return .revoked(fingerprint: revoked)
         }
         guard trustedCAs.hasRevoked else { return nil }
-        return path.identities.lazy.compactMap { self.authority($0).revocationObstacle }.first
+        // A path can end in a ring of CAs that certify each other. Its links continue through the ring.
+        let above: [AuthorityIdentity] = state.supports(.lastingRevocations) ? path.links.map(\.issuer) : []
+        return (path.identities + above).lazy.compactMap { self.authority($0).revocationObstacle }.first
     }
 
     /// What rejects every client of a CA that has no trust store entry and sends no intermediates.

@@ -9,7 +9,7 @@ package struct CommitRevocationList: AppliedChange {
     package var id = ""
     /// The IDs of further CRLs that this one replaces: those of the CA's other certificates, and retained ones.
     package var superseded: [String] = []
-    /// The CA's name and key, if the revocations that this CRL omits are retained. Only earlier releases set it.
+    /// The CA's name and key, if the revocations that this CRL omits are retained. Only feature level 8 needs it.
     var retainedFor: String?
     /// The ID of the active CRL, if the new one consists of its serial numbers and `toggled`.
     var base: String?

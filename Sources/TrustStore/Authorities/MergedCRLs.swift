@@ -5,18 +5,10 @@ package struct MergedCRLs: Sendable, Equatable, Record {
 
     /// The last one for each scope, with its delta CRL.
     package var crls: [RevocationListContents] = []
-    /// How many of the serial numbers only earlier CRLs have listed.
-    package var keptCount: Int64 = 0
 
     init() {}
 
-    package init(crls: [RevocationListContents], keptCount: Int64) {
-        self.crls = crls
-        self.keptCount = keptCount
-    }
+    package init(crls: [RevocationListContents]) { self.crls = crls }
 
-    mutating func fields(_ visit: inout some FieldVisitor) {
-        visit("crls", &crls, max: Self.countMax)
-        visit("kept_count", &keptCount, .range(0...Int64(StateLimits.revokedSerialsMax)))
-    }
+    mutating func fields(_ visit: inout some FieldVisitor) { visit("crls", &crls, max: Self.countMax) }
 }

@@ -8,7 +8,7 @@ package struct RevocationListContents: Sendable, Equatable, Record {
     package var nextUpdateAt: Int64 = 0
     /// SHA-256 of its DER.
     package var hash: [UInt8] = []
-    /// The number of serial numbers in the CRL, after applying `delta`.
+    /// The number of serial numbers. In `MergedCRLs`, it excludes those of `delta`.
     package var count: Int64 = 0
     /// True if the CRL covers only end-entity certificates and not subordinate CAs.
     package var isForUsersOnly = false
@@ -28,7 +28,7 @@ package struct RevocationListContents: Sendable, Equatable, Record {
     var omitsPartition: Bool = false
     /// True if its authority key identifier has the serial number of the CA's certificate.
     package var namesIssuerSerial: Bool = false
-    /// Lets a newer CRL have a lower number, before `Feature.lastingRevocations`.
+    /// Lets a newer CRL have a lower number in a list without `MergedCRLs`.
     package var followsRestore: Bool = false
 
     package static let pointsMax = 16
@@ -124,6 +124,12 @@ package struct RevocationListContents: Sendable, Equatable, Record {
         return Self.isNumber(number, below: other.number)
     }
 
+    /// The same, but compares with the delta CRL of `other` if that has one.
+    package func isOlder(thanLatestOf other: RevocationListContents) -> Bool {
+        guard thisUpdateAt == other.latestUpdateAt else { return thisUpdateAt < other.latestUpdateAt }
+        return Self.isNumber(number, below: other.latestNumber)
+    }
+
     /// Whether this CRL may replace `previous`. An older CRL would make revoked certificates valid again.
     package func mayFollow(_ previous: RevocationListContents) -> Bool {
         hasBase(notOlderThanThatOf: previous) && !isBehindDelta(of: previous)
@@ -135,7 +141,7 @@ package struct RevocationListContents: Sendable, Equatable, Record {
     }
 
     /// Whether `other` has a delta CRL that may revoke more than this CRL and its own delta CRL do.
-    package func isBehindDelta(of other: RevocationListContents) -> Bool {
+    private func isBehindDelta(of other: RevocationListContents) -> Bool {
         guard let otherDelta: RevocationListDelta = other.delta else { return false }
         if delta == nil, hash == other.hash { return true }
         // Some CAs number their delta CRLs separately, or keep one number for several of them.

@@ -19,6 +19,8 @@ package struct RevocationListDelta: Sendable, Equatable, Record {
     /// SHA-256 of its DER.
     package var hash: [UInt8] = []
     package var basis: Basis = .complete
+    /// How many more serial numbers it adds than it removes.
+    package var count: Int64 = 0
 
     init() {}
 
@@ -35,5 +37,6 @@ package struct RevocationListDelta: Sendable, Equatable, Record {
         visit("next_update_at", &nextUpdateAt, .time)
         visit("hash", &hash, .hash)
         visit("basis", &basis, absent: .complete)
+        visit("count", &count, absent: 0, since: Feature.lastingRevocations.level)
     }
 }

@@ -13,18 +13,21 @@ package enum RevocationListParts {
     /// - Parameters:
     ///   - groups: The serial numbers of the new CRL, shortest first.
     ///   - id: The ID of the upload.
+    ///   - issuer: The CA's name and key, if what the new list omits is to be retained.
     ///   - state: A state in which the upload has begun.
     package static func plan(
-        _ groups: [PackedSerials], asList id: String, superseding superseded: [String] = [], in state: TrustState
+        _ groups: [PackedSerials], asList id: String, superseding superseded: [String] = [],
+        retainingFor issuer: String? = nil, in state: TrustState
     )
         -> (parts: [any Change], commit: CommitRevocationList)
     {
         var commit = CommitRevocationList(id: id, superseded: superseded)
+        commit.retainedFor = issuer
         guard let authority: String = state.revocationLists[id]?.authority,
             let active: RevocationListRecord = state.revocationList(ofAuthority: authority)
         else { return (whole(groups, asList: id), commit) }
         let stored: RevokedSerials = state.serials(of: active)
-        guard let toggled = amendments(from: stored, to: groups) else {
+        guard issuer == nil, let toggled = amendments(from: stored, to: groups) else {
             return (rewrite(stored, to: groups, asList: id, base: active.id), commit)
         }
         commit.base = active.id

@@ -42,8 +42,8 @@ package struct RevocationListRecord: Sendable, Equatable {
     package var id: String { Self.id(index) }
     /// The CA's last CRL for each scope.
     package var crls: [RevocationListContents] { merged?.crls ?? [contents] }
-    /// How many of its serial numbers the current CRLs list.
-    package var listedCount: Int64 { contents.count - (merged?.keptCount ?? 0) }
+    /// How many of its serial numbers only earlier CRLs list. It is too low by those that several CRLs list.
+    package var keptCount: Int64 { max(0, crls.reduce(contents.count) { $0 - $1.count - ($1.delta?.count ?? 0) }) }
     var isStaged: Bool { retainedFor != nil && !authority.isEmpty }
     var serialsID: String { amends ?? id }
 

@@ -23,8 +23,7 @@ extension BroadRevocationRecord {
         return IndexRank(cutoff)
     }
     static let ofAuthorities = TableIndex<Self>("revoked CAs") { record in
-        record.authority != nil && record.target.kind == .certificate
-            ? IndexRank(RevocationPlace(index: record.index)) : nil
+        record.target.kind == .certificate ? record.authority.map(IndexRank.init(hashing:)) : nil
     }
     static let ofCertificates = TableIndex<Self>("revoked certificates") { record in
         switch record.target {
@@ -66,9 +65,16 @@ extension TrustState {
         records(BroadRevocationRecord.ofCertificates, isDescending: true) { $0.rank.major <= time }
     }
 
-    /// The revocations of certificates that name their CA, oldest first.
+    /// The revocations of certificates that name their CA, in no particular order.
     package var authorityRevocations: AnySequence<BroadRevocationRecord> {
         records(BroadRevocationRecord.ofAuthorities)
+    }
+
+    /// - Parameter identity: The name and key of a CA.
+    package func revocation(ofAuthority identity: String) -> BroadRevocationRecord? {
+        records(BroadRevocationRecord.ofAuthorities, at: IndexRank(hashing: identity)).first {
+            $0.authority == identity
+        }
     }
 
     private func records<Record: TableRow>(

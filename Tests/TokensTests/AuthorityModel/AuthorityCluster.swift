@@ -81,9 +81,11 @@ struct AuthorityCluster {
 
     /// Imports one PEM file with these CRLs. Returns nil if the import is rejected.
     @discardableResult mutating func importFile(
-        _ lists: [[UInt8]], of certificate: Certificate, acceptsRemovals: Bool = false
+        _ lists: [[UInt8]], of certificate: Certificate, acceptsRemovals: Bool = false, isMoved: Bool = false
     ) throws -> RevocationListImport? {
-        guard case .success(let plan) = try plan(lists, of: certificate, acceptsRemovals: acceptsRemovals, in: view)
+        guard
+            case .success(let plan) = try plan(
+                lists, of: certificate, acceptsRemovals: acceptsRemovals, isMoved: isMoved, in: view)
         else { return nil }
         return upload(plan) ? plan : nil
     }
@@ -104,13 +106,17 @@ struct AuthorityCluster {
     }
 
     private func plan(
-        _ lists: [[UInt8]], of certificate: Certificate, acceptsRemovals: Bool = false, in view: TokenView
+        _ lists: [[UInt8]], of certificate: Certificate, acceptsRemovals: Bool = false, isMoved: Bool = false,
+        in view: TokenView
     ) throws -> Result<RevocationListImport, RevocationListRefusal> {
         let file = lists.flatMap { PEM.encode(label: "X509 CRL", $0).utf8 }
         let verified = try RevocationListBundle(file, issuers: [certificate]).requiringPart().lists(of: certificate)
+        var options = RevocationListImport.Options()
+        options.acceptsRemovals = acceptsRemovals
+        options.replacesScopes = isMoved
         return Result { () throws(RevocationListRefusal) in
             try RevocationListImport(
-                verified, of: view.authority(certificate.issuerIdentity), acceptsRemovals: acceptsRemovals,
+                verified, of: view.authority(certificate.issuerIdentity), options: options,
                 in: view.state, at: now)
         }
     }

@@ -287,7 +287,7 @@ struct AuthorityHistory {
         log.append("ca\(issuer) moves its CRLs")
         note("moved CRLs", if: oracle.knowledge[issuer].hasActiveList)
         try addClient(of: issuer, sending: nil)
-        try importFile([publish(by: issuer)], under: position)
+        try importFile([publish(by: issuer)], under: position, isMoved: chance(50))
     }
 
     // MARK: The operator
@@ -344,31 +344,37 @@ struct AuthorityHistory {
         guard cluster.remove(certificate(facts.serial), isForced: isForced) else { return }
         log.append("remove \(facts.name), forced: \(isForced)")
         note("removals of revoked CAs", if: oracle.isRevoked(facts.subject))
-        let revokedCount = oracle.revokedByRemoval.count
+        let revokedCount = oracle.revokedByRemoval.union(oracle.mayBeRevokedByRemoval).count
         oracle.remove(position)
-        note("removals that revoke", if: oracle.revokedByRemoval.count > revokedCount)
+        note(
+            "removals that revoke", if: oracle.revokedByRemoval.union(oracle.mayBeRevokedByRemoval).count > revokedCount
+        )
     }
 
     /// Sometimes the operator imports an outdated file. A delta CRL comes alone, or together with its base.
-    @discardableResult private mutating func importList(under position: Int) throws -> Bool {
+    @discardableResult private mutating func importList(under position: Int, isMoved: Bool = false) throws -> Bool {
         let issuer = oracle.certificates[position].subject
         let earlier = published.filter { $0.issuer == issuer && oracle.now < $0.validity.upperBound }
         let list = !earlier.isEmpty && chance(usesDeltas ? 30 : 15) ? pick(earlier) : publish(by: issuer)
         let base = earlier.last { list.base != nil && $0.base == nil && $0.number == list.base && $0.covers(list) }
         guard let base, base.point == list.point, base.isOlder(than: list), chance(40) else {
-            return try importFile([list], under: position)
+            return try importFile([list], under: position, isMoved: isMoved)
         }
-        return try importFile([base, list], under: position)
+        return try importFile([base, list], under: position, isMoved: isMoved)
     }
 
-    @discardableResult private mutating func importFile(_ file: [AuthorityOracle.List], under position: Int) throws
+    @discardableResult private mutating func importFile(
+        _ file: [AuthorityOracle.List], under position: Int, isMoved: Bool = false
+    ) throws
         -> Bool
     {
         let facts = oracle.certificates[position]
         let known = oracle.knowledge[facts.subject]
-        let plan = try cluster.importFile(file.map(bytes), of: certificate(facts.serial))
+        let plan = try cluster.importFile(file.map(bytes), of: certificate(facts.serial), isMoved: isMoved)
         let isDeltaApplied = plan != nil && plan?.deltaRefusal == nil
-        log.append("import under \(facts.name): \(file), accepted: \(plan != nil), with delta: \(isDeltaApplied)")
+        log.append(
+            "import under \(facts.name): \(file), moved: \(isMoved), accepted: \(plan != nil), with delta: \(isDeltaApplied)"
+        )
         var withBase = known
         if let complete = file.first, complete.base == nil {
             let isOutdated = known.isOutdated(complete)
@@ -380,7 +386,7 @@ struct AuthorityHistory {
             require(isDeltaApplied, .otherRevocations, "a delta CRL that fits its base was not applied")
         }
         guard plan != nil else { return false }
-        oracle.knowledge[facts.subject].learn(file, isDeltaApplied: isDeltaApplied)
+        oracle.knowledge[facts.subject].learn(file, isDeltaApplied: isDeltaApplied, isMoved: isMoved)
         note("released holds", if: !known.held.isSubset(of: oracle.knowledge[facts.subject].suspected))
         return true
     }
@@ -408,7 +414,7 @@ struct AuthorityHistory {
         cluster.apply(ChangeAuthority(fingerprint: certificate.fingerprint, listURL: "http://ca.example/\(log.count)"))
         oracle.knowledge[facts.subject].hadURL = true
         _ = publish(by: facts.subject)
-        let hasFailed = try chance(50) || !importList(under: position)
+        let hasFailed = try chance(50) || !importList(under: position, isMoved: true)
         cluster.noteFetch(of: certificate, error: hasFailed ? "the server returned status 404" : nil)
         lastFetch = (facts.serial, hasFailed)
     }

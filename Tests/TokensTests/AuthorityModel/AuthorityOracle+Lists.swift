@@ -81,11 +81,10 @@ extension AuthorityOracle {
             scopes.contains { $0.complete.covers(complete) && complete.isOlder(than: $0.complete) }
         }
 
-        /// Whether a delta CRL follows the CRL with its scope in both number and time, and has its base.
+        /// Whether a delta CRL follows the CRL with its scope, and has its base.
         func fits(_ delta: List) -> Bool {
             guard let latest = scopes.first(where: { $0.complete.point == delta.point })?.latest else { return false }
-            let number = latest.number ?? 0
-            return latest.isOlder(than: delta) && number < delta.number ?? 0 && delta.base ?? 0 <= number
+            return latest.isOlder(than: delta) && delta.base ?? 0 <= latest.number ?? 0
         }
 
         mutating func forgetSettings() {
@@ -95,24 +94,25 @@ extension AuthorityOracle {
         }
 
         /// Records a file whose import was reported as a success.
-        mutating func learn(_ file: [List], isDeltaApplied: Bool) {
+        mutating func learn(_ file: [List], isDeltaApplied: Bool, isMoved: Bool = false) {
             for list in file {
+                revoked.formUnion(list.revoked)
+                compromised.formUnion(list.compromised)
                 if list.base == nil {
                     if !isOutdated(list) { learn(complete: list) }
                 } else if isDeltaApplied {
                     learn(delta: list)
                 } else {
-                    doubted.formUnion(list.revoked.union(list.writtenHolds))
+                    doubted.formUnion(list.writtenHolds)
                 }
             }
             hasActiveList = true
-            // The CA has stopped publishing a CRL that was overdue when it signed its newest one.
-            let signedAt = newestList?.validity.lowerBound ?? 0
-            for ended in scopes where ended.nextUpdate <= signedAt {
-                revoked.formUnion(ended.held)
-                doubted.formUnion(ended.mayBeHeld)
+            guard isMoved, let complete = file.first, complete.base == nil else { return }
+            for dropped in scopes where dropped.complete.point != complete.point {
+                revoked.formUnion(dropped.held)
+                doubted.formUnion(dropped.mayBeHeld)
             }
-            scopes.removeAll { $0.nextUpdate <= signedAt }
+            scopes.removeAll { $0.complete.point != complete.point }
         }
 
         /// Whether the file has every CRL that is current after its import.
@@ -131,8 +131,6 @@ extension AuthorityOracle {
         }
 
         private mutating func learn(complete list: List) {
-            revoked.formUnion(list.revoked)
-            compromised.formUnion(list.compromised)
             // A hold belongs to the newest CRL that lists it.
             for position in scopes.indices where scopes[position].latest.isOlder(than: list) {
                 scopes[position].held.subtract(list.onHold)
@@ -147,8 +145,6 @@ extension AuthorityOracle {
         }
 
         private mutating func learn(delta list: List) {
-            revoked.formUnion(list.revoked)
-            compromised.formUnion(list.compromised)
             guard let position = scopes.firstIndex(where: { $0.complete.point == list.point }) else { return }
             var scope = scopes[position]
             scope.held = scope.held.intersection(list.onHold).union(list.writtenHolds)

@@ -155,15 +155,13 @@ struct AuthorityOracle {
         for authority in 0..<Self.authorityCount {
             if before.isRevoked(authority), !isRevoked(authority) { revokedByRemoval.insert(authority) }
             if before.mayBeRevoked(authority), !mayBeRevoked(authority) { mayBeRevokedByRemoval.insert(authority) }
-            let current = trusted(authority).filter { now < $0.expiresAt }
-            guard trusted(removed).isEmpty, current.contains(where: { $0.issuer == removed }) else { continue }
-            let areAllIn = { (serials: KeyPath<Knowledge, Set<Int>>) in
-                current.allSatisfy {
-                    before.hasTrustedParent($0) && before.knowledge[$0.issuer][keyPath: serials].contains($0.serial)
-                }
+            // A CA that was rejected through the removed one must not be released.
+            let above = ancestors(of: authority)
+            guard authority != removed, above.contains(removed), !trusted(authority).isEmpty else { continue }
+            let hasListedLink = certificates.contains {
+                above.contains($0.subject) && before.knowledge[$0.issuer].suspected.contains($0.serial)
             }
-            if areAllIn(\.listed) { revokedByRemoval.insert(authority) }
-            if areAllIn(\.suspected) { mayBeRevokedByRemoval.insert(authority) }
+            if hasListedLink || above.contains(where: before.mayBeRevoked) { mayBeRevokedByRemoval.insert(authority) }
         }
     }
 

@@ -95,13 +95,19 @@ struct DeltaRevocationListTests {
         #expect(try rejected() == [1, 2] && problem == nil)
     }
 
+    @Test("a restored CA's delta CRL is applied although its number is lower")
+    mutating func restored() throws {
+        try add(base(5), delta(9, of: 5))
+        try add(delta(7, of: 5, [1], after: 60))
+        #expect(try rejected() == [1] && problem == nil)
+    }
+
     @Test("a delta CRL that does not fit is named, and changes nothing")
     mutating func misfits() throws {
         let cases: [([UInt8], RevocationListRefusal)] = try [
             (delta(7, of: 6, removed: [1]), .deltaNeedsBase(number: "6")),
             (delta(7, of: 5, removed: [1], partition: 1), .deltaHasOtherScope),
-            (delta(7, of: 5, removed: [1], after: 0), .deltaOutOfOrder),
-            (delta(2, of: 1, removed: [1], after: 9), .deltaOutOfOrder),
+            (delta(7, of: 5, removed: [1], after: 0), .deltaOutdated),
         ]
         for (delta, refusal) in cases {
             #expect(try add(base(5, [1]), delta)?.deltaRefusal == refusal)

@@ -48,8 +48,11 @@ struct LastingRevocationTests {
 
         ca.cluster.history.now += OneAuthority.day
         try ca.add(ca.list(3, partition: 1))
-        #expect(try ca.rejected() == [2, 3, 4] && ca.stored?.crls.count == 1)
-        try ca.add(ca.list(4))
+        #expect(try ca.rejected() == [2, 3, 4] && ca.stored?.crls.count == 2)
+        #expect(ca.cluster.status(of: ca.certificate)?.problems.map(\.kind) == [.listOverdue])
+        try ca.add(ca.list(4, partition: 1), isMoved: true)
+        #expect(try ca.rejected() == [2, 3, 4] && ca.cluster.status(of: ca.certificate)?.problems == [])
+        try ca.add(ca.list(5))
         #expect(try ca.rejected() == [3, 4])
     }
 
@@ -61,13 +64,13 @@ struct LastingRevocationTests {
         let second = try ca.list(3, revoked: [2], partition: 2)
         let delta = try ca.list(4, onHold: [4], partition: 2, base: 3)
         try ca.add(first, second, delta)
-        #expect(ca.stored?.listedCount == 2 && ca.stored?.merged?.keptCount == 2)
+        #expect(ca.stored?.contents.count == 4 && ca.stored?.keptCount == 2)
         for file in [[first, second], [second, delta]] {
             let refusal = try ca.cluster.refusal(of: file, by: ca.certificate, acceptsRemovals: true)
             #expect(refusal?.description.contains("pass every current CRL") == true)
         }
         #expect(try ca.add(first, second, delta, acceptsRemovals: true)?.undoneCount == 2)
-        #expect(try ca.rejected() == [2, 4] && ca.stored?.merged?.keptCount == 0)
+        #expect(try ca.rejected() == [2, 4] && ca.stored?.keptCount == 0)
     }
 
     @Test("removing a CA and adding it again undoes no revocation, and allows no older CRL")
@@ -82,19 +85,29 @@ struct LastingRevocationTests {
         #expect(try ca.rejected() == [1] && ca.cluster.view.state.revocationLists.count == 1)
     }
 
+    @Test("an older CRL adds its permanent revocations if it comes with a current one")
+    func olderList() throws {
+        var ca = try OneAuthority()
+        let older = try ca.list(9, revoked: [1], onHold: [2])
+        let current = try ca.list(1)
+        try ca.add(current)
+        try ca.add(older, current)
+        #expect(try ca.rejected() == [1] && ca.stored?.contents.number == "1")
+    }
+
     // MARK: Limits
 
-    @Test("beyond 128 scopes the oldest is dropped, and its holds are permanent")
+    @Test("a further scope is rejected beyond 128")
     func scopeLimit() throws {
         var ca = try OneAuthority(overdue: .refuse)
         let holds: [Int: Set<Int>] = [1: [3], MergedCRLs.countMax: [4]]
         let lists = try (1...MergedCRLs.countMax).map { try ca.list($0, onHold: holds[$0] ?? [], partition: $0) }
         try ca.cluster.importFile(lists, of: ca.certificate)
         #expect(try ca.rejected() == [3, 4] && ca.stored?.crls.count == 128)
-        try ca.add(ca.list(200, partition: 200))
-        #expect(try ca.rejected() == [1, 3, 4] && ca.stored?.crls.count == 128)
-        try ca.add(ca.list(201))
-        #expect(try ca.rejected() == [3])
+        let further = try ca.list(200, partition: 200)
+        #expect(try ca.refusal(of: further) == .tooManyScopes)
+        try ca.add(further, isMoved: true)
+        #expect(try ca.rejected() == [1, 2, 3, 4] && ca.stored?.crls.count == 1)
     }
 
     @Test("kept revocations count toward the limit of a CA, until removals are accepted", .long)
@@ -123,18 +136,21 @@ struct LastingRevocationTests {
             most.rows = max(most.rows, rows.count)
             most.bytes = max(most.bytes, rows.reduce(0) { $0 + $1.key.utf8.count + $1.value.count })
         }
-        #expect(ca.stored?.listedCount == 11 && ca.stored?.merged?.keptCount == 355)
+        #expect(ca.stored?.contents.count == 366 && ca.stored?.keptCount == 355)
         #expect(most.rows < 40 && most.bytes < 10_000)
     }
 
     // MARK: Earlier feature levels
 
-    @Test("level 8 keeps omitted revocations, but has one scope and no ignore-delta")
+    @Test("level 8 has the verdicts of 0.8.0, one scope and no ignore-delta")
     func previousLevel() throws {
         var ca = try OneAuthority(featureLevel: 8)
-        try ca.add(ca.list(5, revoked: [1], partition: 1))
-        try ca.add(ca.list(1, revoked: [3], partition: 1))
-        #expect(try ca.rejected() == [1, 3] && ca.stored?.contents.number == "1" && ca.stored?.merged == nil)
+        try ca.add(ca.list(4, revoked: [4], partition: 3))
+        try ca.add(ca.list(5, revoked: [1], partition: 3))
+        #expect(try ca.add(ca.list(1, partition: 3)) == nil && ca.rejected() == [1])
+        try ca.add(ca.list(6, revoked: [3], partition: 4), isMoved: true)
+        try ca.add(ca.list(7, revoked: [3], partition: 4))
+        #expect(try ca.rejected() == [1, 3] && ca.stored?.merged == nil)
         let other = try ca.list(2, revoked: [2], partition: 2)
         let edit = ChangeAuthority(fingerprint: ca.certificate.fingerprint, overdue: .ignoreDelta)
         #expect(try ca.refusal(of: other) == .scopesNeedFeatureLevel)
@@ -160,6 +176,21 @@ struct LastingRevocationTests {
         #expect(try ca.rejected() == (isImportedAgain ? [1] : [1, 2]))
     }
 
+    @Test("importing a CRL from level 8 again does not repeat a hold that its delta CRL released")
+    func releasedByDeltaAtPreviousLevel() throws {
+        var ca = try OneAuthority(featureLevel: 8)
+        let base = try ca.list(1, onHold: [1, 2])
+        let delta = try ca.list(2, onHold: [3], base: 1, removed: [1])
+        try ca.add(base, delta)
+        ca.cluster.apply(RaiseFeatureLevel(9))
+        for file in [[base], [delta], [base, delta]] {
+            try ca.cluster.importFile(file, of: ca.certificate)
+            #expect(try ca.rejected() == [2, 3])
+        }
+        try ca.add(ca.list(3))
+        #expect(try ca.rejected() == [])
+    }
+
     @Test("a CRL from level 8 needs no delta CRL before its nextUpdate")
     func deadlineAfterUpgrade() throws {
         var ca = try OneAuthority(overdue: .refuse, featureLevel: 8)
@@ -180,7 +211,7 @@ struct LastingRevocationTests {
         if level == 9 { ca.cluster.apply(RaiseFeatureLevel(9)) }
         try ca.add(ca.list(2, onHold: [2]))
         try ca.add(ca.list(3))
-        #expect(try ca.rejected() == [1, 2, 3])
+        #expect(try ca.rejected() == (level == 9 ? [1, 2, 3] : [1, 2]))
         #expect(ca.cluster.view.state.revocationLists.count == (level == 9 ? 1 : 2))
     }
 

@@ -34,10 +34,11 @@ struct OneAuthority {
             partition: partition, base: base, removed: removed)
     }
 
-    @discardableResult mutating func add(_ lists: [UInt8]..., acceptsRemovals: Bool = false) throws
+    @discardableResult mutating func add(_ lists: [UInt8]..., acceptsRemovals: Bool = false, isMoved: Bool = false)
+        throws
         -> RevocationListImport?
     {
-        try cluster.importFile(lists, of: certificate, acceptsRemovals: acceptsRemovals)
+        try cluster.importFile(lists, of: certificate, acceptsRemovals: acceptsRemovals, isMoved: isMoved)
     }
 
     func refusal(of lists: [UInt8]...) throws -> RevocationListRefusal? {

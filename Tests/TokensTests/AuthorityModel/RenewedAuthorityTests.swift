@@ -24,7 +24,7 @@ struct RenewedAuthorityTests {
     }
 
     @Test(
-        "clients that name the old certificate get a note, then a warning, and the removal warns",
+        "clients that name the old certificate are named when it is renewed, before it expires, and when it is removed",
         arguments: [IssuerReference.serialNumber, .keyIdentifier])
     mutating func dependentClients(reference: IssuerReference) throws {
         var previous = pki.root
@@ -42,7 +42,7 @@ struct RenewedAuthorityTests {
         #expect(try pki.refusal(of: 9, from: previous) == nil)
 
         let warnings = pki.effects { $0.remove(old) }
-        #expect(warnings.map(\.isNote) == [false] && warnings[0].text.contains(reference.rawValue))
+        #expect(warnings.map(\.isNote) == [true] && warnings[0].text.contains(reference.rawValue))
         #expect(try pki.refusal(of: 9, from: previous) == .unknownCertificate)
     }
 

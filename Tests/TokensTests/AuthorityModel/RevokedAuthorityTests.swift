@@ -3,6 +3,8 @@ import Testing
 import Tokens
 import TrustStore
 
+@testable import Cluster
+
 @Suite("A revoked CA stays revoked under every certificate")
 struct RevokedAuthorityTests {
     private var pki: TwoTiers
@@ -88,7 +90,60 @@ struct RevokedAuthorityTests {
         #expect(areAdded == [false, true])
     }
 
-    @Test("the name of a CA that was revoked and removed at level 8 is rejected with any key, until an undo")
+    @Test("a revocation reaches through two CAs that certify each other")
+    mutating func ring() throws {
+        let cross = try pki.issuing.issue(to: pki.root, serial: 4, validity: TwoTiers.validity, isAuthority: true)
+        pki.cluster.trust(cross, as: "cross", overdue: .warn)
+        pki.cluster.remove(pki.rootCertificate, isForced: true)
+        #expect(try pki.refusal(of: 9) == nil)
+        _ = pki.cluster.revoke("cross")
+        #expect(try pki.refusal(of: 9) == .certificateRevoked)
+    }
+
+    @Test("a restore revokes a CA that was listed as compromised under a certificate that the backup lacks")
+    mutating func restore() throws {
+        var restored = pki
+        let backup = restored.cluster.view.state
+        pki.cluster.trust(renewed, as: "new", overdue: .warn)
+        try listByRoot(revoked: [3], compromised: [3])
+        let comparison = RevocationComparison(
+            before: backup, after: pki.cluster.view.state, sinceIndex: backup.lastCommandIndex)
+        for missing in comparison.missing(in: backup, now: pki.cluster.now) {
+            guard case .changes(let changes, _) = missing.remedy else { continue }
+            for change in changes { restored.cluster.apply(change) }
+        }
+        #expect(try restored.refusal(of: 9) == .certificateRevoked)
+    }
+
+    @Test("a forced removal of a revoked root does not release the CA below it")
+    mutating func revokedRoot() throws {
+        _ = pki.cluster.revoke("root")
+        pki.cluster.remove(pki.rootCertificate, isForced: true)
+        #expect(try pki.refusal(of: 9) == .certificateRevoked)
+    }
+
+    @Test("revoking a root that is not trusted names the CA below it, which keeps working")
+    mutating func untrustedRoot() throws {
+        pki.cluster.remove(pki.rootCertificate, isForced: true)
+        let plans = pki.cluster.revoke(fileOf: pki.rootCertificate)
+        #expect(
+            try pki.refusal(of: 9) == nil
+                && plans.flatMap(\.stillWorks).map(\.id) == [pki.issuingCertificate.fingerprint])
+    }
+
+    @Test("a client's self-signed certificate can be replaced with the same key, but its key cannot become a CA")
+    mutating func selfSignedClient() throws {
+        let kiosk = try ModelSigner("kiosk")
+        let own = try [1, 2].map {
+            try kiosk.issue(to: kiosk, serial: $0, validity: TwoTiers.validity, isAuthority: true)
+        }
+        pki.cluster.enter(own[0], as: "kiosk")
+        _ = pki.cluster.revoke("kiosk")
+        let areAdded = [pki.cluster.enter(own[1], as: "renewed"), pki.cluster.trust(own[1], as: "kiosk CA")]
+        #expect(areAdded == [true, false] && pki.cluster.view.refusal(of: own[1], at: pki.cluster.now) == nil)
+    }
+
+    @Test("the name of a CA that was revoked and removed at level 8 is rejected with any key, until its key is stored")
     func previousLevel() throws {
         var ca = try OneAuthority(featureLevel: 8)
         let rekeyed = try ModelSigner("office", seed: 1)
@@ -97,7 +152,7 @@ struct RevokedAuthorityTests {
         ca.cluster.remove(ca.certificate)
         ca.cluster.apply(RaiseFeatureLevel(9))
         var areAdded = [ca.certificate, new].map { ca.cluster.trust($0, as: "again") }
-        ca.cluster.undoRevocations(ofFormerAuthority: new)
+        _ = ca.cluster.revoke(fileOf: ca.certificate)
         areAdded += [ca.certificate, new].map { ca.cluster.trust($0, as: "again") }
         #expect(areAdded == [false, false, false, true])
     }

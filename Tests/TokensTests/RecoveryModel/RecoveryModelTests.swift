@@ -127,7 +127,8 @@ struct RecoveryModelTests {
             // A CRL that loses revocations is a mistake that the CA's later CRLs repeat.
             if isReleasedByMistake, !intended.isListed(client: client) {
                 counts["mistaken release", default: 0] += 1
-                return require(!works, "the release of \(client) is not undone")
+                return require(
+                    !works && warns(about: client, "the mistake removed"), "the release of \(client) is not undone")
             }
             let isListedByMistake = !kept.isListed(client: client) && mistaken.isListed(client: client)
             if isListedByMistake, !works {

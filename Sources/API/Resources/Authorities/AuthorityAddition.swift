@@ -16,8 +16,8 @@ struct AuthorityAddition {
     private let files: [String]
     private let notes: [AuthorityWarning]
     private let now: Int64
-    /// False for one certificate with at most `crl_url`. Such a CA may wait for its CRL, and cannot be added twice.
-    private let isWhole: Bool
+    /// True for one certificate with at most `crl_url`. Such a CA may wait for its CRL, and cannot be added twice.
+    private let isLoneCertificate: Bool
 
     /// Step 1.
     init(_ body: Body<NewAuthorityFields>, at now: Int64) throws(Problem) {
@@ -34,7 +34,7 @@ struct AuthorityAddition {
         }
         let embedded: String? = CertificateFile.revocationLists(in: Array(body.certificate.utf8))
         files = (body.crls ?? []) + [embedded].compactMap(\.self)
-        isWhole = certificates.count > 1 || embedded != nil || body.crls != nil || body.crlURLs != nil
+        isLoneCertificate = certificates.count == 1 && embedded == nil && body.crls == nil && body.crlURLs == nil
 
         guard body.name?.unlessEmpty == nil || Set(chain.filter(isIssuing).map(\.issuerIdentity)).count == 1 else {
             throw .badRequest(
@@ -54,7 +54,7 @@ struct AuthorityAddition {
         var additions: [NewAuthority] = []
         for certificate in chain {
             let settings: NewAuthority = try settings(of: certificate, in: before)
-            if isWhole, let trusted: AuthorityRecord = before.state.authorities[certificate.fingerprint] {
+            if !isLoneCertificate, let trusted: AuthorityRecord = before.state.authorities[certificate.fingerprint] {
                 change.remarks += try compare(trusted, with: settings, isIssuing: isIssuing(certificate), in: before)
             } else {
                 additions.append(settings)
@@ -64,17 +64,19 @@ struct AuthorityAddition {
 
         // Step 3.
         try await lists.read(files)
-        try await lists.download(from: body, mayFail: !isWhole)
+        try await lists.download(from: body, mayFail: isLoneCertificate)
 
         // Step 4.
         let trial: Exchange = exchange.with(rehearsal: Rehearsal(startingFrom: exchange.newestView))
         _ = try await lists.commit(in: trial)
-        if isWhole { try checkClientsAreChecked(from: before, to: trial.newestView.tokens, hasLists: lists.hasLists) }
+        if !isLoneCertificate {
+            try checkClientsAreChecked(from: before, to: trial.newestView.tokens, hasLists: lists.hasLists)
+        }
 
         // Step 5.
         change.remarks += try await lists.commit(in: exchange)
         for fetch in lists.fetches { await fetch.note() }
-        if !isWhole { change.fetch = lists.fetches.first }
+        if isLoneCertificate { change.fetch = lists.fetches.first }
         return await answer(exchange)
     }
 
@@ -142,7 +144,7 @@ struct AuthorityAddition {
 
     private func answer(_ exchange: Exchange) async -> Answer {
         let location: String = "/1.0/authorities/\(chain.last?.fingerprint ?? "")"
-        guard isWhole else { return Answer.created(.null, location: location) }
+        guard !isLoneCertificate else { return Answer.created(.null, location: location) }
         let view: TokenView = exchange.newestView.tokens
         let records: [AuthorityRecord] = chain.compactMap { view.state.authorities[$0.fingerprint] }
         var result = Body<AuthorityWarningFields> {

@@ -93,7 +93,7 @@ struct AuthorityChange {
         if let fetch, fetch.error == nil,
             let list = exchange.newestView.tokens.authority(ofCertificate: subjects[0]).currentList
         {
-            answer = answer.noting(Notice.fetchedList(entries: list.listedCount))
+            answer = answer.noting(Notice.fetchedList(entries: list.contents.count - list.keptCount))
         }
         if let notes: String = Self.notice(of: effects.filter(\.isNote)) { answer = answer.noting(notes) }
         let warnings: [AuthorityWarning] = effects.filter { !$0.isNote }

@@ -105,14 +105,14 @@ extension RevocationListRecord {
         Body {
             $0.number = contents.number
             $0.thisUpdate = contents.thisUpdateAt
-            $0.nextUpdate = contents.nextUpdateAt
-            $0.entries = listedCount
+            $0.nextUpdate = crls.map(\.nextUpdateAt).min() ?? contents.nextUpdateAt
+            $0.entries = contents.count - keptCount
             $0.sha256 = Hex.encode(contents.hash)
             $0.importedAt = changedAt
             $0.importedBy = createdBy
             $0.storedWith = authority
             $0.delta = contents.delta?.body
-            if listedCount < contents.count { $0.keptEntries = contents.count - listedCount }
+            if keptCount > 0 { $0.keptEntries = keptCount }
         }
     }
 }

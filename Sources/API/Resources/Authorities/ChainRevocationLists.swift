@@ -96,40 +96,55 @@ struct ChainRevocationLists {
         notes += found.notes
     }
 
-    /// Gives a URL to a CA, and downloads its delta CRLs.
+    /// Takes one CA's CRLs from a download, and gives it the URL.
     private mutating func assign(
         _ settings: ChangeAuthority, to issuer: Certificate,
         downloaded: Result<RevocationListBundle, RevocationListFetchError>
     ) async throws(Problem) {
-        let url: String = settings.listURL ?? ""
-        // A CA above the chain keeps its own URL, because this one may serve only a copy of its CRL.
-        if !chain.contains(issuer), let ownURL: String = planned.authority(issuer.issuerIdentity).source?.listURL {
-            let text: String = "The CA \(CertificateFile.name(issuer)) keeps its CRL URL \(ownURL)."
-            if ownURL != url { notes.append(.note(text)) }
-            return bundle.add((try? downloaded.get())?.lists(of: issuer) ?? [], of: issuer)
-        }
-        if let other: String = urls.updateValue(url, forKey: issuer.issuerIdentity) {
-            throw .badRequest(
-                "nothing was changed, because one CA signed the CRLs at \(other) and at \(url), and a CA can have only one CRL URL"
-            )
-        }
-
         var edit: ChangeAuthority = settings
         edit.fingerprint = issuer.fingerprint
-        if let position: Int = additions.firstIndex(where: { $0.fingerprint == issuer.fingerprint }) {
-            additions[position].listURL = url
-        } else {
-            edits.append(edit)
-        }
+        // A fetch reads its URL from the CA's record.
         let edited: TokenView = planned.applying([edit], at: exchange.member.time.roughSeconds)
         guard let record: AuthorityRecord = edited.state.authorities[issuer.fingerprint] else { return }
         var fetch = RevocationListFetch(of: record, issuer, into: exchange.destination)
         fetch.take(downloaded)
         if fetch.error == nil {
             await fetch.downloadDeltas()
+            try checkServesEveryScope(fetch, of: issuer)
             bundle.add(fetch.lists, of: issuer)
         }
-        fetches.append(fetch)
+        if try setURL(edit, of: issuer) { fetches.append(fetch) }
+    }
+
+    /// The next fetch would drop a CRL that the URL does not serve.
+    private func checkServesEveryScope(_ fetch: RevocationListFetch, of issuer: Certificate) throws(Problem) {
+        let served: [RevocationListContents] = fetch.lists.map(\.contents)
+        if bundle.lists(of: issuer).allSatisfy({ list in served.contains { $0.covers(list.contents) } }) { return }
+        throw .badRequest(
+            "nothing was changed, because \(CertificateFile.name(issuer)) has a CRL that its URL does not serve; a CA can have only one URL, which must serve all of its CRLs"
+        )
+    }
+
+    /// Returns false for a CA above the chain that has a URL already, because this one may serve only a copy of its CRL.
+    private mutating func setURL(_ edit: ChangeAuthority, of issuer: Certificate) throws(Problem) -> Bool {
+        let url: String = edit.listURL ?? ""
+        if !chain.contains(issuer), let ownURL: String = planned.authority(issuer.issuerIdentity).source?.listURL {
+            if ownURL != url {
+                notes.append(.note("The CA \(CertificateFile.name(issuer)) keeps its CRL URL \(ownURL)."))
+            }
+            return false
+        }
+        if let other: String = urls.updateValue(url, forKey: issuer.issuerIdentity) {
+            throw .badRequest(
+                "nothing was changed, because one CA signed the CRLs at \(other) and at \(url), and a CA can have only one CRL URL"
+            )
+        }
+        if let position: Int = additions.firstIndex(where: { $0.fingerprint == issuer.fingerprint }) {
+            additions[position].listURL = url
+        } else {
+            edits.append(edit)
+        }
+        return true
     }
 
     /// Stores the CRLs before any CA is added.

@@ -47,6 +47,8 @@ struct RevocationListIntake {
                 throw problem.with(ErrorCode(rawValue: RefusalCode.revocationListOlder.rawValue))
             }
             throw problem
+        } catch .notCommitted(let error) {
+            throw Problem(error)
         } catch {
             throw Problem(error)
         }

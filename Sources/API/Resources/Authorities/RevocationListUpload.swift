@@ -11,20 +11,29 @@ import TrustStore
 
 /// Imports the CRLs in the body of a request.
 struct RevocationListUpload {
-    static let parameters: [EndpointDocument.Parameter] = [AuthorityChange.dryRun, acceptRemovals]
+    static let parameters: [EndpointDocument.Parameter] = [AuthorityChange.dryRun, acceptRemovals, moved]
 
     private static let acceptRemovals: EndpointDocument.Parameter = EndpointDocument.Parameter(
         name: "accept_removals", schema: .values(["true", "false"]),
         summary:
             "Set to true to undo the revocations that the CA's earlier CRLs had, and that these omit. The body must have every current CRL of one CA."
     )
+    private static let moved: EndpointDocument.Parameter = EndpointDocument.Parameter(
+        name: "moved", schema: .values(["true", "false"]),
+        summary:
+            "Set to true if these CRLs replace all of the CA's other CRLs. The revocations of those stay in effect.")
 
     let exchange: Exchange
 
     private func intake(for change: AuthorityChange) throws(Problem) -> RevocationListIntake {
         try requireListContentType()
         var intake = RevocationListIntake(exchange: change.exchange)
-        intake.importer.acceptsRemovals = try exchange.query.flag(Self.acceptRemovals.name) ?? false
+        intake.importer.options.acceptsRemovals = try exchange.query.flag(Self.acceptRemovals.name) ?? false
+        intake.importer.options.replacesScopes = try exchange.query.flag(Self.moved.name) ?? false
+        // Ignoring the parameter of the previous release would undo the revocations that it is meant to keep.
+        guard exchange.state.supports(.lastingRevocations) || !exchange.query.isGiven("restored") else {
+            throw .badRequest("a restored CA's revocations are kept only at feature level 9; finish the upgrade first")
+        }
         return intake
     }
 
@@ -57,9 +66,10 @@ struct RevocationListUpload {
             let view: TokenView = exchange.newestView.tokens
             let bundle: RevocationListBundle = try await intake.bundle(
                 exchange.request.body, issuers: view.authorityCertificates)
-            guard !intake.importer.acceptsRemovals || bundle.parts.count == 1 else {
+            let options: RevocationListImport.Options = intake.importer.options
+            guard bundle.parts.count == 1 || !(options.acceptsRemovals || options.replacesScopes) else {
                 throw Problem.badRequest(
-                    "the file has the CRLs of several CAs, so name the one whose removals you accept")
+                    "the file has the CRLs of several CAs, so name the one that the option applies to")
             }
             change.subjects = bundle.parts.map(\.issuer.fingerprint)
             change.remarks = try await intake.store(bundle, namedIn: view) + bundle.notes

@@ -29,6 +29,12 @@ enum LastingMistake {
                     "the mistake added \(added.serialCount) of the revocations in the CRL of \(name). Correct the CRL "
                         + "at the CA, or the next import or fetch revokes those certificates again.")
             }
+            let released: [PackedSerials] = intended.subtracting(mistaken).subtracting(latest)
+            if !released.isEmpty, end.authorities[authority.fingerprint] != nil {
+                warnings.append(
+                    "the mistake removed \(released.serialCount) of the revocations in the CRL of \(name). Revoke those "
+                        + "certificates again at the CA, or the next import or fetch releases any that were on hold.")
+            }
         }
         return warnings
     }

@@ -1,5 +1,6 @@
 import HashTreeCollections
 import Raft
+import Tokens
 import TrustStore
 
 /// Compares the CRLs. A CRL that revokes nothing new counts too, because the previous one becomes overdue.
@@ -12,6 +13,22 @@ extension RevocationComparison {
         return lists.sorted { $0.index < $1.index }.compactMap { list in
             guard let identity: String = after.identity(of: list) else { return nil }
             return missing(list, of: identity, in: target)?.made(by: list.createdBy, at: list.changedAt)
+        }
+    }
+
+    /// A parent's CRL revokes a CA only through a certificate that the state has, and the target may lack that one.
+    func compromisedAuthorities(in target: TrustState) -> [MissingRevocation] {
+        let added: [String] = after.authorities.keys.filter { target.authorities[$0] == nil }
+        guard !added.isEmpty else { return [] }
+        let views: [TokenView] = [before, after, target].map(TokenView.init(ofAuthoritiesIn:))
+        return added.sorted().map(views[1].authority(ofCertificate:)).compactMap { authority in
+            let kept: TrustedCA = views[2].authority(authority.identity)
+            guard authority.isRevoked, authority.revocation == nil, !views[0].authority(authority.identity).isRevoked,
+                !kept.isRevoked, let record: AuthorityRecord = kept.certificates.first
+            else { return nil }
+            let revocation = Revoke(
+                .certificate(fingerprint: record.fingerprint), reason: "its issuer lists it as compromised")
+            return MissingRevocation("\(Self.name(of: record)) was listed as compromised", change: revocation)
         }
     }
 

@@ -93,7 +93,7 @@ extension RevocationComparison {
         case .certificate(let fingerprint):
             let reachesAuthority: Bool =
                 record.authority == nil || target.authorities[fingerprint] != nil
-                || target.authorityRevocations.contains { $0.authority == record.authority }
+                || record.authority.flatMap(target.revocation(ofAuthority:)) != nil
             return stored != nil && reachesAuthority
         case .formerCertificate(let fingerprint, let until):
             // An entry overrides the CAs. `certificateRestrictions` decides whether it stays.

@@ -28,6 +28,7 @@ struct RevocationComparison {
         missing += certificateRestrictions(in: target)
         missing += authorityRestrictions(in: target)
         missing += revocationLists(in: target)
+        missing += compromisedAuthorities(in: target)
         missing += tokenRevocations(in: target, now: now)
         missing += broadRevocations(in: target, now: now)
         missing += descendantRevocations(in: target)
