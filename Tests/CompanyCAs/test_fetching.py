@@ -132,12 +132,27 @@ class Partitions(GeneratedScenario):
         self.trust(self.ca.file)
         self.import_crl(self.crl("/a", 1, {first: REVOKED}) + other)
         emptied = self.crl("/a", 3, {})
-        self.assertIn("all partitions", self.import_crl(emptied, "--accept-removals", exit_code=1))
+        self.assertIn("every current CRL", self.import_crl(emptied, "--accept-removals", exit_code=1))
         self.expect_revoked(first, second)
 
         self.import_crl(emptied + other, "--accept-removals")
         self.expect_accepted(first)
         self.expect_revoked(second)
+
+    def test_moved_drops_the_others_but_not_their_revocations(self) -> None:
+        lost, valid, other = self.client("lost", "/a"), self.client("valid", "/a"), self.client("other", "/b")
+        self.trust(self.ca.file)
+        self.import_crl(self.crl("/a", 1, {lost: ON_HOLD}))
+        self.import_crl(self.crl("/b", 2, {}), "--moved")
+        self.expect_revoked(lost, valid)
+        self.import_crl(self.crl("/a", 3, {}))
+        self.expect_accepted(valid, other)
+        self.expect_revoked(lost)
+
+    def test_url_must_serve_the_partition_of_a_file(self) -> None:
+        url = self.web.publish("/a", self.crl("/a", 1, {}))
+        file = self.write("b.crl", self.crl("/b", 2, {}))
+        self.assertIn("must serve all", self.trust(self.ca.file, "--crl", url, "--crl", file, exit_code=1))
 
     def test_url_in_use_may_change_its_distribution_point(self) -> None:
         self.trust(self.ca.file, "--crl-url", self.web.publish("/crl", self.crl("/old", 1, {self.laptop: REVOKED})))

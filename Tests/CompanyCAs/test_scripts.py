@@ -8,11 +8,11 @@ from scenario import GeneratedScenario
 
 
 class ImportScripts(GeneratedScenario):
-    def test_dry_run_warns_about_a_narrow_scope(self) -> None:
+    def test_dry_run_and_import_both_name_a_narrow_scope(self) -> None:
         self.trust(self.ca.file)
         file = self.write("narrow.crl", self.ca.crl(1, {}, issuing_point(self.web.url("/a.crl"))))
         said = self.authority("import-crl", self.name, file, "--dry-run")
-        self.assertRegex(said, "WARNING: .*another distribution point")
+        self.assertRegex(said, "NOTE: .*another distribution point")
         self.assertRegex(self.authority("import-crl", self.name, file), "NOTE: .*another distribution point")
 
     def test_older_crl_has_an_error_code(self) -> None:
