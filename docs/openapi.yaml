@@ -7694,7 +7694,7 @@ paths:
       operationId: createAuthority
       tags:
         - authorities
-      summary: "Trust a client CA, or a chain of CAs with their CRLs. Any client that presents a certificate issued by it is trusted. A request with a chain, crls or crl_urls can be repeated, and then adds what is missing. Only such a request takes wait and reports its effect"
+      summary: "Trust a client CA, or a chain of CAs with their CRLs. Any client that presents a certificate issued by it is trusted. A request with a chain, a CRL or crl_urls can be repeated, and then adds what is missing. Only such a request takes wait and reports its effect"
       x-credence-scope: admin
       security:
         -
@@ -7731,7 +7731,7 @@ paths:
               properties:
                 certificate:
                   type: string
-                  description: "CA certificate, or a chain of them in any order, as PEM or as base64-encoded DER or PKCS #7. Every CA of a chain gets the same settings."
+                  description: "CA certificate, or a chain of them in any order, as PEM or as base64-encoded DER or PKCS #7. Every CA of a chain gets the same settings. CRLs in it are imported."
                 name:
                   type:
                     - string
@@ -7763,7 +7763,7 @@ paths:
                   type:
                     - string
                     - "null"
-                  description: "How to treat the CA's certificates when its CRL is past nextUpdate, or is missing although the CA has a crl_url or another CA in the chain has a CRL: refuse (default) or warn."
+                  description: "How to treat the CA's certificates when its CRL is past nextUpdate, or is missing although the CA has a crl_url or another CA in the chain has a CRL: refuse (default), warn, or ignore-delta, which is like refuse but needs no delta CRL."
                 crl_url:
                   type:
                     - string
@@ -7996,7 +7996,7 @@ paths:
                   type:
                     - string
                     - "null"
-                  description: "How to treat the CA's certificates when its CRL is overdue: refuse or warn."
+                  description: "How to treat the CA's certificates when its CRL is overdue: refuse, warn or ignore-delta."
                 crl_url:
                   type:
                     - string
@@ -8188,7 +8188,7 @@ paths:
       operationId: importCRL
       tags:
         - authorities
-      summary: "Import the CA's complete CRL, its delta CRL or both, in DER, PEM or base64. It is committed before the response, and every member enforces it within max_staleness"
+      summary: "Import the CA's complete and delta CRLs, in DER, PEM or base64. Every member enforces them within max_staleness. Earlier revocations stay in effect, unless they are holds"
       x-credence-scope: admin
       security:
         -
@@ -8212,18 +8212,18 @@ paths:
               - "true"
               - "false"
         -
-          name: moved
+          name: accept_removals
           in: query
-          description: "Set to true to accept a CRL that looks like a second partition, because its distribution point or its scope has changed."
+          description: "Set to true to undo the revocations that the CA's earlier CRLs had, and that these omit. The body must have every current CRL of one CA."
           schema:
             type: string
             x-extensible-enum:
               - "true"
               - "false"
         -
-          name: restored
+          name: moved
           in: query
-          description: "Set to true if the CA was restored from a backup. The CRL may then have a lower number, and the revocations that it omits stay in effect."
+          description: "Set to true if these CRLs replace all of the CA's other CRLs. The revocations of those stay in effect."
           schema:
             type: string
             x-extensible-enum:
@@ -8509,18 +8509,18 @@ paths:
               - "true"
               - "false"
         -
-          name: moved
+          name: accept_removals
           in: query
-          description: "Set to true to accept a CRL that looks like a second partition, because its distribution point or its scope has changed."
+          description: "Set to true to undo the revocations that the CA's earlier CRLs had, and that these omit. The body must have every current CRL of one CA."
           schema:
             type: string
             x-extensible-enum:
               - "true"
               - "false"
         -
-          name: restored
+          name: moved
           in: query
-          description: "Set to true if the CA was restored from a backup. The CRL may then have a lower number, and the revocations that it omits stay in effect."
+          description: "Set to true if these CRLs replace all of the CA's other CRLs. The revocations of those stay in effect."
           schema:
             type: string
             x-extensible-enum:
@@ -16279,6 +16279,7 @@ components:
           type: string
           x-extensible-enum:
             - refuse
+            - ignore-delta
             - warn
         crl:
           anyOf:
@@ -16337,7 +16338,6 @@ components:
             - current
             - overdue
             - delta_missing
-            - partial
           description: "The CA's revocations are fully enforced only while this is current."
         siblings:
           type: array
@@ -16398,8 +16398,6 @@ components:
             - crl_due
             - crl_fetch_failed
             - crl_delta_missing
-            - crl_partial
-            - crl_narrowed
             - overridden
         outcome:
           type: string
@@ -16626,7 +16624,7 @@ components:
         next_update:
           type: string
           format: date-time
-          description: "With a delta CRL: the later of their two times."
+          description: "With a delta CRL: the later of their two times. With several CRLs: the one that is due first."
         entries:
           type: integer
           format: int64
@@ -16662,6 +16660,10 @@ components:
           description: "Present if the response to a change waited for the members."
         delta:
           "$ref": "#/components/schemas/DeltaCRL"
+        kept_entries:
+          type: integer
+          format: int64
+          description: "The revocations that only earlier CRLs list. They stay in effect. Absent if there are none."
         warnings:
           type: array
           items:
