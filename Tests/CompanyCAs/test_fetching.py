@@ -149,10 +149,13 @@ class Partitions(GeneratedScenario):
         self.expect_accepted(valid, other)
         self.expect_revoked(lost)
 
-    def test_url_must_serve_the_partition_of_a_file(self) -> None:
+    def test_fetch_keeps_the_partition_of_a_file(self) -> None:
+        first, second = self.client("first", "/a"), self.client("second", "/b")
         url = self.web.publish("/a", self.crl("/a", 1, {}))
-        file = self.write("b.crl", self.crl("/b", 2, {}))
-        self.assertIn("must serve all", self.trust(self.ca.file, "--crl", url, "--crl", file, exit_code=1))
+        self.trust(self.ca.file, "--crl", url, "--crl", self.write("b.crl", self.crl("/b", 2, {})))
+        self.web.publish("/a", self.crl("/a", 3, {}))
+        self.fetch_crl()
+        self.expect_accepted(first, second)
 
     def test_url_in_use_may_change_its_distribution_point(self) -> None:
         self.trust(self.ca.file, "--crl-url", self.web.publish("/crl", self.crl("/old", 1, {self.laptop: REVOKED})))

@@ -102,8 +102,8 @@ package struct RevocationListFetch: Sendable {
         guard !lists.isEmpty else { return }
         let earlier: FetchedRevocationList = result
         var importer = RevocationListImporter(into: destination)
-        // A CA's URL serves all of its CRLs. Any other one would never be refreshed.
-        importer.options.replacesScopes = true
+        // Below this level, a list has one scope, so a URL can change its distribution point only by replacing that.
+        importer.options.replacesScopes = !destination.view.state.supports(.lastingRevocations) && stored.count == 1
         do throws(RevocationListFetchError) {
             result = try await importer.run(lists, of: issuer.issuerIdentity, by: actor)
             result.deltaError = earlier.deltaError

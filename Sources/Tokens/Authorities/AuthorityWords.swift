@@ -243,7 +243,7 @@ package struct AuthorityWords {
 
     private func name(ofIssuer issuer: AuthorityIdentity) -> String {
         guard let record: AuthorityRecord = view.authority(issuer).certificates.first else {
-            return "an intermediate CA"
+            return view.authority(issuer).lists.isEmpty ? "an intermediate CA" : "a removed CA"
         }
         return "CA \(label(of: record))"
     }

@@ -9,7 +9,7 @@ internal import TrustStore
 /// 3. A delta CRL updates the CRL with its scope, and releases the holds that it removes.
 /// 4. An announced delta CRL is due at the `nextUpdate` of the last one, or else a day after its complete CRL. A new
 ///    complete CRL never brings that time forward.
-/// 5. A scope is dropped only on request, and its holds then become permanent.
+/// 5. A scope is dropped only on request, and in favor of a newer CRL. Its holds then become permanent.
 struct RevocationHistory: Sendable {
     struct Scope: Sendable {
         var crl: RevocationListContents
@@ -87,6 +87,8 @@ struct RevocationHistory: Sendable {
     }
 
     /// For a complete CRL that is not newer than the stored one with its delta CRL. It releases nothing.
+    ///
+    /// The stored delta CRL stays. Its `basis` records whether it was applied to the complete CRL that it names.
     private func combining(_ new: Scope, with old: Scope) -> Scope {
         var combined = Scope(crl: new.crl, holds: new.holds.union(old.holds))
         guard let delta: RevocationListDelta = old.crl.delta else { return combined }
@@ -123,6 +125,10 @@ struct RevocationHistory: Sendable {
         guard !list.contents.isOlder(thanLatestOf: scope.crl) else {
             // After a new complete CRL, a CA may serve its last delta CRL until that is due.
             if scope.crl.delta == nil { scope.crl.deltaDueAt = scope.crl.deltaDueAt.map { max($0, list.nextUpdateAt) } }
+            // If its time and its number disagree, it may be the newer one.
+            if RevocationListContents.isNumber(scope.crl.latestNumber, below: list.number) {
+                scope.holds = scope.holds.union(holds(of: list))
+            }
             throw .deltaOutdated
         }
         scope.holds = scope.holds.union(holds(of: list))
@@ -148,9 +154,14 @@ struct RevocationHistory: Sendable {
         if hasReasons, scope.crl.deltaPoints != nil { scope.crl.deltaDueAt = list.nextUpdateAt }
     }
 
-    /// Rule 5. Returns whether it dropped any.
-    mutating func keepOnlyScopes(of crls: [RevocationListContents]) -> Bool {
+    /// Rule 5. Returns whether it dropped any. A delta CRL alone drops none.
+    mutating func keepOnlyScopes(of lists: [RevocationList]) throws(RevocationListRefusal) -> Bool {
+        let crls: [RevocationListContents] = lists.filter { !$0.isDelta }.map(\.contents)
+        guard let newest: RevocationListContents = crls.max(by: { $0.isOlder(than: $1) }) else { return false }
         let dropped: [Scope] = scopes.filter { !crls.contains(where: $0.crl.hasScope) }
+        if let newer: Scope = dropped.first(where: { newest.isOlder(than: $0.crl) }) {
+            throw .older(newest, than: newer.crl)
+        }
         scopes.removeAll { !crls.contains(where: $0.crl.hasScope) }
         permanent.revoked = dropped.reduce(permanent.revoked) { $0.union($1.holds) }
         return !dropped.isEmpty

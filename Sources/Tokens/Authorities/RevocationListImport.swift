@@ -25,7 +25,7 @@ package struct RevocationListImport: Sendable {
     package private(set) var begin: BeginRevocationList?
     /// Why a delta CRL was not applied.
     package private(set) var deltaRefusal: RevocationListRefusal?
-    /// The number of revocations that an administrator undoes by accepting removals.
+    /// The number of revocations that are undone, because removals are accepted or the feature level is 8.
     package private(set) var undoneCount: Int = 0
     private var serials: [PackedSerials] = []
     /// The stored lists that the new one includes.
@@ -43,13 +43,13 @@ package struct RevocationListImport: Sendable {
         replaced = supportsMerging ? authority.lists : authority.activeLists
         if lists.isEmpty { return }
         try Self.checkTimes(of: lists, at: now)
+        if options.acceptsRemovals, replaced.count < authority.lists.count { throw .removalsNeedFeatureLevel }
         let active: RevocationListRecord? = replaced.count == 1 ? authority.currentList : nil
         if let active, Self.changeNothing(lists, in: active, options: options, state) { return }
 
         var history = RevocationHistory(of: replaced, in: state)
         deltaRefusal = try Self.add(lists, to: &history)
-        let complete: [RevocationListContents] = lists.filter { !$0.isDelta }.map(\.contents)
-        let hasDroppedScope: Bool = options.replacesScopes && !complete.isEmpty && history.keepOnlyScopes(of: complete)
+        let hasDroppedScope: Bool = options.replacesScopes ? try history.keepOnlyScopes(of: lists) : false
         if options.acceptsRemovals { history = try keepingOnly(lists, of: history, in: state) }
 
         var first: BeginRevocationList
@@ -58,6 +58,10 @@ package struct RevocationListImport: Sendable {
         } else {
             first = try singleList(of: history, refreshedBy: lists)
             if hasDroppedScope, !options.acceptsRemovals { retainedFor = authority.identity.text }
+            if retainedFor == nil {
+                undoneCount =
+                    RevocationHistory(of: replaced, in: state).revocations.all.subtracting(serials).serialCount
+            }
         }
         guard serials.serialCount <= StateLimits.revokedSerialsMax else { throw .tooManyEntries }
         first.contents.count = Int64(serials.serialCount)

@@ -14,6 +14,7 @@ package enum RevocationListRefusal: Error, Equatable, Sendable, CustomStringConv
     case tooManyScopes
     case removalsNeed(RevocationListContents)
     case scopesNeedFeatureLevel
+    case removalsNeedFeatureLevel
 
     package var description: String {
         switch self {
@@ -32,7 +33,9 @@ package enum RevocationListRefusal: Error, Equatable, Sendable, CustomStringConv
                 + "to drop those, run `credence authority import-crl --accept-removals FILE`"
         case .removalsNeed(let crl):
             "to accept removals, pass every current CRL of the CA together, including the one for "
-                + "\(AuthorityWords.scope(of: [crl]))\(crl.delta == nil ? "" : " and its delta CRL"); if the CA no longer publishes that one, add --moved"
+                + "\(AuthorityWords.scope(of: [crl]))\(crl.delta == nil ? "" : " and its delta CRL"); if the CA no longer publishes that one, replace it with --moved"
+        case .removalsNeedFeatureLevel:
+            "the revocations that this CA's earlier CRLs have left can be undone only at feature level 9; finish the upgrade first"
         case .scopesNeedFeatureLevel:
             "a CRL that covers other certificates than the current one needs feature level 9; if it replaces that one, pass --moved"
         }

@@ -58,7 +58,9 @@ extension TokenView {
 
     /// `openssl req -x509` marks even a client's self-signed certificate as a CA, and a client may keep its key.
     private func hasBeenTrusted(_ identity: AuthorityIdentity) -> Bool {
-        !authority(identity).certificates.isEmpty || formerRevocation(of: identity) != nil
+        let known: TrustedCA = authority(identity)
+        // A removed CA leaves a list, even if it had no CRL.
+        return !known.certificates.isEmpty || !known.lists.isEmpty || formerRevocation(of: identity) != nil
     }
 
     private func formerRevocation(of identity: AuthorityIdentity) -> BroadRevocationRecord? {

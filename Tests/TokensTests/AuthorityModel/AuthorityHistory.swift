@@ -414,7 +414,7 @@ struct AuthorityHistory {
         cluster.apply(ChangeAuthority(fingerprint: certificate.fingerprint, listURL: "http://ca.example/\(log.count)"))
         oracle.knowledge[facts.subject].hadURL = true
         _ = publish(by: facts.subject)
-        let hasFailed = try chance(50) || !importList(under: position, isMoved: true)
+        let hasFailed = try chance(50) || !importList(under: position)
         cluster.noteFetch(of: certificate, error: hasFailed ? "the server returned status 404" : nil)
         lastFetch = (facts.serial, hasFailed)
     }

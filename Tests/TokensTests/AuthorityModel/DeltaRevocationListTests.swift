@@ -102,6 +102,14 @@ struct DeltaRevocationListTests {
         #expect(try rejected() == [1] && problem == nil)
     }
 
+    @Test("a backdated delta CRL with a higher number adds its holds")
+    func backdated() throws {
+        var ca = try OneAuthority()
+        let delta = try ca.list(3, onHold: [1], base: 2)
+        try ca.add(ca.list(2), delta)
+        #expect(try ca.rejected() == [1])
+    }
+
     @Test("a delta CRL that does not fit is named, and changes nothing")
     mutating func misfits() throws {
         let cases: [([UInt8], RevocationListRefusal)] = try [

@@ -95,6 +95,16 @@ struct LastingRevocationTests {
         #expect(try ca.rejected() == [1] && ca.stored?.contents.number == "1")
     }
 
+    @Test(
+        "an older CRL cannot replace a newer one as moved, even with a current delta CRL", arguments: [8, 9] as [Int64])
+    func olderMovedList(level: Int64) throws {
+        var ca = try OneAuthority(featureLevel: level)
+        let older = try ca.list(1, partition: 1)
+        try ca.add(ca.list(2, revoked: [1]))
+        let delta = try ca.list(3, base: 2)
+        #expect(try ca.add(older, delta, isMoved: true) == nil && ca.rejected() == [1])
+    }
+
     // MARK: Limits
 
     @Test("a further scope is rejected beyond 128")
@@ -146,11 +156,15 @@ struct LastingRevocationTests {
     func previousLevel() throws {
         var ca = try OneAuthority(featureLevel: 8)
         try ca.add(ca.list(4, revoked: [4], partition: 3))
-        try ca.add(ca.list(5, revoked: [1], partition: 3))
+        #expect(try ca.add(ca.list(5, revoked: [1], partition: 3))?.undoneCount == 1)
         #expect(try ca.add(ca.list(1, partition: 3)) == nil && ca.rejected() == [1])
         try ca.add(ca.list(6, revoked: [3], partition: 4), isMoved: true)
         try ca.add(ca.list(7, revoked: [3], partition: 4))
         #expect(try ca.rejected() == [1, 3] && ca.stored?.merged == nil)
+        let emptied = try ca.list(8, partition: 4)
+        #expect(
+            try ca.cluster.refusal(of: [emptied], by: ca.certificate, acceptsRemovals: true)
+                == .removalsNeedFeatureLevel)
         let other = try ca.list(2, revoked: [2], partition: 2)
         let edit = ChangeAuthority(fingerprint: ca.certificate.fingerprint, overdue: .ignoreDelta)
         #expect(try ca.refusal(of: other) == .scopesNeedFeatureLevel)

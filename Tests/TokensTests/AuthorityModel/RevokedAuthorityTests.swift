@@ -90,6 +90,13 @@ struct RevokedAuthorityTests {
         #expect(areAdded == [false, true])
     }
 
+    @Test("a CA that is revoked after its removal cannot get a trust store entry")
+    mutating func revokedAfterRemoval() throws {
+        pki.cluster.remove(pki.issuingCertificate, isForced: true)
+        _ = pki.cluster.revoke(fileOf: pki.issuingCertificate)
+        #expect(pki.cluster.view.refusal(ofEntry: renewed) != nil)
+    }
+
     @Test("a revocation reaches through two CAs that certify each other")
     mutating func ring() throws {
         let cross = try pki.issuing.issue(to: pki.root, serial: 4, validity: TwoTiers.validity, isAuthority: true)

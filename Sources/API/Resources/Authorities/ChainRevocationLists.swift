@@ -96,33 +96,25 @@ struct ChainRevocationLists {
         notes += found.notes
     }
 
-    /// Takes one CA's CRLs from a download, and gives it the URL.
+    /// Takes one CA's complete CRLs from a download, fetches their delta CRLs, and gives the CA the URL.
+    ///
+    /// - Parameter settings: The URL and its options, which are the same for every CA that has a CRL there.
     private mutating func assign(
         _ settings: ChangeAuthority, to issuer: Certificate,
         downloaded: Result<RevocationListBundle, RevocationListFetchError>
     ) async throws(Problem) {
         var edit: ChangeAuthority = settings
         edit.fingerprint = issuer.fingerprint
-        // A fetch reads its URL from the CA's record.
+        // The fetch of the delta CRLs needs the CA's record as it will be stored, with its `crl_ca`.
         let edited: TokenView = planned.applying([edit], at: exchange.member.time.roughSeconds)
         guard let record: AuthorityRecord = edited.state.authorities[issuer.fingerprint] else { return }
         var fetch = RevocationListFetch(of: record, issuer, into: exchange.destination)
         fetch.take(downloaded)
         if fetch.error == nil {
             await fetch.downloadDeltas()
-            try checkServesEveryScope(fetch, of: issuer)
             bundle.add(fetch.lists, of: issuer)
         }
         if try setURL(edit, of: issuer) { fetches.append(fetch) }
-    }
-
-    /// The next fetch would drop a CRL that the URL does not serve.
-    private func checkServesEveryScope(_ fetch: RevocationListFetch, of issuer: Certificate) throws(Problem) {
-        let served: [RevocationListContents] = fetch.lists.map(\.contents)
-        if bundle.lists(of: issuer).allSatisfy({ list in served.contains { $0.covers(list.contents) } }) { return }
-        throw .badRequest(
-            "nothing was changed, because \(CertificateFile.name(issuer)) has a CRL that its URL does not serve; a CA can have only one URL, which must serve all of its CRLs"
-        )
     }
 
     /// Returns false for a CA above the chain that has a URL already, because this one may serve only a copy of its CRL.

@@ -75,6 +75,7 @@ struct RevocationListIntake {
             do throws(Problem) {
                 let result: FetchedRevocationList = try await store(part)
                 warnings += result.warnings.map { AuthorityWarning("\(name): \($0)") }
+                // The list of a CA that is about to be added is not returned. Its `NewAuthority` activates it.
                 if let list = result.list, list.state == .staged { staged.append(list.authority) }
                 imported.append(name)
             } catch {
