@@ -29,7 +29,10 @@ struct RehearsalTests {
             let enrollment: JSON = ["type": "client", "name": "kiosk", "token": true]
             let steps: JSON = [
                 ["method": "POST", "path": "/1.0/certificates", "body": enrollment],
-                ["method": "POST", "path": "/1.0/clients", "body": ["name": "orders", "scopes": ["read"]]],
+                [
+                    "method": "POST", "path": "/1.0/clients",
+                    "body": ["name": "orders", "scopes": ["read"], "audiences": ["@cluster"]],
+                ],
             ]
             let result = try await served.operate("POST", "/1.0/rehearsals", ["steps": steps])
             try await served.member.readBarrier()

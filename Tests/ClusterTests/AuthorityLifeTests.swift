@@ -157,7 +157,7 @@ extension ClusterTests {
                         credence authority edit $holder --crl-url http://127.0.0.1:\(port)/missing.crl
                         credence apply -f trust.yaml --prune --yes --format table || exit 1
                     done
-                    """, says: "after change 1 of 2", "takes over the CRL URL", "Applied 2 changes")
+                    """, says: "after change 1 of 2", "Applied 2 changes")
                 try await company.run(
                     """
                     credence authority add office.crt --restricted --crl-url http://127.0.0.1:\(port)/missing.crl

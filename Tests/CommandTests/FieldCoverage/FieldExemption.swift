@@ -32,7 +32,7 @@ struct FieldExemption {
 
     static let all: [String: [FieldExemption]] = [
         "authority": [
-            recorded("created_at created_by trace version crl_fetch_failure crl_delta_error"),
+            recorded("created_at created_by trace version crl_fetch_failure crl_delta_error succeeds_checked_key"),
             FieldExemption(
                 "requires_crl", reason: .notNeeded("It is computed whenever `crl_url` or `crl_overdue` changes.")),
             FieldExemption("fingerprint", in: .export, .apply, reason: derived),

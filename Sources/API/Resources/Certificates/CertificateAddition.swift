@@ -39,7 +39,7 @@ struct CertificateAddition {
             }
             certificate = try CertificateFitness.checked(presented, at: now)
         }
-        try exchange.checkHasNoRevokedAuthority(certificate)
+        try exchange.newestView.tokens.checkHasNoRevokedAuthority(certificate)
         let new = NewCertificate(
             fingerprint: certificate.fingerprint, certificate: certificate.der, type: type,
             name: body.name ?? defaultName(of: certificate), summary: body.summary ?? "",
@@ -105,7 +105,7 @@ struct CertificateAddition {
             throw .badRequest("No client certificate provided")
         }
         _ = try CertificateFitness.checked(certificate, at: exchange.member.time.roughSeconds)
-        try exchange.checkHasNoRevokedAuthority(certificate)
+        try exchange.newestView.tokens.checkHasNoRevokedAuthority(certificate)
         do throws(ProposeError) {
             try await exchange.member.redeemAddToken(
                 secret: token.secret, certificate: certificate, from: exchange.request.connection.peerText,
@@ -120,10 +120,10 @@ struct CertificateAddition {
     }
 }
 
-extension Exchange {
+extension TokenView {
     /// Throws if a revoked CA has or has issued a certificate that is about to get a trust store entry.
     func checkHasNoRevokedAuthority(_ certificate: Certificate) throws(Problem) {
-        guard let cause: String = newestView.tokens.refusal(ofEntry: certificate) else { return }
+        guard let cause: String = refusal(ofEntry: certificate) else { return }
         throw .conflict(cause).with(.certificateRevoked)
     }
 }

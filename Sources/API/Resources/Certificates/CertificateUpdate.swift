@@ -36,7 +36,7 @@ struct CertificateUpdate {
         }
         let certificate: Certificate? = try body.parsedCertificate(at: exchange.member.time.roughSeconds)
         if let certificate, certificate.fingerprint != record.fingerprint {
-            try exchange.checkHasNoRevokedAuthority(certificate)
+            try exchange.newestView.tokens.checkHasNoRevokedAuthority(certificate)
         }
         let replacement = certificate.map {
             exchange.view.tokens.replacement(of: record, by: $0, isRenewal: isOwn(record))
