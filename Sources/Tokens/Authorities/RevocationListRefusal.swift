@@ -37,7 +37,7 @@ package enum RevocationListRefusal: Error, Equatable, Sendable, CustomStringConv
         case .removalsNeedFeatureLevel:
             "the revocations that this CA's earlier CRLs have left can be undone only at feature level 9; finish the upgrade first"
         case .scopesNeedFeatureLevel:
-            "a CRL that covers other certificates than the current one needs feature level 9; if it replaces that one, pass --moved"
+            "a CRL that covers other certificates than the current one needs feature level 9; if the CA no longer publishes that one, pass --moved"
         }
     }
 

@@ -26,7 +26,8 @@ extension TokenView {
     /// Why a certificate cannot get a trust store entry, as a clause. Nil if it can.
     package func refusal(ofEntry certificate: Certificate) -> String? {
         guard trustedCAs.hasRevoked else { return nil }
-        if hasBeenTrusted(certificate.issuerIdentity), let own: String = revocationText(of: certificate.issuerIdentity)
+        if !isRevokedAsClient(certificate.issuerIdentity),
+            let own: String = revocationText(of: certificate.issuerIdentity)
         {
             return "the certificate belongs to a CA that is \(own)"
         }
@@ -59,8 +60,13 @@ extension TokenView {
     /// `openssl req -x509` marks even a client's self-signed certificate as a CA, and a client may keep its key.
     private func hasBeenTrusted(_ identity: AuthorityIdentity) -> Bool {
         let known: TrustedCA = authority(identity)
-        // A removed CA leaves a list, even if it had no CRL.
         return !known.certificates.isEmpty || !known.lists.isEmpty || formerRevocation(of: identity) != nil
+    }
+
+    /// Whether the revoked certificate with this name and key has a trust store entry, and was never a trusted CA.
+    private func isRevokedAsClient(_ identity: AuthorityIdentity) -> Bool {
+        guard case .certificate(let fingerprint)? = authority(identity).revocation?.target else { return false }
+        return state.certificateEntry(everNamed: fingerprint) != nil && !hasBeenTrusted(identity)
     }
 
     private func formerRevocation(of identity: AuthorityIdentity) -> BroadRevocationRecord? {

@@ -62,13 +62,17 @@ struct ChainRevocationLists {
     mutating func download(from body: Body<NewAuthorityFields>, mayFail: Bool) async throws(Problem) {
         let locations: Set<String> = Set((body.crlURLs ?? []) + [body.crlURL?.unlessEmpty].compactMap(\.self))
         guard !locations.contains("") else { throw body.problem(\.crlURLs, "must not contain an empty URL") }
-        var settings = ChangeAuthority(fingerprint: "", listRefreshSeconds: body.crlRefreshSeconds)
-        settings.listServerAuthorities = try body.serverAuthorities(\.crlCA)
+        let serverAuthorities: [[UInt8]]? = try body.serverAuthorities(\.crlCA)
         let download = RevocationListDownload(
-            for: lineage, serverAuthorities: settings.listServerAuthorities?.unlessEmpty, into: exchange.destination)
+            for: lineage, serverAuthorities: serverAuthorities?.unlessEmpty, into: exchange.destination)
+        func edit(giving url: String, to issuer: Certificate) -> ChangeAuthority {
+            var edit = ChangeAuthority(
+                fingerprint: issuer.fingerprint, listURL: url, listRefreshSeconds: body.crlRefreshSeconds)
+            edit.listServerAuthorities = serverAuthorities
+            return edit
+        }
 
         for url in locations.sorted() {
-            settings.listURL = url
             let found: RevocationListBundle
             do throws(RevocationListFetchError) {
                 found = try await download.run(url)
@@ -76,11 +80,13 @@ struct ChainRevocationLists {
                 guard mayFail, !error.isUnsupportedSource else {
                     throw .badRequest("nothing was changed, because the CRL at \(url) cannot be used: \(error)")
                 }
-                try await assign(settings, to: chain[0], downloaded: .failure(error))
+                try await assign(edit(giving: url, to: chain[0]), to: chain[0], downloaded: .failure(error))
                 continue
             }
             try check(found)
-            for part in found.parts { try await assign(settings, to: part.issuer, downloaded: .success(found)) }
+            for part in found.parts {
+                try await assign(edit(giving: url, to: part.issuer), to: part.issuer, downloaded: .success(found))
+            }
         }
     }
 
@@ -97,14 +103,10 @@ struct ChainRevocationLists {
     }
 
     /// Takes one CA's complete CRLs from a download, fetches their delta CRLs, and gives the CA the URL.
-    ///
-    /// - Parameter settings: The URL and its options, which are the same for every CA that has a CRL there.
     private mutating func assign(
-        _ settings: ChangeAuthority, to issuer: Certificate,
+        _ edit: ChangeAuthority, to issuer: Certificate,
         downloaded: Result<RevocationListBundle, RevocationListFetchError>
     ) async throws(Problem) {
-        var edit: ChangeAuthority = settings
-        edit.fingerprint = issuer.fingerprint
         // The fetch of the delta CRLs needs the CA's record as it will be stored, with its `crl_ca`.
         let edited: TokenView = planned.applying([edit], at: exchange.member.time.roughSeconds)
         guard let record: AuthorityRecord = edited.state.authorities[issuer.fingerprint] else { return }
@@ -132,6 +134,7 @@ struct ChainRevocationLists {
             )
         }
         if let position: Int = additions.firstIndex(where: { $0.fingerprint == issuer.fingerprint }) {
+            // A `NewAuthority` has the request's other settings already.
             additions[position].listURL = url
         } else {
             edits.append(edit)
