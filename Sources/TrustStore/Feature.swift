@@ -7,10 +7,14 @@ package enum Feature: Sendable {
     case namedAccess
     /// What a CA has revoked stays revoked, and so does a revoked CA under each of its certificates.
     case lastingRevocations
+    /// No renewal, import or rename lets a credential work that had ended.
+    case endedCredentials
+    /// A backup has a MAC. The previous release cannot read it.
+    case authenticatedBackups
 
     var level: Int64 {
         switch self {
-        case .namedAccess, .lastingRevocations: 9
+        case .namedAccess, .lastingRevocations, .endedCredentials, .authenticatedBackups: 9
         }
     }
 }
