@@ -92,6 +92,7 @@ enum TokenRules {
         if token.certificateRevocationNames.contains(where: { revocations[$0] != nil }) { return .certificateRevoked }
         if token.certificates.contains(where: { view.revocation(beforeRenewalsOf: $0) != nil }) { return .certificateRevoked }
         if let thumbprint = token.boundThumbprint, view.revocation(ofCertificate: thumbprint) != nil { return .certificateRevoked }
+        if let thumbprint = token.boundThumbprint, view.isEndedByForcedRenewal(thumbprint) { return .certificateRevoked }
         let parentIssuedAt = token.lineage.issuedAt
         if let record = revocations[token.subjectRevocationName], isIssued(token.issuedAt, from: parentIssuedAt, upTo: record, at: now) {
             return .subjectRevoked

@@ -50,16 +50,23 @@ struct ClusterRenewalTests {
 
         /// - Returns: whether the renewal was applied.
         @discardableResult
-        mutating func renew(after seconds: Int64? = nil, from old: World.Client? = nil) throws -> Bool {
+        mutating func renew(after seconds: Int64? = nil, from old: World.Client? = nil, isForced: Bool = false) throws
+            -> Bool
+        {
             history.now += seconds ?? lifetime * 2 / 3
             let new = try sign()
-            let change = RenewCertificate(
+            var change = RenewCertificate(
                 fingerprint: (old ?? current).fingerprint, newFingerprint: new.fingerprint,
                 certificate: new.certificate.der,
                 serial: new.certificate.serial, expiresAt: new.certificate.notAfterAt)
+            change.terms.isForced = isForced
             guard case .done = history.apply(change) else { return false }
             clients.append(new)
             return true
+        }
+
+        mutating func undoRevocations() {
+            for record in history.state.broadRevocations.values { history.apply(WithdrawRevocation(id: record.id)) }
         }
 
         func entry(of client: World.Client) -> TrustedCertificateRecord? {
@@ -260,12 +267,52 @@ struct ClusterRenewalTests {
         #expect(sensor.history.state.certificates[other.fingerprint]?.isRenewable == false)
     }
 
+    @Test("a forced renewal ends the tokens of the old key, and lists its certificate", arguments: [false, true])
+    func forced(isForced: Bool) throws {
+        var sensor = try Sensor()
+        let old = sensor.current
+        sensor.history.now += 15 * Self.day
+        let tokens = try [sensor.signed(by: old), sensor.minted(by: old), sensor.bound(to: old)]
+        try #require(try sensor.renew(after: 1, isForced: isForced))
+        try sensor.history.restart()
+        #expect(tokens.map { sensor.accepts($0, with: old) } == [!isForced, !isForced, !isForced])
+        #expect(try sensor.accepts(sensor.minted(by: sensor.current)))
+        let state = sensor.history.state
+        let listed = state.certificateRevocations().flatMap(state.issuedCertificates(endedBy:))
+        #expect(listed.map(\.fingerprint) == (isForced ? [old.fingerprint] : []))
+    }
+
+    @Test("a certificate can still raise a conflict after two forced renewals")
+    func twoForcedRenewals() throws {
+        var sensor = try Sensor()
+        for _ in 0..<2 { try #require(try sensor.renew(after: 1, isForced: true)) }
+        let permit = try RenewalPermit(
+            for: sensor.clients[0].certificate, isForced: false, in: sensor.history.view, at: sensor.history.now)
+        #expect(permit.cause == .superseded && permit.record.fingerprint == sensor.current.fingerprint)
+    }
+
+    @Test("a conflict blocks the entry until an undo, which the other party cannot overrule")
+    func blockedEntry() throws {
+        var sensor = try Sensor()
+        for _ in 0..<2 {
+            let conflict = NoteRenewalConflict(fingerprint: sensor.current.fingerprint)
+            try #require(try sensor.renew())
+            sensor.history.apply(conflict)
+            #expect(try sensor.entry(of: sensor.current) == nil && !sensor.renew(after: 0, isForced: true))
+            #expect(sensor.history.state.isBlockedByConflict(try #require(sensor.record)))
+            sensor.undoRevocations()
+            sensor.history.apply(conflict)
+            #expect(sensor.entry(of: sensor.current) != nil)
+        }
+    }
+
     @Test("a conflict outlasts renewals until an administrator turns renewal off")
     func conflict() throws {
         var sensor = try Sensor()
         try sensor.renew()
         sensor.history.apply(NoteRenewalConflict(fingerprint: sensor.clients[0].fingerprint))
         let noted = sensor.history.now
+        sensor.undoRevocations()
         try #require(try sensor.renew())
         #expect(sensor.record?.history?.conflictAt == noted)
         var change = ChangeCertificate(fingerprint: sensor.current.fingerprint)

@@ -33,7 +33,7 @@ struct RenewalPermitTests {
         var removed: RenewalWorld = world
         let record = try #require(world.entry(of: first))
         for change in world.history.view.removal(of: record, expecting: nil) { removed.history.apply(change) }
-        #expect(removed.history.state.broadRevocations.count == all.count)
+        #expect(removed.history.state.broadRevocations.values.count { $0.target.kind == .certificate } == all.count)
 
         world.allowRenewal(afterExpiry: 1)
         world.history.now += RenewalWorld.lifetime + 1

@@ -40,7 +40,10 @@ enum RenewalFindings {
         var names: [RenewalStatus: [String]] = [:]
         var expiring: [String] = []
         var expiringOfOtherIssuers: [String] = []
-        for record in view.state.certificates.values where !view.isRevoked(record, at: now) {
+        var blocked: [String] = []
+        for record in view.state.certificates.values {
+            if view.state.isBlockedByConflict(record) { blocked.append(record.name) }
+            guard !view.isRevoked(record, at: now) else { continue }
             guard let expiresAt = CertificateEnd.seconds(ofDER: record.certificate) else { continue }
             let status = RenewalStatus(record, in: view.state, expiresAt: expiresAt, at: now)
             // An expired certificate that cannot be renewed is not reported.
@@ -54,6 +57,12 @@ enum RenewalFindings {
             }
         }
         let warnings = [
+            warning(
+                "revoked because two keys claimed the renewal", blocked,
+                advice:
+                    "Two parties may hold the private key. Run credence trust remove NAME and issue a new certificate. "
+                    + "If you know that only the owner has the current key, undo the revocation instead."
+            ),
             warning(
                 "renewed with one key and then requested with another", names[.conflict],
                 advice:

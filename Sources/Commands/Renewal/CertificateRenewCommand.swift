@@ -27,7 +27,10 @@ struct CertificateRenewCommand: Verb {
               credence trust renew --remote prod --cert sensor7.crt --key sensor7.key \\
                 --then 'systemctl reload app'
             """)
-    @Flag(help: "Renew now, and stop trusting the current certificate immediately. Use it if the key may have leaked.")
+    @Flag(
+        help:
+            "Renew now, and immediately reject the current certificate and its tokens. Use it if the key may have leaked."
+    )
     var force: Bool = false
     @OptionGroup var hook: RenewalHook
     @OptionGroup var connection: ConnectionOptions

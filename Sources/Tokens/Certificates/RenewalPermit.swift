@@ -64,7 +64,7 @@ package struct RenewalPermit: Sendable {
     private static func cause(
         ofRenewing presented: Certificate, of record: TrustedCertificateRecord, in state: TrustState
     ) -> Cause {
-        if record.history?.previousFingerprint == presented.fingerprint { return .superseded }
+        if record.history?.recentFingerprints.contains(presented.fingerprint) == true { return .superseded }
         guard record.fingerprint == presented.fingerprint else { return .restore }
         return isIssued(presented, by: state.cluster?.caCertificate) ? .age : .newAuthority
     }
@@ -86,7 +86,7 @@ package struct RenewalPermit: Sendable {
 
     /// Whether it is worth consulting the leader about this certificate. Other clients must not cause work for it.
     package static func mayConcernCluster(_ certificate: Certificate, in state: TrustState) -> Bool {
-        state.certificateEntry(presented: certificate.fingerprint) != nil
+        state.certificateEntry(renewing: certificate.fingerprint) != nil
             || isIssued(certificate, by: state.cluster?.caCertificate)
             || isIssued(certificate, by: state.cluster?.formerAuthority?.certificate)
     }
@@ -137,9 +137,15 @@ package struct RenewalPermit: Sendable {
     }
 
     private static func entry(of certificate: Certificate, in state: TrustState) -> TrustedCertificateRecord? {
-        if let entry = state.certificateEntry(presented: certificate.fingerprint) {
+        if let entry = state.certificateEntry(renewing: certificate.fingerprint) {
             guard entry.certificate == certificate.der else { return nil }
             return state.certificates[entry.successor ?? entry.fingerprint]
+        }
+        // A thief could otherwise hide the conflict with a second, forced renewal.
+        if state.supports(.endedCredentials), let record = state.certificateEntry(everNamed: certificate.fingerprint),
+            record.history?.recentFingerprints.contains(certificate.fingerprint) == true
+        {
+            return record
         }
         // The serial number identifies the entry of a renewal that a restore has lost.
         guard let serial = RenewalSerial(certificate.serial), let authority = authorityAtRebuild(in: state),

@@ -32,6 +32,12 @@ extension TokenView {
         }.first
     }
 
+    /// Any other former certificate no longer belongs to an entry.
+    func isEndedByForcedRenewal(_ fingerprint: String) -> Bool {
+        state.broadRevocations[RevocationTarget.name(ofFormerCertificate: fingerprint)] != nil
+            && state.certificateEntry(everNamed: fingerprint) != nil
+    }
+
     /// The certificates whose connections must close, given those that were revoked or lost their entry. A renewal
     /// closes no connections. A revocation also closes the connections of the entry's other certificates.
     package func certificatesToDisconnect(after distrusted: Set<String>) -> Set<String> {

@@ -59,7 +59,9 @@ package struct RenewCertificate: AppliedChange {
         try step.checkRoomForIssuedCertificate()
         try checkRole(of: old, in: step)
 
-        replaceEntry(old, history: history(of: old, replacing: presented, in: step), in: &step)
+        let isConflict: Bool = isConflict(for: old, in: step.state)
+        let history: RenewalHistory = history(of: old, replacing: presented, in: step)
+        replaceEntry(old, history: history, in: &step)
         step.put(
             IssuedCertificateRecord(
                 fingerprint: newFingerprint, serial: serial, subject: presented.subject, expiresAt: expiresAt,
@@ -70,7 +72,28 @@ package struct RenewCertificate: AppliedChange {
         if presented.fingerprint != fingerprint, let displaced = step.state.issuedCertificates[fingerprint] {
             markSuperseded(displaced, in: &step)
         }
+        if history.isPreviousEnded { try endPredecessors(in: history, roleID: old.roleID, in: &step) }
+        if isConflict, step.state.supports(.endedCredentials) { try step.block(renewable: newFingerprint) }
         return step.done(newFingerprint)
+    }
+
+    /// Whether the client presents a certificate that a restore has lost, and another party has renewed the entry since.
+    private func isConflict(for record: TrustedCertificateRecord, in state: TrustState) -> Bool {
+        terms.lostCertificate(of: record) != nil && record.position.epoch == state.epoch
+    }
+
+    /// Puts the unexpired predecessors into the cluster's CRL. Any of their keys may be the leaked one.
+    private func endPredecessors(in history: RenewalHistory, roleID: String?, in step: inout Step)
+        throws(CommandRefusal)
+    {
+        for fingerprint in history.unexpiredFingerprints(in: step.state, at: step.now) {
+            guard step.state.broadRevocations[RevocationTarget.name(ofFormerCertificate: fingerprint)] == nil else {
+                continue
+            }
+            if let roleID { try RoleQuota.Table.broadRevocations.checkRoom(of: roleID, in: step.state, at: step.now) }
+            try step.blockFormerCertificate(
+                fingerprint, until: step.state.issuedCertificates[fingerprint]?.expiresAt, roleID: roleID)
+        }
     }
 
     /// Stores the entry under its new fingerprint, and links its superseded certificates to that fingerprint.
@@ -129,15 +152,15 @@ package struct RenewCertificate: AppliedChange {
             earlierPrefixes: old.history?.prefixesAfterRenewal(in: step.state) ?? [])
         guard step.state.follows(.renewalTerms) else { return history }
 
+        history.isPreviousEnded = terms.isForced && step.state.supports(.endedCredentials)
         history.position = RenewalSerial(serial)?.position ?? old.history?.position
         history.continuedFrom = old.lastPosition(before: step.state.epoch)
         var displaced: [String] = old.history?.unexpiredFingerprints(in: step.state, at: step.now) ?? []
         if let lost {
             history.continuedFrom = RenewalSerial(lost.serial)?.position
             displaced.append(fingerprint)
-            // Another party has renewed this entry since the rebuild.
-            let isConflict = old.position.epoch == step.state.epoch
-            if isConflict, history.conflictAt == nil { history.conflictAt = step.now }
+            let takesTime: Bool = history.conflictAt == nil || step.state.supports(.endedCredentials)
+            if isConflict(for: old, in: step.state), takesTime { history.conflictAt = step.now }
         }
         history.displacedFingerprints = displaced.suffix(RenewalHistory.displacedMax)
         return history

@@ -9,7 +9,9 @@ package struct RenewalHistory: Sendable, Equatable, Record {
     var previousCertificate: [UInt8] = []
     /// The last second in which the previous certificate is trusted.
     package var previousTrustedUntil: Int64 = 0
-    /// When a superseded certificate tried to renew with another key. Later renewals keep it.
+    /// True after a forced renewal. The previous certificate's tokens are then rejected too.
+    var isPreviousEnded: Bool = false
+    /// When a superseded certificate last tried to renew with another key. Later renewals keep it.
     package var conflictAt: Int64?
     /// The first digits of the most recent fingerprints before the previous one. Operators find them in old logs.
     package var earlierPrefixes: [String] = []
@@ -59,5 +61,6 @@ package struct RenewalHistory: Sendable, Equatable, Record {
         visit("displaced_fingerprints", &displacedFingerprints, absent: [], max: Self.displacedMax)
         visit("position", &position)
         visit("continued_from", &continuedFrom)
+        visit("previous_ended", &isPreviousEnded, absent: false)
     }
 }

@@ -29,6 +29,14 @@ extension TrustState {
     /// The record that applies to a client with this certificate, which may be the previous one of an entry. A caller
     /// that authenticates with it must also check `trustedUntil`.
     package func certificateEntry(presented fingerprint: String) -> TrustedCertificateRecord? {
+        guard let record = certificateEntry(renewing: fingerprint) else { return nil }
+        let isEnded: Bool = record.successor != nil && record.history?.isPreviousEnded == true
+        return isEnded ? nil : record
+    }
+
+    /// Like `certificateEntry(presented:)`, but also for the certificate that a forced renewal has ended. Its owner may have
+    /// lost the response, or may not be the party that forced the renewal.
+    package func certificateEntry(renewing fingerprint: String) -> TrustedCertificateRecord? {
         guard let record = certificateEntry(everNamed: fingerprint) else { return nil }
         if record.history == nil || record.fingerprint == fingerprint { return record }
         return record.history?.previousFingerprint == fingerprint ? record.previous : nil

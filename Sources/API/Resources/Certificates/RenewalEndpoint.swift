@@ -107,6 +107,8 @@ struct RenewalEndpoint {
     private func answer() async throws(Problem) -> Answer {
         let presented: Certificate = try presentedCertificate()
         let record = try await renewWithRetry(presented)
+        // After a restore, a conflict shows only when the renewal is applied.
+        guard !member.view.state.isBlockedByConflict(record) else { throw Self.twoKeys }
         member.recordUse(of: record)
         let accepted = exchange.request.head.values(of: .accept).flatMap { $0.split(separator: ",") }
         guard accepted.contains(where: { Self.mediaType($0) == Self.chainType }) else {
@@ -165,7 +167,7 @@ struct RenewalEndpoint {
     ) async throws(Problem) -> TrustedCertificateRecord {
         if (try? Certificate(der: record.certificate).publicKey) == key { return record }
         guard previous.isValid(at: now) else { throw Self.problem(.expired, at: now) }
-        if record.history?.conflictAt == nil {
+        if !member.view.state.knowsConflict(of: record) {
             do throws(ProposeError) {
                 _ = try await member.propose(
                     NoteRenewalConflict(fingerprint: previous.fingerprint), by: actor,
@@ -174,10 +176,12 @@ struct RenewalEndpoint {
                 throw Problem(error)
             }
         }
-        throw Self.conflict(
-            "this certificate was already renewed with another key, so another party may hold its private key; ask an administrator to revoke it and issue a new one"
-        )
+        throw Self.twoKeys
     }
+
+    private static let twoKeys: Problem = conflict(
+        "this certificate was already renewed with another key, so another party may hold its private key; ask an administrator for a new certificate"
+    )
 
     /// Whether the body is the certificate request itself, and not JSON.
     private var isRaw: Bool {
