@@ -111,6 +111,7 @@ package struct NewIssuer: AppliedChange {
             settings: self, fetchedAt: keys.isEmpty ? nil : step.now, createdAt: step.now, createdBy: step.author,
             trace: step.trace, sourceVersion: step.index, version: step.index, narrowedVersion: step.index)
         step.put(record)
+        try step.carryOverRevocations(to: self)
         return step.done(name)
     }
 

@@ -23,6 +23,7 @@ package struct RemoveIssuer: AppliedChange, ConditionalChange {
         let record = try step.issuer(name)
         try checkVersion(record.version)
         step.remove(IssuerRecord.self, name)
+        step.rememberName(ofRemoved: record)
         return step.done(name)
     }
 }
