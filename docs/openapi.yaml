@@ -18172,7 +18172,13 @@ components:
           additionalProperties: true
         replaced:
           type: boolean
-          description: "True for a secret in the overlap of a rotation. Send it in the same request as the key's current secret. In the first import of a key, it may also follow in the next batch, within an hour."
+          description: "True for a secret in the overlap of a rotation. Send it in the same request as the key's current secret, unless that has overlaps."
+        overlaps:
+          type: array
+          items:
+            type: object
+            additionalProperties: true
+          description: "In an export, the hash, expires_at and last_four of each replaced secret that is still valid. The import skips any other replaced secret of the key."
         rotated_from:
           type: string
           description: "In an export, the ID of the key whose rotation created this secret. The imported key keeps that ID. An import skips the secret if this cluster has revoked the key or rotated it again."

@@ -18,6 +18,7 @@ final class KeyCustody: Sendable {
         case importedKey(id: String)
         case authorityKey
         case serverKey
+        case importIDKey
         case joinToken(id: String)
         case addToken(id: String)
 
@@ -28,6 +29,7 @@ final class KeyCustody: Sendable {
                 case .importedKey(let id): "imported-key:\(id)"
                 case .authorityKey: "ca-key"
                 case .serverKey: "server-key"
+                case .importIDKey: "import-id-key"
                 case .joinToken(let id): "join-token:\(id)"
                 case .addToken(let id): "add-token:\(id)"
                 }
@@ -122,10 +124,15 @@ final class KeyCustody: Sendable {
     /// - Parameter state: a secret that was imported under a former data key keeps its name.
     func importedKeyID(of secret: SecretBytes, in state: TrustState) -> String {
         if let known = state.importedKeys.values.first(where: { open($0) == secret }) { return known.id }
-        // A key of its own: the data key itself only ever seals.
-        let key = SecretBytes(tag("imported-key-id", dataKey.bytes))
+        let key = importIDKey(in: state, under: dataKey)
         let tag = secret.withSpan { HMAC(.sha256).authenticate($0, key: key) }
         return Hex.encode(Array(tag.prefix(Self.importedKeyIDByteCount)))
+    }
+
+    /// A key of its own: the data key itself only ever seals. It follows from the data key until a rotation stores it.
+    func importIDKey(in state: TrustState, under key: DataKey) -> SecretBytes {
+        let stored = state.cluster?.sealedImportIDKey.flatMap { try? open($0, for: .importIDKey) }
+        return stored ?? SecretBytes(tag("imported-key-id", key.bytes))
     }
 
     private func tag(_ purpose: String, _ key: SecretBytes) -> [UInt8] {
@@ -176,7 +183,10 @@ extension KeyCustody {
     /// - Parameter key: that state's. The one in use may be replaced meanwhile.
     /// - Throws: when something in the state cannot be opened; a member's key is `unsupported` on another curve than P-256.
     func rotation(of state: TrustState, from key: DataKey) throws(CryptoError) -> RotateDataKey? {
-        try withNewKey().takingOver(state) { (sealed, purpose) throws(CryptoError) in try open(sealed, for: purpose, under: key) }
+        try withNewKey().takingOver(state) { (sealed, purpose) throws(CryptoError) in
+            if case .importIDKey = purpose { return importIDKey(in: state, under: key) }
+            return try open(sealed, for: purpose, under: key)
+        }
     }
 
     func withNewKey() -> KeyCustody {
@@ -207,11 +217,13 @@ extension KeyCustody {
         for key in state.importedKeys.values.sorted(by: { $0.id < $1.id }) {
             importedKeys.append(RotateDataKey.Resealed(key.id, try resealed(key.sealedSecret, .importedKey(id: key.id))))
         }
-        return RotateDataKey(
+        var rotation = RotateDataKey(
             id: dataKey.id, formerID: cluster.dataKeyID, members: members, signingKeys: signingKeys, importedKeys: importedKeys,
             caCertificate: cluster.caCertificate, sealedCAKey: try resealed(cluster.sealedCAKey, .authorityKey),
             sealedFormerCAKey: try former(),
             serverCertificate: serverCertificate, sealedServerKey: try resealed(cluster.sealedServerKey, .serverKey))
+        if state.supports(.endedCredentials) { rotation.sealedImportIDKey = try resealed(cluster.sealedImportIDKey ?? [], .importIDKey) }
+        return rotation
     }
 
     /// For a backup that is sealed as the keystore is: the data key in use under the one in the keystore; nil while that is in use.

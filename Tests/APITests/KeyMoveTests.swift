@@ -104,18 +104,30 @@ struct KeyMoveTests {
         }
     }
 
-    @Test("only the last key of a file can be continued, and the import says so", arguments: [false, true])
-    func continuedKey(isLast: Bool) async throws {
+    @Test("a later batch continues a key only if its current line names the overlap", arguments: [false, true])
+    func continuedKey(namesOverlaps: Bool) async throws {
         try await KeyKit.withTwo { source, target in
             let first = try await source.create()
             _ = try await source.rotate(first, overlap: Self.hour)
             let lines = try await source.export()
-            let others = (0..<3).map { KeyKit.entry("other\($0)", subject: "other").encodedString }
-            try await target.importLines(isLast ? others + [lines[0]] : [lines[0]] + others)
-            let response = try await target.send("POST", "/1.0/tokens/import", ["keys": [JSON(parsing: lines[1])]])
-            #expect(response.status == (isLast ? 200 : 409))
-            #expect(response.text.contains("--end-overlap -- \(first.id)") == isLast)
-            #expect(try await target.working([first]) == [isLast])
+            try await target.importLines([namesOverlaps ? lines[0] : lines[0].replacing(/,"overlaps":\[.*\]/, with: "")]
+            )
+            #expect(try await target.refusesLine(lines[1]) != namesOverlaps)
+            #expect(try await target.working([first]) == [namesOverlaps])
+        }
+    }
+
+    @Test("an ended secret does not outlast the current line, in whichever order the lines arrive", arguments: 0..<3)
+    func endedSecret(order: Int) async throws {
+        try await KeyKit.withTwo { source, target in
+            let first = try await source.create()
+            _ = try await source.rotate(first, overlap: Self.hour)
+            let ended = try await source.export()[1]
+            let second = try await source.rotate(first, overlap: 0)
+            let current = try await source.export()[0]
+            let requests = [[[ended], [current]], [[ended, current]], [[current, ended]]]
+            for lines in requests[order] { try await target.importLines(lines) }
+            #expect(try await target.working([first, second]) == [false, true])
         }
     }
 
@@ -127,11 +139,7 @@ struct KeyMoveTests {
             let older = try await source.export()
             _ = try await source.rotate(first, overlap: 0)
             try await target.importDivided(source.export())
-            let body = try Body<APIKeyImportFields>(request: ["keys": [JSON(parsing: older[1])]], unknown: .refuse)
-            let state = target.served.member.view.state
-            let lastBatchAt = try #require(state.namedTokens[first.id]).createdAt + ImportPlan.batchSecondsMax
-            let plan = try ImportPlan(body, in: state, at: lastBatchAt + 2)
-            #expect(plan.result.unappliedSecrets == 1 && plan.rotations.isEmpty)
+            #expect(try await target.refusesLine(older[1]))
             #expect(try await target.importLines(older, dryRun: true)["revoked"] == 1)
             #expect(try await target.working([first]) == [false])
         }

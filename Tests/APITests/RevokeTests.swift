@@ -145,6 +145,19 @@ struct RevokeTests {
         }
     }
 
+    @Test("a revoked node secret cannot be imported again after rotations of the encryption key")
+    func revokedSecretAfterRotation() async throws {
+        try await ServedMember.with { served in
+            let id = try await served.operate("POST", "/1.0/keys/import", Node(1).importing())["id"] ?? .null
+            _ = try await served.operate("POST", "/1.0/revocations", ["key_id": id])
+            for _ in 0..<2 { _ = try await served.operate("POST", "/1.0/cluster/data-key") }
+            let again = try await served.send(
+                "POST", "/1.0/keys/import", body: Node(1).importing().encodedString, over: ServedMember.root)
+            #expect(again.status == 409, "\(again)")
+            _ = try await served.operate("POST", "/1.0/keys/import", Node(2).importing())
+        }
+    }
+
     @Test("node tokens can be created again after their common subject is revoked")
     func nodeSubject() async throws {
         try await ServedMember.with { served in

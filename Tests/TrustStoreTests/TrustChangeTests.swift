@@ -87,6 +87,8 @@ struct TrustChangeTests {
             case .serverCertificate: "cluster.sealed_server_key"
             }
         }
-        #expect(Set(Registry.rows.values.flatMap { fields($0) }) == Set(handled))
+        // This key only names imported secrets. It gives no access, and must stay the same.
+        let kept = ["cluster.sealed_import_id_key"]
+        #expect(Set(Registry.rows.values.flatMap { fields($0) }) == Set(handled + kept))
     }
 }

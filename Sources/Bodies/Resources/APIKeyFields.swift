@@ -115,7 +115,11 @@ package struct ImportedAPIKeyFields: Fields {
     package let metadata = OptionalField("metadata", .anyObject)
     package let replaced = OptionalField(
         "replaced", .boolean,
-        "True for a secret in the overlap of a rotation. Send it in the same request as the key's current secret. In the first import of a key, it may also follow in the next batch, within an hour."
+        "True for a secret in the overlap of a rotation. Send it in the same request as the key's current secret, unless that has overlaps."
+    )
+    package let overlaps = OptionalField(
+        "overlaps", .array(.anyObject),
+        "In an export, the hash, expires_at and last_four of each replaced secret that is still valid. The import skips any other replaced secret of the key."
     )
     package let rotatedFrom = OptionalField(
         "rotated_from", .string,

@@ -123,6 +123,7 @@ struct RestoredSecrets {
                 case .signingKey(let kid): signingKey(kid)
                 case .importedKey(let id): importedKey(id)
                 case .serverKey: serverKey
+                case .importIDKey: backupCustody.importIDKey(in: history.decryptable, under: backupCustody.dataKey)
                 case .authorityKey where sealed == cluster.sealedCAKey:
                     Self.key(ofAuthority: cluster.caCertificate, history, backupCustody)
                 case .authorityKey: formerAuthorityKey

@@ -8,8 +8,10 @@ package import TrustStore
 package enum APIKeyEntry {
     package static let fieldNames: [String] = [
         "sha256", "sha512", "subject", "name", "scopes", "audience", "expires_at", "last_four", "metadata",
-        "sha512_prefix", "replaced", "rotated_from",
+        "sha512_prefix", "replaced", "rotated_from", "overlaps",
     ]
+    /// The fields in which the entries of one key's secrets differ. An element of `overlaps` has only these.
+    private static let secretFieldNames: [String] = ["sha256", "sha512_prefix", "expires_at", "last_four"]
 
     /// A shorter name or subject is not checked for being the key itself.
     private static let checkedKeyBytesMin: Int = 16
@@ -32,6 +34,10 @@ package enum APIKeyEntry {
         try request.checkForAPIKey(secondsMax: secondsMax)
         if reader.has("replaced") { _ = try reader.bool("replaced") }
         _ = try reader.optionalString("rotated_from")
+        let overlaps: [JSON] = try reader.optionalArray("overlaps", max: StateLimits.previousSecretsMax) ?? []
+        guard overlaps.allSatisfy({ $0.objectValue.map(overlap) == $0 && $0["expires_at"] != nil }) else {
+            throw JSONFieldError(field: "overlaps", "must be as `credence token export` wrote it")
+        }
         let secret: StoredAPIKey = try secret(&reader)
         let name: String = request.name ?? request.subject
         for (field, text) in [("name", name), ("subject", request.subject)] where isKey(text, of: secret) {
@@ -40,6 +46,25 @@ package enum APIKeyEntry {
         return ImportAPIKeys.Key(
             secret, name: name, subject: request.subject, scopes: request.scopes, audiences: request.audiences,
             expiresAt: try expiry(reader.optionalValue("expires_at"), secondsMax: secondsMax, now: now))
+    }
+
+    /// The element of `overlaps` for the entry of a replaced secret.
+    static func overlap(of entry: JSONObject) -> JSON {
+        .object(JSONObject(entry.members.filter { secretFieldNames.contains($0.name) }.map { ($0.name, $0.value) }))
+    }
+
+    /// The entries of the replaced secrets that the entry of a current secret names. Nil if it lacks `overlaps`.
+    package static func replacedEntries(namedBy entry: JSON) -> [JSON]? {
+        guard var common: JSONObject = entry.objectValue, let overlaps: [JSON] = entry["overlaps"]?.arrayValue else {
+            return nil
+        }
+        for name in secretFieldNames + ["overlaps"] { common[name] = nil }
+        common["replaced"] = true
+        return overlaps.map { overlap in
+            var replaced: JSONObject = common
+            for name in secretFieldNames { replaced[name] = overlap[name] }
+            return .object(replaced)
+        }
     }
 
     /// Throws if the key would outlive `secondsMax`. A stored key is exempt, because it may be older than the limit.

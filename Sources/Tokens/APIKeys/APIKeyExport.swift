@@ -50,14 +50,17 @@ package struct APIKeyExport: Sendable {
             return
         }
         keyCount += 1
-        entries.append(
-            .object(Self.entry(of: token, hash: key.hash, lastFour: key.lastFour, expiresAt: token.expiresAt)))
-        for secret in token.previousSecrets(at: now) {
-            var entry: JSONObject = Self.entry(
-                of: token, hash: secret.hash, lastFour: secret.lastFour, expiresAt: secret.expiresAt)
-            entry["replaced"] = true
-            entries.append(.object(entry))
+        var current: JSONObject = Self.entry(
+            of: token, hash: key.hash, lastFour: key.lastFour, expiresAt: token.expiresAt)
+        var replaced: [JSONObject] = token.previousSecrets(at: now).map {
+            Self.entry(of: token, hash: $0.hash, lastFour: $0.lastFour, expiresAt: $0.expiresAt)
         }
+        // The previous release rejects this field.
+        if current["rotated_from"] != nil, view.state.supports(.endedCredentials) {
+            current["overlaps"] = .array(replaced.map(APIKeyEntry.overlap))
+        }
+        for position in replaced.indices { replaced[position]["replaced"] = true }
+        entries += ([current] + replaced).map(JSON.object)
     }
 
     private static func entry(of token: NamedTokenRecord, hash: APIKeyHash, lastFour: String?, expiresAt: Int64)

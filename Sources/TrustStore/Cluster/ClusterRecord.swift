@@ -26,6 +26,8 @@ package struct ClusterRecord: Sendable, Equatable {
     package var createdAt: Int64 = 0
     /// The ID of the current data key. Every encrypted value starts with it. Empty for the key created at bootstrap.
     package var dataKeyID: [UInt8] = []
+    /// The key from which the IDs of imported secrets are derived. Nil while it follows from the current data key.
+    package var sealedImportIDKey: [UInt8]?
     /// When the current data key was activated. Nil for the first key.
     package var dataKeySince: Int64?
     /// The index of the last rotation of the data key, until a backup contains it.
@@ -87,5 +89,6 @@ extension ClusterRecord: Row {
         visit("test_copy_id", &testCopyID)
         visit("second_cluster_members", &secondClusterMembers, absent: [], max: SecondClusterMember.countMax)
         visit("served_until", &servedUntil, absent: .zero)
+        visit("sealed_import_id_key", &sealedImportIDKey)
     }
 }

@@ -25,6 +25,8 @@ package struct RotateDataKey: AppliedChange {
     /// The leaf certificate that `sealedServerKey` belongs to, in DER.
     package var serverCertificate: [UInt8] = []
     package var sealedServerKey: [UInt8] = []
+    /// It outlasts the data key, so that a secret which was revoked gets the same ID when it is imported again.
+    package var sealedImportIDKey: [UInt8]?
 
     package static let idByteCount = 8
 
@@ -76,6 +78,7 @@ package struct RotateDataKey: AppliedChange {
         visit("sealed_former_ca_key", &sealedFormerCAKey, .blob)
         visit("server_certificate", &serverCertificate, .blob)
         visit("sealed_server_key", &sealedServerKey, .blob)
+        visit("sealed_import_id_key", &sealedImportIDKey, .blob, since: Feature.endedCredentials.level)
     }
 
     func checkWhole() throws(CommandRefusal) {
@@ -86,7 +89,7 @@ package struct RotateDataKey: AppliedChange {
             throw .invalid("former_id", "must be \(Self.idByteCount) bytes, or missing")
         }
         var sealed: [[UInt8]] = (signingKeys + importedKeys).map(\.sealed) + [sealedCAKey, sealedServerKey]
-        if let sealedFormerCAKey { sealed.append(sealedFormerCAKey) }
+        sealed += [sealedFormerCAKey, sealedImportIDKey].compactMap(\.self)
         guard sealed.allSatisfy({ $0.starts(with: id) }) else {
             throw .invalid("sealed", "must be sealed under the new key")
         }
@@ -116,6 +119,7 @@ package struct RotateDataKey: AppliedChange {
         cluster.sealedCAKey = sealedCAKey
         if let sealedFormerCAKey { cluster.formerAuthority?.sealedKey = sealedFormerCAKey }
         cluster.sealedServerKey = sealedServerKey
+        cluster.sealedImportIDKey = sealedImportIDKey
         step.put(cluster)
         return step.done(cluster.id)
     }

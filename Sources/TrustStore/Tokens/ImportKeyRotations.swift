@@ -25,6 +25,8 @@ package struct ImportKeyRotations: AppliedChange {
         private var expiresAt: Int64?
         /// True if the key has no further valid secrets.
         private var isComplete: Bool = false
+        /// True if a key that has awaited its current secret keeps only the overlaps in `previousSecrets`.
+        package var endsOtherOverlaps: Bool = false
 
         init() {}
 
@@ -62,6 +64,7 @@ package struct ImportKeyRotations: AppliedChange {
             visit("sha512", &hasSHA512, absent: false)
             visit("expires_at", &expiresAt, .time)
             visit("complete", &isComplete, absent: false)
+            visit("ends_other_overlaps", &endsOtherOverlaps, absent: false, since: Feature.endedCredentials.level)
         }
 
         /// The issue time stays, so the new secret does not escape a revocation of the subject.
@@ -107,6 +110,9 @@ package struct ImportKeyRotations: AppliedChange {
                 let replaced = StoredAPIKey.PreviousSecret(
                     hash: key.hash, expiresAt: record.expiresAt, lastFour: key.lastFour)
                 key.previousSecrets = ([replaced] + key.previousSecrets).filter { step.now < $0.expiresAt }
+                if endsOtherOverlaps {
+                    key.previousSecrets.removeAll { !previousSecrets.map(\.hash).contains($0.hash) }
+                }
                 record.token.expiresAt = expiresAt
             } else {
                 key.previousSecrets = previousSecrets.compactMap { overlap(of: $0, in: record, step) }

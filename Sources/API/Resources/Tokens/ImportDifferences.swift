@@ -57,13 +57,6 @@ struct ImportDifferences: Sendable {
     }
 
     /// Nothing shows whether the secret comes from the same export as the key's current one.
-    mutating func noteLateSecret(of record: NamedTokenRecord) {
-        guard gains.count < Self.descriptionsMax else { return }
-        gains.append(
-            "\(record.id) of \(record.subject): a replaced secret is added to a key from an earlier batch; "
-                + "if it comes from an older export, run `credence token edit --end-overlap -- \(record.id)`")
-    }
-
     mutating func noteLostOverlap(of record: NamedTokenRecord) {
         guard others.count < Self.descriptionsMax else { return }
         others.append(

@@ -10,9 +10,6 @@ struct ImportPlan: Sendable {
 
     /// The leader dates the keys, and its clock can be this far behind.
     private static let clockToleranceSeconds: Int64 = 5
-    /// For this long after a batch has ended with a key's current secret, the next one can add the replaced ones. A later
-    /// line may come from an older export, and have a secret whose overlap was ended since.
-    static let batchSecondsMax: Int64 = 3_600
 
     let role: RoleRecord?
     let isDryRun: Bool
@@ -58,7 +55,7 @@ struct ImportPlan: Sendable {
         secondsMax = Self.lifetimeSecondsMax(through: role, in: state)
         let values: [JSON] = body[\.keys]?.arrayValue ?? []
         for entries in try ImportedKeyEntries.all(in: values, secondsMax: secondsMax, now: now) {
-            try add(entries, mayContinue: entries.hasEntry(number: values.count) && !isLatest)
+            try add(entries)
         }
         corrections = EditAPIKeys.parts(of: edits)
     }
@@ -92,14 +89,14 @@ struct ImportPlan: Sendable {
 
     // MARK: Deciding the outcomes
 
-    /// - Parameter mayContinue: Whether the next batch may begin with further entries of this key.
-    private mutating func add(_ entries: ImportedKeyEntries, mayContinue: Bool) throws(Problem) {
+    private mutating func add(_ entries: ImportedKeyEntries) throws(Problem) {
+        counts[ImportAPIKeys.Outcome.revoked.rawValue] += entries.endedCount
         let all: [Entry] = [entries.current].compactMap(\.self) + entries.replaced
         requestedIDs.insert(entries.id)
         for entry in all { requestedIDs.insert(entry.key.id) }
         guard var joined: Entry = entries.joined ?? entries.joinedWithoutCurrent else { return }
         let hasAllSecrets: Bool = joined.key.isRotated && entries.current != nil
-        if hasAllSecrets, !mayContinue { joined.key = joined.key.complete }
+        if hasAllSecrets { joined.key = joined.key.complete }
         if joined.key.isRotated { differences.noteRotatedKey(of: joined.key.subject, at: now) }
         guard joined.key.isRotated, !canStoreAsOne(joined.key) else {
             guard entries.current == nil, let record = state.namedTokens[entries.id] else { return try add(joined) }
@@ -180,30 +177,21 @@ struct ImportPlan: Sendable {
         let expectsSecrets: Bool = record.apiKey?.awaitsCurrentSecret == true
         var added: [ImportAPIKeys.Key] = []
         var losesOverlap: Bool = false
-        var hasLateSecret: Bool = false
         for key in replaced {
             var outcome: ImportAPIKeys.Outcome = state.outcome(ofAdding: key.asPreviousSecret, to: record, at: now)
-            if outcome == .imported, !expectsSecrets {
-                if isFromEarlierBatch(record) { hasLateSecret = true } else { outcome = .revoked }
-            }
+            // The line may come from an older export, and have a secret whose overlap was ended since.
+            if outcome == .imported, !expectsSecrets { outcome = .revoked }
             counts[outcome.rawValue] += 1
             if outcome == .revoked, mayBeValid(key.asPreviousSecret, of: record) { losesOverlap = true }
             let isStoredAsCurrent: Bool = record.apiKey?.hash == key.hash && record.apiKey?.awaitsCurrentSecret == false
             if outcome == .imported || (outcome == .alreadyStored && isStoredAsCurrent) { added.append(key) }
         }
         if !added.isEmpty { rotations.append(ImportKeyRotations.Rotation(of: record, adding: added)) }
-        if hasLateSecret { differences.noteLateSecret(of: record) }
         guard losesOverlap else { return noteEndedOverlap(of: replaced, in: record) }
         differences.noteUnappliedSecret(
             of: record,
             because: "the key was already imported without these replaced secrets, so they are rejected here "
                 + "(give their clients the current secret, and remove the key's lines that have \"replaced\")")
-    }
-
-    /// An import that rotates a key adds its time to the key's trace.
-    private func isFromEarlierBatch(_ record: NamedTokenRecord) -> Bool {
-        let importedAt: Int64 = record.trace.steps.map(\.seconds).reduce(record.createdAt, max)
-        return now - importedAt <= Self.batchSecondsMax
     }
 
     /// An earlier batch ends the overlaps of a stored key if it has only the key's current secret.
@@ -244,8 +232,21 @@ struct ImportPlan: Sendable {
             return count(key, as: .alreadyStored)
         }
         let rotates: Bool = secret != .known
-        if rotates { rotations.append(ImportKeyRotations.Rotation(of: record, to: key)) }
-        count(key, as: rotates ? .imported : .alreadyStored)
+        if rotates {
+            var rotation = ImportKeyRotations.Rotation(of: record, to: key)
+            rotation.endsOtherOverlaps =
+                completesStoredKey(key) && entry.json["overlaps"]?.arrayValue != nil
+                && state.supports(.endedCredentials)
+            rotations.append(rotation)
+        }
+        if rotates, completesStoredKey(key) {
+            let added: [ImportAPIKeys.Outcome] = key.secret.previousSecrets.map {
+                state.outcome(ofAdding: $0, to: record, at: now)
+            }
+            for outcome in added + [.imported] { counts[outcome.rawValue] += 1 }
+        } else {
+            count(key, as: rotates ? .imported : .alreadyStored)
+        }
         let lacking: [StoredAPIKey.PreviousSecret] = key.secret.previousSecrets.filter {
             record.apiKey?.hashes.contains($0.hash) == false
         }

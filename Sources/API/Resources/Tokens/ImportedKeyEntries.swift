@@ -18,25 +18,45 @@ struct ImportedKeyEntries: Sendable {
     let id: String
     private(set) var current: Entry?
     private(set) var replaced: [Entry] = []
+    /// The number of replaced entries that the current one does not name. They come from an older export.
+    private(set) var endedCount: Int = 0
 
     /// Reads the entries of a request, and groups them by key in the order of their first entries.
     static func all(in values: [JSON], secondsMax: Int64, now: Int64) throws(Problem) -> [ImportedKeyEntries] {
         var groups: [ImportedKeyEntries] = []
         var positions: [String: Int] = [:]
-        for (offset, json) in values.enumerated() {
-            let key: ImportAPIKeys.Key
-            do throws(JSONFieldError) { key = try APIKeyEntry.key(json, secondsMax: secondsMax, now: now) } catch {
-                throw .badRequest("key \(offset + 1): \(error.message); nothing was imported")
+        func read(_ json: JSON, number: Int) throws(Problem) -> Entry {
+            do throws(JSONFieldError) {
+                return Entry(
+                    number: number, json: json, key: try APIKeyEntry.key(json, secondsMax: secondsMax, now: now))
+            } catch {
+                throw .badRequest("key \(number): \(error.message); nothing was imported")
             }
+        }
+        for (offset, json) in values.enumerated() {
+            let entry: Entry = try read(json, number: offset + 1)
+            let key: ImportAPIKeys.Key = entry.key
             let id: String = APIKeyEntry.keyID(of: json, key)
             var position: Int = positions[id] ?? groups.count
             // An entry that the request repeats is counted again.
             if position < groups.count, groups[position].hasSecret(key.hash) { position = groups.count }
             if position == groups.count { groups.append(ImportedKeyEntries(id: id)) }
             positions[id] = position
-            try groups[position].add(Entry(number: offset + 1, json: json, key: key))
+            try groups[position].add(entry)
+        }
+        for position in groups.indices {
+            guard let current: Entry = groups[position].current,
+                let named: [JSON] = APIKeyEntry.replacedEntries(namedBy: current.json)
+            else { continue }
+            groups[position].keepOnly(
+                try named.map { (json) throws(Problem) in try read(json, number: current.number) })
         }
         return groups
+    }
+
+    private mutating func keepOnly(_ named: [Entry]) {
+        endedCount = replaced.count { entry in !named.contains { $0.key.hash == entry.key.hash } }
+        replaced = named
     }
 
     /// The entry of the current secret, whose key has the ID and the replaced secrets. Nil without such an entry.
@@ -53,8 +73,6 @@ struct ImportedKeyEntries: Sendable {
         entry.key = entry.key.rotated(id: id, replacing: others).awaitingCurrentSecret
         return entry
     }
-
-    func hasEntry(number: Int) -> Bool { current?.number == number || replaced.contains { $0.number == number } }
 
     private func hasSecret(_ hash: APIKeyHash) -> Bool {
         current?.key.hash == hash || replaced.contains { $0.key.hash == hash }
