@@ -13,6 +13,16 @@ struct LeakedTextTests {
         "63|0123456789ABCDEFG", "q+/0123456789abcdefg==",
     ]
 
+    @Test(
+        "joined logs are searched in each of their encodings",
+        arguments: [[0xFF, 0xFE], [1, 0], [0xFF, 0xFE, 0x20]] as [[UInt8]])
+    func mixedEncodings(start: [UInt8]) {
+        let wide: [UInt8] = "key=\(Self.secrets[0]) ".utf8.flatMap { [$0, 0] }
+        let bytes = start + wide + Array("\nkey=\(Self.secrets[1])\n".utf8)
+        let candidates = LeakedText(PlainText.of(bytes), decodedFrom: bytes).candidates
+        #expect(Self.secrets.prefix(2).allSatisfy(candidates.contains))
+    }
+
     @Test("every secret is a candidate in any surroundings", arguments: 0..<UInt64(20))
     func surroundings(seed: UInt64) {
         var random = SplitMix64(seed: seed)

@@ -15,8 +15,8 @@ struct RevocationInput {
         let all: [Request]
         /// What the search of a leak could not do.
         var warnings: [String] = []
-        /// The error to report after the revocation, if a whole file in the input could not be searched.
-        var unsearchedFile: CommandFailure?
+        /// The error to report after the revocation, if the input may have a secret that still works.
+        var unfinished: CommandFailure?
 
         var isLeak: Bool { all[0].secrets != nil }
     }
@@ -83,18 +83,20 @@ struct RevocationInput {
         // A job that pipes in a leak may have a terminal that no one watches. Only descendants go beyond its input.
         if base.withDescendants { Terminal.switchInputToTerminal() }
         if let certificate = try? Certificate(der: bytes) {
-            return try await requests(forText: certificate.pem, acceptsName: false)
+            return try await requests(forText: certificate.pem, in: [], acceptsName: false)
         }
         if let binary: BinaryInput = BinaryInput.detected(in: bytes) {
-            return try await requests(forText: text, beside: binary)
+            return try await requests(forText: text, in: bytes, beside: binary)
         }
         guard !text.isEmpty else { throw .usage("no token on standard input") }
-        return try await requests(forText: text, acceptsName: true)
+        return try await requests(forText: text, in: bytes, acceptsName: true)
     }
 
     /// Secrets in the readable part are always revoked. A binary file also fails the command, because it may hold more.
-    private func requests(forText text: String, beside binary: BinaryInput) async throws(CommandFailure) -> Requests {
-        var requests: Requests = try await requests(forText: text, acceptsName: false)
+    private func requests(forText text: String, in bytes: [UInt8], beside binary: BinaryInput)
+        async throws(CommandFailure) -> Requests
+    {
+        var requests: Requests = try await requests(forText: text, in: bytes, acceptsName: false)
         requests.warnings.append(
             "The command cannot search input that is \(binary.description), so any secrets in that part still work.")
         if binary.isEmbedded {
@@ -106,12 +108,14 @@ struct RevocationInput {
         guard try await remote.emptyPlan(of: requests.all[0]) == nil else {
             throw .usage("the input is \(binary.description), so nothing was revoked; \(advice)")
         }
-        requests.unsearchedFile = .usage("only part of the input was searched; \(advice), and run this command again")
+        requests.unfinished = .usage("only part of the input was searched; \(advice), and run this command again")
         return requests
     }
 
-    private func requests(forText text: String, acceptsName: Bool) async throws(CommandFailure) -> Requests {
-        let leak = LeakedText(text)
+    private func requests(forText text: String, in bytes: [UInt8], acceptsName: Bool) async throws(CommandFailure)
+        -> Requests
+    {
+        let leak = LeakedText(text, decodedFrom: bytes)
         let candidates: [String] = leak.all
         let isOneShortLine: Bool = text.utf8.count <= Self.nameBytesMax && !text.contains(where: \.isNewline)
         let mayBeName: Bool = acceptsName && isOneShortLine && !leak.hasPEM && !leak.hasUnreadableKey
@@ -122,6 +126,9 @@ struct RevocationInput {
         var requests: Requests = try await LeakBatches(remote: remote, base: base).requests(for: leak)
         // If none of the candidates is a secret, the whole text is tried as a name.
         if mayBeName, try await remote.emptyPlan(of: requests.all[0]) != nil { return asText }
+        if !leak.isComplete || leak.hasUnreadableKey {
+            requests.unfinished = .refused("the input may have a secret that still works; see the warning above")
+        }
         if let warning: String = leak.skippedCertificatesWarning { requests.warnings.append(warning) }
         return requests
     }

@@ -74,7 +74,7 @@ struct RevokeCredentialCommand: Verb {
         for warning in requests.warnings { Terminal.error("WARNING: \(Table.printable(warning))") }
         defer { if requests.isLeak { Terminal.error(Self.limitOfSearch) } }
         try await carryOut(requests, remote)
-        if let failure: CommandFailure = requests.unsearchedFile { throw failure }
+        if let failure: CommandFailure = requests.unfinished { throw failure }
     }
 
     private func carryOut(_ requests: RevocationInput.Requests, _ remote: Remote) async throws(CommandFailure) {

@@ -26,9 +26,10 @@ struct LeakSearch {
     private var seenLines: Set<ArraySlice<UInt8>> = []
     private var seenWords: Set<ArraySlice<UInt8>> = []
 
-    init(_ bytes: [UInt8]) {
-        layers = [Layer(bytes: bytes[...], depth: 0)]
-        bytesLeft = Self.decodedBytesFactor * bytes.count + Self.decodedBytesAllowance
+    /// - Parameter inputs: Different readings of one input.
+    init(_ inputs: [[UInt8]]) {
+        layers = inputs.map { Layer(bytes: $0[...], depth: 0) }
+        bytesLeft = Self.decodedBytesFactor * inputs.map(\.count).reduce(0, +) + Self.decodedBytesAllowance
     }
 
     /// The least encoded layers come first, so that a search that stops early has covered the likeliest places.

@@ -35,8 +35,14 @@ package struct LeakedText: Sendable {
     private static let certificateLinesBytesMax: Int = 8 << 10
     private static let namedCertificatesMax: Int = 5
 
-    package init(_ text: String) {
-        var search = LeakSearch(Array(PlainText.visible(text).utf8))
+    /// - Parameter bytes: What the text was decoded from. Joined logs can have several encodings, so these are searched too.
+    package init(_ text: String, decodedFrom bytes: [UInt8] = []) {
+        var inputs: [[UInt8]] = [Array(PlainText.visible(text).utf8)]
+        // Without its zeros, ASCII in UTF-16 is plain ASCII, in either byte order and at any offset.
+        if bytes.contains(0) || PlainText.Encoding.marked(in: bytes) != nil {
+            inputs += [bytes, bytes.filter { $0 != 0 }].filter { !inputs.contains($0) }
+        }
+        var search = LeakSearch(inputs)
         search.run()
         let words: [ArraySlice<UInt8>] = search.words.filter { !search.pem.isPartOfPrivateKey($0) }
         candidates = search.secrets.union(words).map { String(decoding: $0, as: UTF8.self) }.sorted()
