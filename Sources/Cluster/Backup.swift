@@ -21,6 +21,8 @@ package struct Backup: Sendable {
     package let isCurrent: Bool
     /// Whoever reads the file has every key of the cluster.
     package let holdsKeyInClear: Bool
+    /// Whether the passphrase also shows that the file is unchanged.
+    package let isAuthenticated: Bool
     package let byteCount: UInt64
     private let rows: JSONObject
 
@@ -35,6 +37,7 @@ package struct Backup: Sendable {
         madeAt = manifest.madeAt
         isCurrent = manifest.isCurrent
         if case .inClear = manifest.key { holdsKeyInClear = true } else { holdsKeyInClear = false }
+        isAuthenticated = manifest.mac != nil
         byteCount = BackupFile.byteCount(manifest)
         rows = manifest.rows
     }
@@ -82,11 +85,17 @@ package struct Backup: Sendable {
         for suffix in ["", "-wal", "-shm"] { try? PrivateFile.remove(path + suffix) }
     }
 
-    /// Whether a passphrase opens the data key inside.
+    /// Whether a passphrase opens the data key inside, even if the backup was changed.
+    package static func isOpened(_ path: String, by passphrase: SecretBytes) -> Bool {
+        guard let (manifest, _) = try? BackupFile.readHead(path) else { return false }
+        return (try? manifest.key.open(clusterID: manifest.clusterID, passphrase: passphrase, file: path)) != nil
+    }
+
+    /// Throws unless the passphrase opens the data key inside, and any MAC matches.
     package static func checkKey(_ path: String, passphrase: SecretBytes) throws(BackupFault) {
         do throws(BackupError) {
             let manifest = try BackupFile.check(path)
-            _ = try manifest.key.open(clusterID: manifest.clusterID, passphrase: passphrase, file: path)
+            _ = try manifest.dataKey(passphrase: passphrase, file: path)
         } catch {
             throw BackupFault(description: error.description)
         }

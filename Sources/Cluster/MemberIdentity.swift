@@ -1,5 +1,6 @@
 import Crypto
 import Raft
+import Storage
 import Synchronization
 import TLS
 import Tokens
@@ -16,16 +17,20 @@ final class MemberIdentity: Sendable {
     /// A verifier's has a key of its own making, which opens nothing.
     let custody: KeyCustody
     let isVerifier: Bool
+    /// `Keystore.backupKey`.
+    let backupKey: SealedDataKey?
 
     /// - Parameter dataKey: nil for a verifier.
     init(
-        id: MemberID, name: String, clusterID: String, certificate: Certificate, key: PrivateKey, dataKey: SecretBytes?
+        id: MemberID, name: String, clusterID: String, certificate: Certificate, key: PrivateKey, dataKey: SecretBytes?,
+        backupKey: SealedDataKey? = nil
     ) {
         self.id = id
         self.name = name
         self.clusterID = clusterID
         currentCertificate = Mutex(certificate)
         self.key = key
+        self.backupKey = backupKey
         custody = KeyCustody(dataKey: dataKey ?? SecretBytes(count: AESGCM.keyByteCount), clusterID: clusterID)
         isVerifier = dataKey == nil
     }

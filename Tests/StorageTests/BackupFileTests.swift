@@ -27,9 +27,10 @@ struct BackupFileTests {
         // The member goes on meanwhile.
         try store.apply([], through: .at(index + 1, term: 2))
         let sealed = try key ?? .sealing(dataKey, member: Samples.member(1), clusterID: clusterID, passphrase: passphrase, scrypt: cheap)
-        let manifest = BackupManifest(
+        var manifest = BackupManifest(
             clusterID: clusterID, clusterName: "test", memberName: "m1", copy: copy, featureLevel: 1, madeAt: 1_700_000_000, isCurrent: true,
             key: sealed)
+        manifest.authenticate(with: dataKey)
         let (head, tail) = BackupFile.frame(manifest)
         scratch.write("backup", head + (try copy.read(from: 0, countMax: Int(copy.byteCount))) + tail)
         #expect(BackupFile.expectedByteCount(beginning: head) == BackupFile.byteCount(manifest))
@@ -108,8 +109,8 @@ struct BackupFileTests {
             #expect(throws: BackupError.unknown(file: path)) { try BackupFile.check(path) }
             #expect(!BackupFile.isOne(path))
         }
-        scratch.write("backup", Array("credence-snapshot 2\n{}\n".utf8))
-        #expect(throws: BackupError.unsupportedVersion(file: path, found: "2")) { try BackupFile.check(path) }
+        scratch.write("backup", Array("credence-snapshot 3\n{}\n".utf8))
+        #expect(throws: BackupError.unsupportedVersion(file: path, found: "3")) { try BackupFile.check(path) }
         #expect(BackupFile.isOne(path))
         #expect(throws: BackupError.self) { try BackupFile.check(scratch.file("missing")) }
     }
@@ -139,6 +140,24 @@ struct BackupFileTests {
         let encoded = dataKey.withSpan { Base64URL.encode($0) }
         #expect(!clear.publicJSON.encodedString.contains(encoded) && clear.publicJSON["data_key"] == "in clear")
         #expect(manifest.publicJSON["data_key"] == "sealed under a passphrase")
+    }
+
+    @Test("a backup whose header was changed, or whose MAC was removed, does not yield its key")
+    func authenticated() throws {
+        let saved = try save()
+        func dataKey(of manifest: BackupManifest) throws -> SecretBytes {
+            let (head, tail) = BackupFile.frame(manifest)
+            scratch.write("edited", head + [UInt8](repeating: 0, count: Int(manifest.stateByteCount)) + tail)
+            return try BackupFile.readHead(scratch.file("edited")).0.dataKey(passphrase: passphrase, file: "f")
+        }
+        #expect(try dataKey(of: saved) == self.dataKey)
+        var edited = saved
+        edited.stateHash[0] ^= 1
+        #expect(throws: BackupError.modified(file: "f")) { try dataKey(of: edited) }
+        let older = try BackupManifest(
+            clusterID: clusterID, clusterName: "test", memberName: "m1", copy: copyForManifest(), featureLevel: 1, madeAt: 1, isCurrent: true,
+            key: saved.key)
+        #expect(throws: BackupError.wrongPassphrase(file: "f")) { try dataKey(of: older) }
     }
 
     private func manifestByte(_ index: Int) -> UInt8 { dataKey.withSpan { $0[index] } }

@@ -41,7 +41,8 @@ extension Member {
         let view = view
         guard let cluster = view.state.cluster else { throw .notFounded }
         guard let place = BackupPlace.take(from: backupsRunning) else { throw .busy }
-        let key = try await key(sealing)
+        let dataKey = identity.custody.shared
+        let key = try await key(sealing, requiresMAC: view.state.supports(.authenticatedBackups))
         let copy: BackupCopy
         switch await storage.makeBackup(atLeast: view.index) {
         case .success(let made)?: copy = made
@@ -53,9 +54,10 @@ extension Member {
             copy.remove()
             throw .unavailable("the cluster's encryption key was rotated during this request; try again")
         }
-        let manifest = BackupManifest(
+        var manifest = BackupManifest(
             clusterID: clusterID, clusterName: cluster.name, memberName: name, copy: copy, featureLevel: view.state.featureLevel,
             madeAt: time.roughSeconds, isCurrent: freshness(of: view).isFresh, key: key)
+        manifest.authenticate(with: dataKey)
         let isInClear = if case .inClear = sealing { true } else { false }
         logger.notice(
             "sending a backup",
@@ -68,10 +70,14 @@ extension Member {
         return view.state.cluster?.dataKeyID == id && identity.custody.dataKey.id == id
     }
 
-    private func key(_ sealing: BackupSealing) async throws(BackupFailure) -> BackupKey {
+    private func key(_ sealing: BackupSealing, requiresMAC: Bool) async throws(BackupFailure) -> BackupKey {
         do {
             switch sealing {
             case .inClear: return .inClear(identity.custody.shared)
+            case .keystore where requiresMAC:
+                guard var key = identity.backupKey else { throw BackupFailure.passphraseRequired }
+                key.successor = try identity.custody.successorForBackup()
+                return .sealed(key)
             case .keystore:
                 let path = directory.keystorePath
                 let successor = try identity.custody.successorForBackup()
@@ -82,7 +88,7 @@ extension Member {
             case .passphrase(let passphrase):
                 let (dataKey, id, clusterID) = (identity.custody.shared, id, clusterID)
                 return try await loop.runBlocking {
-                    try BackupKey.sealing(dataKey, member: id, clusterID: clusterID, passphrase: passphrase)
+                    try BackupKey.sealing(dataKey, member: id, clusterID: clusterID, passphrase: passphrase, requiresMAC: requiresMAC)
                 }
             }
         } catch let failure as BackupFailure {

@@ -237,7 +237,7 @@ struct MemberStart {
             identity = MemberIdentity(
                 id: file.memberID, name: file.name, clusterID: clusterID,
                 certificate: try Certificate(der: certificateBytes),
-                key: try PrivateKey(pkcs8: keystore.memberKey), dataKey: keystore.membership?.dataKey)
+                key: try PrivateKey(pkcs8: keystore.memberKey), dataKey: keystore.membership?.dataKey, backupKey: keystore.backupKey)
         } catch {
             throw StartError(error, doing: "cannot load this member's identity")
         }

@@ -58,7 +58,7 @@ package struct Restoring: Sendable {
         let keystoreLock = try newKeystoreLock
         do {
             let manifest = try BackupFile.check(path)
-            let dataKey = try manifest.key.open(clusterID: manifest.clusterID, passphrase: backupPassphrase, file: path)
+            let dataKey = try manifest.dataKey(passphrase: backupPassphrase, file: path)
             let directory = try DataDirectory(opening: dataDirectory)
             defer { directory.release() }
             try Self.checkIsUnused(directory)
@@ -96,7 +96,8 @@ package struct Restoring: Sendable {
         var file = MemberFile(
             phase: .restoring, clusterID: manifest.clusterID, memberID: id, name: name, certificate: nil, caCertificate: nil, peers: [])
         try directory.write(file)
-        _ = try BackupFile.extractState(path, to: directory.statePath)
+        // The file may have been replaced since its MAC was checked.
+        guard try BackupFile.extractState(path, to: directory.statePath) == manifest else { throw BackupError.modified(file: path) }
         let (store, state) = try BackupFile.openState(directory.statePath, manifest, file: path)
         guard let cluster = state.cluster, cluster.id == manifest.clusterID else {
             throw BackupError.damaged(file: path, what: "it does not contain a cluster's state")

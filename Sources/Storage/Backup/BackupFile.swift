@@ -4,21 +4,20 @@ package import TrustStore
 
 /// A backup of one member's applied state, as one file:
 ///
-///     credence-snapshot 1\n
+///     credence-snapshot 2\n
 ///     {what it says of itself: BackupManifest, with the SHA-256 and the length of what follows}\n
 ///     the bytes of a copy of state.db
 ///     32 bytes: SHA-256 of both lines
 ///
 /// So the length says whether the end is missing, the manifest's hash speaks for every byte of the state, and the last hash for
-/// every byte of the manifest.
+/// every byte of the manifest. In format 2, the manifest has a MAC, so it cannot be changed without the data key.
 package enum BackupFile {
     private static let magic = "credence-snapshot "
-    static let firstLine = "\(magic)\(BackupManifest.version)\n"
     private static let firstLineBytesMax = 64
 
     /// The bytes in front of the state, and those behind it.
     package static func frame(_ manifest: BackupManifest) -> (head: [UInt8], tail: [UInt8]) {
-        let head = Array(firstLine.utf8) + manifest.encoded() + [UInt8(ascii: "\n")]
+        let head = Array("\(magic)\(manifest.version)\n".utf8) + manifest.encoded() + [UInt8(ascii: "\n")]
         return (head, SHA256.hash(head))
     }
 
@@ -118,12 +117,14 @@ package enum BackupFile {
             throw .unknown(file: file)
         }
         let version = String(decoding: bytes[magic.utf8.count..<firstEnd], as: UTF8.self)
-        guard version == String(BackupManifest.version) else { throw .unsupportedVersion(file: file, found: version) }
+        guard (1...BackupManifest.version).map({ String($0) }).contains(version) else { throw .unsupportedVersion(file: file, found: version) }
         let rest = bytes[(firstEnd + 1)...]
         guard let end = rest.firstIndex(of: UInt8(ascii: "\n")) else {
             throw .damaged(file: file, what: "the header is truncated or unreadable")
         }
-        return (try BackupManifest(decoding: rest[..<end], file: file), end + 1)
+        let manifest = try BackupManifest(decoding: rest[..<end], file: file)
+        guard String(manifest.version) == version else { throw .damaged(file: file, what: "the header does not have format \(version)") }
+        return (manifest, end + 1)
     }
 
     private static func read(_ path: String, from offset: UInt64, countMax: Int) throws(BackupError) -> [UInt8] {

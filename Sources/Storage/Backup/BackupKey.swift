@@ -13,21 +13,26 @@ package enum BackupKey: Sendable, Equatable {
 
     /// Sealed under a passphrase of its own.
     package static func sealing(
-        _ dataKey: SecretBytes, member: MemberID, clusterID: String, passphrase: SecretBytes, scrypt: Scrypt.Parameters = .standard
+        _ dataKey: SecretBytes, member: MemberID, clusterID: String, passphrase: SecretBytes, requiresMAC: Bool = true,
+        scrypt: Scrypt.Parameters = .standard
     ) throws(KeystoreError) -> BackupKey {
         let unlocking = KeystoreFile.Unlocking.scrypt(salt: SecureRandom.bytes(16), scrypt)
         let key = try Keystore.unlockingKey(unlocking, .passphrase(passphrase), path: "the backup")
-        let sealed = try Keystore.seal(Keystore.Membership(clusterID: clusterID, dataKey: dataKey), for: member, key)
-        return .sealed(SealedDataKey(member: member, unlocking: unlocking, bytes: sealed.sealedDataKey, successor: nil))
+        let membership = Keystore.Membership(clusterID: clusterID, dataKey: dataKey)
+        return .sealed(try SealedDataKey(membership, of: member, unlocking: unlocking, key: key, requiresMAC: requiresMAC))
     }
 
-    /// As a member's keystore holds it, under that keystore's passphrase; nil when it has none.
+    var requiresMAC: Bool {
+        if case .sealed(let sealed) = self { sealed.requiresMAC } else { false }
+    }
+
+    /// For format 1: as a member's keystore holds it, under that keystore's passphrase; nil when it has none.
     ///
     /// - Parameter successor: the data key that replaced the one in the keystore, sealed under that one with `successorData`.
     package static func ofKeystore(path: String, successor: [UInt8]?) throws(KeystoreError) -> BackupKey? {
         let file = try Keystore.load(path)
         guard file.unlocking != .keyFile, let cluster = file.cluster else { return nil }
-        return .sealed(SealedDataKey(member: file.memberID, unlocking: file.unlocking, bytes: cluster.sealedDataKey, successor: successor))
+        return .sealed(SealedDataKey(member: file.memberID, unlocking: file.unlocking, bytes: cluster.sealedDataKey, successor: successor, requiresMAC: false))
     }
 
     package static func successorData(clusterID: String) -> [UInt8] { Array("credence/1/\(clusterID)/backup-data-key".utf8) }
@@ -49,7 +54,9 @@ package struct SealedDataKey: Sendable, Equatable {
     let unlocking: KeystoreFile.Unlocking
     let bytes: [UInt8]
     /// The key that came after the one in that keystore, sealed under it.
-    let successor: [UInt8]?
+    package var successor: [UInt8]?
+    /// Such a key does not decrypt in a file of format 1, so the MAC cannot be removed.
+    let requiresMAC: Bool
 
     fileprivate var fields: JSONObject {
         var fields: JSONObject = [
@@ -63,7 +70,7 @@ package struct SealedDataKey: Sendable, Equatable {
     fileprivate func open(clusterID: String, passphrase: SecretBytes, file: String) throws(BackupError) -> SecretBytes {
         do {
             let key = try Keystore.unlockingKey(unlocking, .passphrase(passphrase), path: file)
-            let kept = try AESGCM.open(bytes, key: key, associatedData: Keystore.Purpose.dataKey(member, clusterID: clusterID).associatedData)
+            let kept = try AESGCM.open(bytes, key: key, associatedData: Self.purpose(member, clusterID, requiresMAC: requiresMAC).associatedData)
             guard let successor else { return kept }
             return try AESGCM.open(successor, key: kept, associatedData: BackupKey.successorData(clusterID: clusterID))
         } catch CryptoError.authenticationFailed {
@@ -71,6 +78,20 @@ package struct SealedDataKey: Sendable, Equatable {
         } catch {
             throw .damaged(file: file, what: "the encryption key cannot be decrypted: \(error)")
         }
+    }
+}
+
+extension SealedDataKey {
+    /// - Parameter key: What `unlocking` derives from the passphrase.
+    init(
+        _ membership: Keystore.Membership, of member: MemberID, unlocking: KeystoreFile.Unlocking, key: SecretBytes, requiresMAC: Bool
+    ) throws(KeystoreError) {
+        let bytes = try Keystore.seal(membership.dataKey, Self.purpose(member, membership.clusterID, requiresMAC: requiresMAC), key)
+        self.init(member: member, unlocking: unlocking, bytes: bytes, successor: nil, requiresMAC: requiresMAC)
+    }
+
+    fileprivate static func purpose(_ member: MemberID, _ clusterID: String, requiresMAC: Bool) -> Keystore.Purpose {
+        requiresMAC ? .backupDataKey(member, clusterID: clusterID) : .dataKey(member, clusterID: clusterID)
     }
 }
 
@@ -84,7 +105,7 @@ extension BackupKey {
         }
     }
 
-    init(from reader: inout JSONObjectReader) throws(JSONFieldError) {
+    init(from reader: inout JSONObjectReader, requiresMAC: Bool) throws(JSONFieldError) {
         switch try reader.string("kind") {
         case "clear":
             let key = try reader.base64URL("data_key", maxBytes: AESGCM.keyByteCount)
@@ -101,7 +122,7 @@ extension BackupKey {
             self = .sealed(
                 SealedDataKey(
                     member: member, unlocking: unlocking, bytes: try reader.base64URL("sealed_data_key", maxBytes: Self.sealedBytesMax),
-                    successor: try reader.optionalBase64URL("sealed_successor", maxBytes: Self.sealedBytesMax)))
+                    successor: try reader.optionalBase64URL("sealed_successor", maxBytes: Self.sealedBytesMax), requiresMAC: requiresMAC))
         default: throw reader.error("kind", "must be \"sealed\" or \"clear\"")
         }
     }

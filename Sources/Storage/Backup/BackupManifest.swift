@@ -1,11 +1,12 @@
-import Crypto
+package import Crypto
 package import JOSE
 import Notation
 package import Raft
 
 /// What a backup says of itself, on one line in front of the state's bytes.
 package struct BackupManifest: Sendable, Equatable {
-    package static let version: Int64 = 1
+    /// Format 2 has a MAC.
+    package static let version: Int64 = 2
     static let bytesMax = 64 << 10
 
     package var clusterID: String
@@ -30,6 +31,10 @@ package struct BackupManifest: Sendable, Equatable {
     package var stateByteCount: UInt64
     package var stateHash: [UInt8]
     package var key: BackupKey
+    /// The HMAC-SHA256 of all other fields, which include the hash of the state. Nil in format 1.
+    package private(set) var mac: [UInt8]?
+
+    var version: Int64 { mac == nil ? 1 : 2 }
 
     package init(
         clusterID: String, clusterName: String, memberName: String, copy: BackupCopy, featureLevel: Int64, madeAt: Int64,
@@ -53,6 +58,33 @@ package struct BackupManifest: Sendable, Equatable {
 
     /// Of one collection, such as `certificates`.
     package func count(of collection: String) -> Int64? { rows[collection]?.integerValue }
+
+    // MARK: Authentication
+
+    /// Adds the MAC if the key was sealed for format 2.
+    package mutating func authenticate(with dataKey: SecretBytes) {
+        guard key.requiresMAC else { return }
+        mac = HMAC(.sha256).authenticate(authenticatedBytes, key: Self.macKey(from: dataKey))
+    }
+
+    /// Decrypts the data key, and checks the MAC with it.
+    package func dataKey(passphrase: SecretBytes?, file: String) throws(BackupError) -> SecretBytes {
+        let dataKey: SecretBytes = try key.open(clusterID: clusterID, passphrase: passphrase, file: file)
+        guard let mac else { return dataKey }
+        let bytes: [UInt8] = authenticatedBytes
+        guard HMAC(.sha256).isValid(mac.span, for: bytes.span, key: Self.macKey(from: dataKey)) else { throw .modified(file: file) }
+        return dataKey
+    }
+
+    private var authenticatedBytes: [UInt8] {
+        var unauthenticated: BackupManifest = self
+        unauthenticated.mac = nil
+        return unauthenticated.encoded()
+    }
+
+    private static func macKey(from dataKey: SecretBytes) -> SecretBytes {
+        SecretBytes(HMAC(.sha256).authenticate(Array("credence backup 2 mac".utf8), key: dataKey))
+    }
 
     // MARK: As JSON
 
@@ -80,6 +112,7 @@ package struct BackupManifest: Sendable, Equatable {
     func encoded() -> [UInt8] {
         var object = described
         object["key"] = key.json
+        object["mac"] = mac.map { .string(Hex.encode($0)) }
         return JSON.object(object).encoded()
     }
 
@@ -108,7 +141,8 @@ package struct BackupManifest: Sendable, Equatable {
             stateByteCount = UInt64(try reader.integer("state_bytes", in: 1...(1 << 50)))
             stateHash = try Self.hash("state_sha256", &reader)
             var key = try reader.object("key")
-            self.key = try BackupKey(from: &key)
+            if reader.has("mac") { mac = try Self.hash("mac", &reader) }
+            self.key = try BackupKey(from: &key, requiresMAC: mac != nil)
             try key.finish()
             try reader.finish()
         } catch let error as BackupError {

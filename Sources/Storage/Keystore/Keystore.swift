@@ -26,6 +26,8 @@ package struct Keystore: Sendable {
     /// Nil while a join has not been answered: the key exists before, so that a repeated join is
     /// recognised by it. A verifier never has one.
     package let membership: Membership?
+    /// The data key for backups, under this keystore's passphrase. Nil without a passphrase or a membership.
+    package private(set) var backupKey: SealedDataKey?
 
     package static func exists(path: String) -> Bool {
         PrivateFile.exists(path)
@@ -58,7 +60,7 @@ package struct Keystore: Sendable {
         } catch {
             throw .from(error, file: path)
         }
-        return Keystore(memberID: memberID, memberKey: memberKey, membership: membership)
+        return try open(file, key: key, lock, path: path)
     }
 
     package static func open(path: String, lock: KeystoreLock) throws(KeystoreError) -> Keystore {
@@ -80,7 +82,7 @@ package struct Keystore: Sendable {
         } catch {
             throw .from(error, file: path)
         }
-        return Keystore(memberID: opened.memberID, memberKey: opened.memberKey, membership: membership)
+        return try open(file, key: key, lock, path: path)
     }
 }
 
@@ -92,11 +94,13 @@ extension Keystore {
     enum Purpose {
         case memberKey(MemberID)
         case dataKey(MemberID, clusterID: String)
+        case backupDataKey(MemberID, clusterID: String)
 
         var associatedData: [UInt8] {
             switch self {
             case .memberKey(let member): Array("credence keystore 1 member-key \(member)".utf8)
             case .dataKey(let member, let cluster): Array("credence keystore 1 data-key \(member) \(cluster)".utf8)
+            case .backupDataKey(let member, let cluster): Array("credence backup 2 data-key \(member) \(cluster)".utf8)
             }
         }
     }
@@ -129,6 +133,16 @@ extension Keystore {
     }
 
     static func open(
+        _ file: KeystoreFile, key: SecretBytes, _ lock: KeystoreLock, path: String
+    ) throws(KeystoreError) -> Keystore {
+        var keystore = try decrypt(file, key: key, lock, path: path)
+        if let membership = keystore.membership, file.unlocking != .keyFile {
+            keystore.backupKey = try SealedDataKey(membership, of: file.memberID, unlocking: file.unlocking, key: key, requiresMAC: true)
+        }
+        return keystore
+    }
+
+    private static func decrypt(
         _ file: KeystoreFile, key: SecretBytes, _ lock: KeystoreLock, path: String
     ) throws(KeystoreError) -> Keystore {
         do throws(CryptoError) {
