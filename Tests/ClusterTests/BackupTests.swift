@@ -294,7 +294,7 @@ extension ClusterTests {
                 #expect(twice.exitCode == 1 && twice.errorOutput.contains("in use"), "\(twice.transcript)")
                 try await cluster.kill(members[1])
                 // The survivor's goodbye can arrive before the member has found its successor.
-                let advice = Files.text("\(members[1].data)/superseded").isEmpty ? "cluster remove" : "An export of its audit log stays"
+                let advice = Files.text("\(members[1].data)/superseded").isEmpty ? "cluster remove" : "an export of it stays"
                 let wiped = try await Command.run(Binary.path, ["member", "wipe", "--data", members[1].data, "--yes"])
                 #expect(wiped.exitCode == 0 && wiped.errorOutput.contains(advice), "\(wiped.transcript)")
 

@@ -100,7 +100,7 @@ extension ClusterTests {
                     credence audit export export
                     """)
                 let (member, _) = try await restore(
-                    "--replay export" + (isUndone ? " --until $(cat until)" : ""), cluster, shell)
+                    "--replay export" + (isUndone ? " --until $(cat until) --no-keep-revocations" : ""), cluster, shell)
                 let replaces = command == "rotate-secrets"
                 let authority = try await shell.run("credence cluster certificate --authority --data \(member.data)")
                 #expect((authority != (try await shell.run("cat ca.crt"))) == replaces)

@@ -54,10 +54,10 @@ struct RestoredStateTests {
             self.init(changes)
         }
 
-        mutating func append(_ change: any Change) {
+        mutating func append(_ change: any Change, by actor: TrustStore.Actor = Fixtures.actor) {
             var log = logs[entries.count]
             let proposal = Proposal(
-                requestID: log.nextRequest(), proposedAfter: LogIndex(log.index), actor: Fixtures.actor, change: change)
+                requestID: log.nextRequest(), proposedAfter: LogIndex(log.index), actor: actor, change: change)
             let command = Command(
                 proposal, stampedAtMilliseconds: Fixtures.start + gapMilliseconds * max(0, Int64(log.index) - 1))
             accepted.append(log.apply(command).refusal == nil ? change.kind : nil)

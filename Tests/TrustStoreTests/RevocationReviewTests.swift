@@ -523,9 +523,10 @@ struct RevocationReviewTests {
         }
     }
 
-    @Test("linked entries belong to the mistake after any pause, until another request takes access away")
+    @Test("linked entries belong to the mistake after any pause, and those of other requests do not")
     func linkedEntries() {
-        func lastEntry(_ requests: [(link: String, change: any Change)]) -> UInt64 {
+        /// The last entry, and then the interleaved ones.
+        func extent(_ requests: [(link: String, change: any Change)]) -> [UInt64] {
             let entries = requests.enumerated().map { position, request in
                 var actor = Fixtures.actor
                 actor.request = request.link
@@ -535,12 +536,44 @@ struct RevocationReviewTests {
                 return Entry(
                     index: LogIndex(UInt64(position + 1)), term: Term(1), kind: .command, payload: command.encode())
             }
-            return LoggedRequest.lastEntry(beginningAt: LogIndex(1), in: entries[...], after: TrustState()).rawValue
+            let extent = LoggedRequest.extent(beginningAt: LogIndex(1), in: entries[...], after: TrustState())
+            return ([extent.last] + extent.interleaved.sorted()).map(\.rawValue)
         }
         let revocation = revocations[0]
-        #expect(lastEntry([("a", revocation), ("a", revocation), ("b", revocation)]) == 2)
-        #expect(lastEntry([("a", revocation), ("b", Keys.created(1)), ("a", revocation), ("c", Keys.created(2))]) == 3)
-        #expect(lastEntry([("a", revocation), ("b", revocation), ("a", revocation)]) == 1)
+        #expect(extent([("a", revocation), ("a", revocation), ("b", revocation)]) == [2])
+        #expect(
+            extent([("a", revocation), ("b", Keys.created(1)), ("a", revocation), ("c", Keys.created(2))]) == [3, 2])
+        #expect(extent([("a", revocation), ("b", revocation), ("a", revocation)]) == [3, 2])
+    }
+
+    @Test("undoing the rename of an issuer keeps what was revoked under its new name")
+    func renamedIssuer() throws {
+        let changes: [any Change] = [
+            Fixtures.issuer("corp"), RemoveIssuer(name: "corp"), Fixtures.issuer("company"),
+            Revoke(.subject("company:lee", before: 70), reason: nil), SuspendSubject("company:pat", reason: nil),
+        ]
+        let state = try review(changes, until: 3).state
+        #expect(state.issuers["corp"] != nil && state.suspension(of: "corp:pat") != nil)
+        #expect(state.broadRevocations[RevocationTarget.name(ofIssuer: "corp")]?.target.before == 70)
+    }
+
+    @Test("another caller's revocation within the mistake stays in effect", arguments: [nil, 6] as [UInt64?])
+    func interleavedRevocation(dropThrough: UInt64?) throws {
+        var log = RestoredStateTests.History([Fixtures.founding(), RaiseFeatureLevel(TrustState.featureLevel)])
+        for (id, caller) in [("a", "alice"), ("b", "bob"), ("c", "alice"), ("d", "bob")] {
+            var actor = Actor(id: caller, method: "unix", address: nil)
+            actor.request = caller
+            log.append(RevokeToken(tokenID: id, expiresAt: nil, reason: nil), by: actor)
+        }
+        let history = try log.replayed(after: 2, until: .index(2))
+        var request = RevocationReview.Request()
+        request.keepsRevocations = true
+        request.mistakeEnd = dropThrough
+        var rebuilding = try makeRebuilding(of: history.kept.state)
+        _ = try RevocationReview(
+            request, after: history, hasLimit: true, in: &rebuilding,
+            custody: KeyCustody(dataKey: SecretBytes(count: 32), clusterID: "c"), scratch: "")
+        #expect(["a", "b", "c", "d"].filter(rebuilding.state.revokedTokens.contains) == ["b", "d"])
     }
 
     @Test("the review of one history says nothing about the entries after a rebuild in another")

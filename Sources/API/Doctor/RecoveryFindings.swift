@@ -58,8 +58,8 @@ enum RecoveryFindings {
                 check: StateCheck.previousMember, outcome: .warning,
                 detail: "the verifier \(member.name) has revocations that this cluster lacks, and rejects all tokens",
                 advice:
-                    "read the reason in the verifier's log, and restore again with its audit export and "
-                    + "--keep-revocations; to accept the loss instead, run credence cluster declare-gone "
+                    "read the reason in the verifier's log, and restore again with its audit export; "
+                    + "to accept the loss instead, run credence cluster declare-gone "
                     + "\(ShellWord.quoted(member.name)) --discard-revocations",
                 alarm: "a-verifier-has-lost-revocations")
         }

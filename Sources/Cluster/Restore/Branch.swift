@@ -16,6 +16,10 @@ struct Branch {
 
     let commonIndex: LogIndex
     private let droppedThrough: LogIndex
+    /// The entries up to `droppedThrough` that are not part of the mistake.
+    private let interleavedIndexes: Set<LogIndex>
+    /// Those entries, and the later revocations and undos, without the mistake. Nil if there are no such entries.
+    private var withoutMistake: RepeatedCommands?
     /// The state at the common entry, or the nearest one that the files have.
     private var fork: Point
     /// The first state that includes all dropped entries.
@@ -29,8 +33,9 @@ struct Branch {
     /// The last entry that only a backup has.
     private var lastSkipped: LogIndex = .zero
 
-    init(from start: Replay, commonIndex: LogIndex, droppedThrough: LogIndex) {
+    init(from start: Replay, commonIndex: LogIndex, droppedThrough: LogIndex, except interleaved: Set<LogIndex> = []) {
         self.commonIndex = commonIndex
+        interleavedIndexes = interleaved
         self.droppedThrough = droppedThrough
         fork = Point(start)
         resumption = fork
@@ -48,7 +53,11 @@ struct Branch {
             for applied in batch.commands {
                 guard case .done(let result) = applied.outcome else { continue }
                 observe(applied.command, entry.index)
-                if droppedThrough > commonIndex, entry.index > droppedThrough {
+                if interleavedIndexes.contains(entry.index) {
+                    if withoutMistake == nil { withoutMistake = RepeatedCommands(on: fork.state) }
+                    withoutMistake?.take(whole: applied.command, at: entry.index)
+                } else if droppedThrough > commonIndex, entry.index > droppedThrough {
+                    withoutMistake?.take(applied.command, at: entry.index)
                     if repeats == nil { repeats = RepeatedCommands(on: fork.state) }
                     repeats?.take(applied.command, at: entry.index)
                 }
@@ -90,6 +99,11 @@ struct Branch {
         let later: RevocationComparison = comparison(from: resumption, since: lastDroppedIndex, to: end)
         guard let repeats else { return [later] }
         return [later, RevocationComparison(before: fork.state, after: repeats.state, sinceIndex: droppedThrough)]
+    }
+
+    /// Those of the other requests that were logged during the mistake. Nil if there are none.
+    var interleaved: RevocationComparison? {
+        withoutMistake.map { RevocationComparison(before: fork.state, after: $0.state, sinceIndex: commonIndex) }
     }
 
     func lastingMistake(in target: TrustState) -> [String] {

@@ -1,5 +1,6 @@
 import Raft
 import Storage
+import TrustStore
 
 /// Collects from audit exports the entries that a cluster logged after a known state. That state is a backup, or the
 /// applied state of the surviving member in a recovery.
@@ -51,6 +52,15 @@ package struct LaterEntries: Sendable {
             throw .unreadable("it has more than \(bytesMax) bytes of later changes; use a newer backup")
         }
         entries.append(entry)
+    }
+
+    /// False if the later entries are only routine ones.
+    package func hasChange(after index: UInt64) -> Bool {
+        entries.contains {
+            $0.index.rawValue > index
+                && EntrySignificance(index: $0.index.rawValue, kind: UInt64($0.kind.rawValue), payload: $0.payload)
+                    .isChange
+        }
     }
 
     /// The entries that the survivor lacks. They replace its own entries from their first index on, as a later leader's

@@ -8,12 +8,15 @@ package struct LoggedChange: Sendable, Equatable {
     /// Unix seconds.
     package let time: Int64
     package let actor: String
+    /// The same for all entries of one request.
+    package let request: String?
     package let summary: String
 
     init(_ command: Command, at index: LogIndex) {
         self.index = index.rawValue
         time = command.stampedAtMilliseconds / 1_000
         actor = command.actor.id
+        request = command.actor.request
         summary = "\(command.kind.name) \(JSON.object(command.change.summary).encodedString)"
     }
 }

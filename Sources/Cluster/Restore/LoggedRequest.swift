@@ -21,32 +21,58 @@ struct LoggedRequest {
     /// The revoked subjects. One of them may be the ID or the name of an OAuth client, which the request also removes.
     private var subjects: Set<String> = []
 
-    static func lastEntry(beginningAt first: LogIndex, in entries: ArraySlice<Entry>, after state: TrustState)
-        -> LogIndex
-    {
-        var last: LogIndex = first
+    /// The entries of a mistake.
+    struct Extent {
+        var last: LogIndex
+        /// The entries of other requests that were logged before `last`.
+        var interleaved: Set<LogIndex> = []
+    }
+
+    /// The request that begins at `first`.
+    static func extent(beginningAt first: LogIndex, in entries: ArraySlice<Entry>, after state: TrustState) -> Extent {
+        var extent = Extent(last: first)
         var request: LoggedRequest?
-        for entry in entries where entry.index >= first && entry.kind == .command {
-            guard let command = try? Command(decoding: entry.payload),
-                EntrySignificance.of(command, at: entry.index.rawValue).isChange
-            else { continue }
+        var others: [LogIndex] = []
+        for (index, command) in changes(in: entries) where index >= first {
             guard request != nil else {
                 request = LoggedRequest(command, after: state)
                 continue
             }
             switch request?.take(command) {
-            case .part: last = entry.index
+            case .part:
+                extent.last = index
+                extent.interleaved.formUnion(others)
+                others = []
             case .possiblePart: continue
-            case .other, nil: return last
+            case .interleaved: others.append(index)
+            case .other, nil: return extent
             }
         }
-        return last
+        return extent
+    }
+
+    /// Everything that the caller of the first change has done, up to `last`.
+    static func extent(through last: LogIndex, in entries: ArraySlice<Entry>) -> Extent {
+        let changes = changes(in: entries.prefix { $0.index <= last })
+        let caller: String? = changes.first?.command.actor.id
+        return Extent(last: last, interleaved: Set(changes.filter { $0.command.actor.id != caller }.map(\.index)))
+    }
+
+    private static func changes(in entries: ArraySlice<Entry>) -> some Collection<(index: LogIndex, command: Command)> {
+        entries.lazy.compactMap { entry in
+            guard entry.kind == .command, let command = try? Command(decoding: entry.payload),
+                EntrySignificance.of(command, at: entry.index.rawValue).isChange
+            else { return nil }
+            return (entry.index, command)
+        }
     }
 
     private enum Relation {
         case part, other
         /// It is dropped too if another part follows.
         case possiblePart
+        /// It belongs to another request, and a further part can follow.
+        case interleaved
     }
 
     private init(_ first: Command, after state: TrustState) {
@@ -68,10 +94,7 @@ struct LoggedRequest {
             fullBatch = Self.isFullBatch(change) ? command : nil
             return .part
         }
-        if link != nil {
-            // Everything up to the last part is dropped, so another request's revocation ends the search.
-            return command.mayRemoveAccess || change is BeginRevocationList ? .other : .possiblePart
-        }
+        if link != nil { return .interleaved }
         guard command.actor.id == actor else { return .other }
         if mayOpenGroup, change is RevokeDescendants { group = Self.group(of: change) }
         mayOpenGroup = false

@@ -13,7 +13,14 @@ struct RepeatedCommands {
 
     /// - Parameter command: An accepted command that follows the dropped entries.
     mutating func take(_ command: Command, at index: LogIndex) {
-        guard let change: any Change = Self.explicitPart(of: command), index > state.lastCommandIndex else { return }
+        if let change: any Change = Self.explicitPart(of: command) { apply(change, of: command, at: index) }
+    }
+
+    /// - Parameter command: An accepted command of another request, which was logged among the dropped entries.
+    mutating func take(whole command: Command, at index: LogIndex) { apply(command.change, of: command, at: index) }
+
+    private mutating func apply(_ change: any Change, of command: Command, at index: LogIndex) {
+        guard index > state.lastCommandIndex else { return }
         // The caller's role may not exist in this state.
         let actor = TrustStore.Actor(id: command.actor.id, method: command.actor.method, address: nil)
         let proposal = TrustStore.Proposal(

@@ -24,6 +24,8 @@ package struct RevocationReview: Sendable {
     package private(set) var warnings: [String] = []
     /// The last entry of the mistake. Nil if the files have no change after `--until`.
     package private(set) var mistakeEnd: UInt64?
+    /// The entries of other requests or callers that were logged during the mistake.
+    package private(set) var interleaved: Set<UInt64> = []
 
     /// A branch, and what the restore needs to record its review.
     private struct Subject {
@@ -40,9 +42,10 @@ package struct RevocationReview: Sendable {
         _ request: Request, after history: ReplayedHistory, hasLimit: Bool, in rebuilding: inout Rebuilding,
         custody: KeyCustody, scratch: String
     ) throws {
-        let mistakeEnd: LogIndex? = hasLimit ? try Self.mistakeEnd(of: history, request) : nil
-        self.mistakeEnd = mistakeEnd?.rawValue
-        let subjects: [Subject] = try Self.subjects(request, history, mistakeEnd: mistakeEnd, scratch: scratch)
+        let mistake: LoggedRequest.Extent? = hasLimit ? try Self.mistake(in: history, request) : nil
+        mistakeEnd = mistake?.last.rawValue
+        interleaved = Set(mistake?.interleaved.map(\.rawValue) ?? [])
+        let subjects: [Subject] = try Self.subjects(request, history, mistake: mistake, scratch: scratch)
         guard !subjects.isEmpty else { return }
         if request.keepsRevocations {
             let dropped: [MissingRevocation] = subjects.compactMap(\.branch.dropped).flatMap(rebuilding.missing)
@@ -52,6 +55,9 @@ package struct RevocationReview: Sendable {
                 repeated += rebuilding.repeatRevocations(of: comparison) {
                     $0.isOriginal || !droppedEffects.contains($0.effect)
                 }
+            }
+            if let comparison: RevocationComparison = Self.tail(among: subjects)?.interleaved {
+                repeated += rebuilding.repeatRevocations(of: comparison)
             }
             warnings = Self.tail(among: subjects)?.lastingMistake(in: rebuilding.state) ?? []
             // The successor of a retired key is in the other history. Without a key, the cluster could not issue tokens.
@@ -66,29 +72,34 @@ package struct RevocationReview: Sendable {
 
     // MARK: - The branches
 
-    private static func mistakeEnd(of history: ReplayedHistory, _ request: Request) throws(StartError) -> LogIndex? {
+    private static func mistake(in history: ReplayedHistory, _ request: Request) throws(StartError) -> LoggedRequest
+        .Extent?
+    {
         let limit: LogIndex = history.kept.applied.index
         if let given = request.mistakeEnd {
             guard given > limit.rawValue else { throw .cannotReplay("--drop-through must be an entry after --until") }
-            return LogIndex(min(given, SettlePreviousMembers.allEntries.rawValue))
+            let last = LogIndex(min(given, SettlePreviousMembers.allEntries.rawValue))
+            return LoggedRequest.extent(through: last, in: history.laterEntries)
         }
         if let first: LoggedChange = history.firstLaterChange {
-            return LoggedRequest.lastEntry(
+            return LoggedRequest.extent(
                 beginningAt: LogIndex(first.index), in: history.laterEntries, after: history.kept.state)
         }
         // The mistake is then among the entries that only a later backup has.
         let rebuilds = RebuildHistory(of: history.latest)
         let last: LogIndex = history.laterEntries.last?.index ?? limit
         let hasLaterBackup: Bool = request.histories.contains { $0.rebuilds == rebuilds && $0.commonIndex >= last }
-        return hasLaterBackup ? last.next : nil
+        return hasLaterBackup ? LoggedRequest.Extent(last: last.next) : nil
     }
 
-    private static func subjects(_ request: Request, _ history: ReplayedHistory, mistakeEnd: LogIndex?, scratch: String)
+    private static func subjects(
+        _ request: Request, _ history: ReplayedHistory, mistake: LoggedRequest.Extent?, scratch: String
+    )
         throws -> [Subject]
     {
         let ownRebuilds = RebuildHistory(of: history.latest)
         var dropped: [String: LogIndex] = [:]
-        if let mistakeEnd { dropped = ownRebuilds.lastIndexes(upTo: mistakeEnd) }
+        if let mistake { dropped = ownRebuilds.lastIndexes(upTo: mistake.last) }
         func droppedThrough(in rebuilds: RebuildHistory) -> LogIndex {
             rebuilds.lastIndex { max(dropped[$0] ?? .zero, history.kept.state.reviewedIndex(ofHistory: $0)) }
         }
@@ -97,7 +108,7 @@ package struct RevocationReview: Sendable {
         if !history.laterEntries.isEmpty {
             var tail = Branch(
                 from: history.kept, commonIndex: history.kept.applied.index,
-                droppedThrough: droppedThrough(in: ownRebuilds))
+                droppedThrough: droppedThrough(in: ownRebuilds), except: mistake?.interleaved ?? [])
             try tail.follow(history.laterEntries, after: history.kept)
             subjects.append(Subject(branch: tail, rebuilds: ownRebuilds, path: nil, isCommitted: true))
         }
@@ -117,7 +128,9 @@ package struct RevocationReview: Sendable {
 
     private static func mistaken(among subjects: [Subject], in rebuilding: Rebuilding) -> Set<String> {
         guard let dropped: RevocationComparison = tail(among: subjects)?.dropped else { return [] }
-        let laterEffects = Set(subjects.flatMap(\.branch.remainder).flatMap(rebuilding.missing).map(\.effect))
+        let others: [RevocationComparison] =
+            subjects.flatMap(\.branch.remainder) + subjects.compactMap(\.branch.interleaved)
+        let laterEffects = Set(others.flatMap(rebuilding.missing).map(\.effect))
         return Set(rebuilding.missing(dropped).filter { !laterEffects.contains($0.effect) }.map(\.text))
     }
 

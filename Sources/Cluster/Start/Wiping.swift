@@ -13,8 +13,9 @@ package struct Wiping {
         package let others: [String]
         /// As far as its own state knows, it still is a member.
         package let isMember: Bool
-        /// The name of the export that the wipe leaves in the directory of a superseded member.
+        /// The name of the export that the wipe leaves in the directory. Nil if the log is empty or cannot be read.
         package var keptExport: String?
+        package var isSuperseded = false
     }
 
     package var dataDirectory: String
@@ -32,8 +33,9 @@ package struct Wiping {
         defer { directory.release() }
         guard var file = try directory.readMemberFile() else { throw .noMember(path: directory.path) }
         var plan = Self.plan(file, directory)
-        let export: LogExport? = file.phase == .ready && directory.successor != nil ? try? LogExport(of: directory) : nil
+        let export: LogExport? = file.phase == .ready ? try? LogExport(of: directory) : nil
         plan.keptExport = export?.name
+        plan.isSuperseded = directory.successor != nil
         guard confirm(plan) else { throw .declined }
         try export?.write(into: directory.path)
         file.phase = .wiping

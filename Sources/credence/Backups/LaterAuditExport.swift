@@ -1,5 +1,6 @@
 import Cluster
 import Commands
+import EventLoop
 
 /// The audit exports from which a restore or a recovery takes later entries.
 enum LaterAuditExport {
@@ -22,6 +23,50 @@ enum LaterAuditExport {
                     "cannot use the audit export \(path): it ends at entry \(check.index) and does not continue entry "
                         + "\(entries.lastIndex); use a newer export of the same cluster, or omit it")
             }
+        }
+    }
+
+    /// Throws if a file beside a single backup may have changes after the known entries, because those may be revocations.
+    static func checkNothingFollows(_ known: LaterEntries, beside backup: Backup, at path: String)
+        throws(CommandFailure)
+    {
+        guard !StreamArgument.isInput(path), (try? FileFacts(of: path))?.isRegularFile == true,
+            let files = try? BackupFiles(in: FilePaths.directory(of: FilePaths.absolute(path)), depth: 1)
+        else { return }
+        let newer: ListedBackup? = files.backups.first {
+            $0.backup.clusterID == backup.clusterID && $0.backup.index > known.lastIndex
+        }
+        let afterGap: String? = files.exportPaths.first {
+            ExportOutline(reading: $0).base?.index ?? 0 > known.lastIndex
+        }
+        let damaged: DamagedFile? = files.unusable.first { $0.kind != .archive }
+        guard let later: String = export(continuing: known, in: files) ?? newer?.path ?? afterGap ?? damaged?.path
+        else {
+            return
+        }
+        throw .refused(
+            Table.printable(
+                "\(later) may have revocations that this restore lacks; restore the directory \(files.directory) instead, "
+                    + "or undo all later revocations with --no-keep-revocations"))
+    }
+
+    /// Throws if the export that `member wipe` has left in the data directory has changes that the restore lacks.
+    static func checkNothingFollows(_ entries: LaterEntries, inDataDirectory path: String) throws(CommandFailure) {
+        guard let files = try? BackupFiles(in: path, depth: 0),
+            let later: String = export(continuing: entries, in: files)
+        else { return }
+        throw .refused(
+            Table.printable(
+                "the export \(later) has later changes, which may be revocations; pass it to --replay or add it to the "
+                    + "backup directory, or undo all later revocations with --no-keep-revocations"))
+    }
+
+    private static func export(continuing known: LaterEntries, in files: BackupFiles) -> String? {
+        files.exportPaths.first { path in
+            var entries: LaterEntries = known
+            // A damaged export counts too, if it has a change before the damage.
+            try? read([path], into: &entries)
+            return entries.hasChange(after: known.lastIndex)
         }
     }
 

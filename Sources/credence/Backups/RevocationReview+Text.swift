@@ -26,7 +26,7 @@ extension RevocationReview {
         }
         if !others.isEmpty {
             let advice: String =
-                keepsRevocations ? "Repeat those that you still need" : "To keep them, add --keep-revocations"
+                keepsRevocations ? "Repeat those that you still need" : "To keep them, omit --no-keep-revocations"
             lines.append("These changes took access away, and will be UNDONE. \(advice):")
             lines += Self.items(others[...])
         }
@@ -43,7 +43,10 @@ extension RevocationReview {
         }
         var lines: [String] = ["The mistake, which ends at entry \(mistakeEnd), will be dropped:"]
         let rest: [LoggedChange] = plan.laterRestrictions.filter { $0.index > first.index }
-        lines += Self.shortened(([first] + rest.filter { $0.index <= mistakeEnd }).map(\.line), isBrief: isBrief)
+        let dropped: [LoggedChange] =
+            [first] + rest.filter { $0.index <= mistakeEnd && !interleaved.contains($0.index) }
+        // Each request is shown, so that a revocation cannot hide among the many entries of another one.
+        for request in dropped.chunkedByRequest { lines += Self.shortened(request.map(\.line), isBrief: isBrief) }
         let following: [LoggedChange] = rest.filter { $0.index > mistakeEnd }
         guard !following.isEmpty else { return lines }
         lines.append("If any of the next entries belong to the mistake, pass the last of those to --drop-through:")
@@ -58,4 +61,11 @@ extension RevocationReview {
     }
 
     private static func items(_ texts: ArraySlice<String>) -> [String] { texts.map { "  " + Table.printable($0) } }
+}
+
+extension [LoggedChange] {
+    /// In the order of their first entries. Entries from before version 0.8.0 count as one request.
+    fileprivate var chunkedByRequest: [[LoggedChange]] {
+        Dictionary(grouping: self, by: \.request).values.sorted { $0[0].index < $1[0].index }
+    }
 }

@@ -101,7 +101,7 @@ extension SnapshotCommand {
                 """)
         @Argument(help: "Backup file, a backup directory, or - for standard input.", completion: .file()) var file: String
         @Flag(help: "Also check the state in the backup, using a temporary copy in $TMPDIR.") var full = false
-        @Option(name: [.customLong("snapshot-passphrase-file"), .long], help: "Also check that the passphrase in this file decrypts the backup.", completion: .file()) var passphraseFile: String?
+        @Option(name: [.customLong("snapshot-passphrase-file"), .long], help: "Also check that the passphrase in this file decrypts the backup, and that no one has changed it.", completion: .file()) var passphraseFile: String?
         @Option(help: "With a directory that has several histories, the last file of the one to check.", completion: .file()) var replay: [String] = []
         @Flag(help: "With a directory, succeed although damaged or missing files lose later changes.") var acceptLoss = false
         @Option(name: OutputFormat.optionNames, help: "Output format: table, json, yaml or csv.") var format: OutputFormat = .table
@@ -120,6 +120,7 @@ extension SnapshotCommand {
             let checked = full ? try Scratch.with { path throws(BackupFault) in try Backup.checkState(file, scratch: path) } : Self.check(file)
             do throws(BackupFault) { backup = try checked.get() } catch { throw .refused(error.description) }
             if let passphraseFile {
+                guard !backup.holdsKeyInClear else { throw .refused(Self.unexpectedPlaintext(StreamArgument.name(ofInput: self.file))) }
                 let passphrase = try Passphrase.read(passphraseFile, opens: Self.opens(file))
                 do throws(BackupFault) { try Backup.checkKey(file, passphrase: passphrase) } catch { throw .refused(error.description) }
             }
@@ -128,16 +129,20 @@ extension SnapshotCommand {
             if let text = format.text(of: .object(shown)) { return Terminal.out(text) }
             Terminal.out(Table.lines(of: BackupText.summary(backup, now: WallClock.nowSeconds())))
             Terminal.error(full ? "the checksums match, and the state can be restored" : "the checksums match")
-            if passphraseFile != nil { Terminal.error("the passphrase decrypts the backup") }
+            if passphraseFile != nil { Terminal.error("the passphrase decrypts the backup" + (backup.isAuthenticated ? ", and the backup is unchanged" : ", but its format is too old to show whether it was edited")) }
             for warning in BackupText.warnings(backup, file: StreamArgument.name(ofInput: self.file)) { Terminal.error(warning) }
         }
 
         /// Whether a passphrase opens a backup.
         static func opens(_ file: String) -> (SecretBytes) -> Bool {
             { passphrase in
-                do throws(BackupFault) { try Backup.checkKey(file, passphrase: passphrase) } catch { return false }
-                return true
+                Backup.isOpened(file, by: passphrase)
             }
+        }
+
+        /// Anyone can write a backup that has its key in plaintext, so it must not take the place of one that has a passphrase.
+        static func unexpectedPlaintext(_ file: String) -> String {
+            "\(file) has its key in plaintext, so the passphrase cannot authenticate it; if you saved it with --key-in-clear, omit the passphrase, and move any backup.passphrase away"
         }
 
         private static func check(_ file: String) -> Result<Backup, BackupFault> {
@@ -158,7 +163,7 @@ extension SnapshotCommand {
                 revocation in the files is in effect afterwards, or is named as undone.
 
                 Examples:
-                  credence snapshot restore backups/ --keep-revocations --start
+                  credence snapshot restore backups/ --start
                   credence snapshot restore credence.backup --config /etc/credence/credence.yaml
                 """)
         @Argument(help: "Backup file, a backup directory, or - for standard input.", completion: .file()) var file: String
@@ -172,9 +177,11 @@ extension SnapshotCommand {
         var snapshotPassphraseFile: String?
         @OptionGroup var rebuild: RebuildOptions
         @Option(help: "With a directory or --replay, the last change to apply: its index in the audit log, or a time such as 2026-01-31T12:00:00Z. A number is always an index.") var until: String?
-        @Flag(help: "Also apply the revocations that are not replayed: those of other histories, and those after --until. The first change after --until is the mistake, and stays dropped.")
-        var keepRevocations = false
-        @Option(help: "With --until and --keep-revocations, the index of the last entry of a mistake that has several entries.") var dropThrough: UInt64?
+        @Flag(
+            inversion: .prefixedNo,
+            help: "Apply the revocations that are not replayed: those of other histories, and those after --until. The first request after --until is the mistake, and stays dropped. --no-keep-revocations gives the exact past state.")
+        var keepRevocations = true
+        @Option(help: "With --until, the index of the last entry of a mistake that took several commands. The changes of other callers are not part of it.") var dropThrough: UInt64?
         @Flag(help: "With a directory, restore although damaged or missing files lose later changes.") var acceptLoss = false
         @Flag(help: "Do not prompt for confirmation.") var yes = false
         @Flag(help: "Restore a copy for testing, which signs with keys of its own. The original members and verifiers ignore the copy, even if they reach it at one of their addresses.")
@@ -187,7 +194,7 @@ extension SnapshotCommand {
             if let until, let index = UInt64(until), let notice = UnitNotice.index(index, option: "--until") { Terminal.error(notice) }
             let catalog = RestoreSource(file, requiring: rebuild.replay)
             guard until == nil || catalog != nil || !rebuild.replay.isEmpty else { throw .usage("--until requires --replay, or a directory") }
-            try checkRevocationOptions(hasLaterFiles: catalog != nil || !rebuild.replay.isEmpty)
+            try checkRevocationOptions()
             guard !start || !testCopy else { throw .usage("--start cannot be combined with --test-copy; start a copy with `credence serve`") }
             guard !start || keystorePassphraseFile == nil else { throw .usage("with --start, put the keystore passphrase into /etc/credence/passphrase instead of passing --keystore-passphrase-file") }
             var configured = self
@@ -239,19 +246,17 @@ extension SnapshotCommand {
 
         private func encrypts() throws(CommandFailure) -> Bool { try ServeSettings.flag("encrypt-keystore", encryptKeystore) ?? true }
 
-        /// --until alone gives up everything that follows it.
+        /// --until with --no-keep-revocations gives up everything that follows it.
         private var acceptedLoss: RestoreSource.AcceptedLoss {
             if acceptLoss { return .any }
             return keepRevocations ? .none : .afterLimit
         }
 
-        private func checkRevocationOptions(hasLaterFiles: Bool) throws(CommandFailure) {
-            guard dropThrough == nil || (keepRevocations && until != nil) else { throw .usage("--drop-through requires --until and --keep-revocations") }
-            guard keepRevocations else { return }
-            guard hasLaterFiles else { throw .usage("--keep-revocations requires --replay, or a directory") }
+        private func checkRevocationOptions() throws(CommandFailure) {
+            guard dropThrough == nil || (keepRevocations && until != nil) else { throw .usage("--drop-through requires --until, and cannot be combined with --no-keep-revocations") }
             // An unrelated change can lie between a time and the mistake.
-            if let until, UInt64(until) == nil, dropThrough == nil {
-                throw .usage("with --keep-revocations, --until must be the index before the mistake; find it with `credence audit list`")
+            if keepRevocations, let until, UInt64(until) == nil {
+                throw .usage("to keep the later revocations, --until must be the index before the mistake; find it with `credence audit list`, or undo them all with --no-keep-revocations")
             }
         }
 
@@ -293,6 +298,8 @@ extension SnapshotCommand {
                 if let choice { return try LaterAuditExport.read(choice.parts, into: &later) }
                 try LaterAuditExport.read(rebuild.replay, into: &later)
             }
+            if keepRevocations, choice == nil { try LaterAuditExport.checkNothingFollows(later, beside: backup, at: self.file) }
+            if keepRevocations { try LaterAuditExport.checkNothingFollows(later, inDataDirectory: directory) }
             let name = name ?? String(Terminal.hostName.prefix { $0 != "." })
             for line in explanation(backup, directory: directory, name: name) { Terminal.error(line) }
             try Terminal.requireConfirmable(yes: yes)
@@ -328,7 +335,10 @@ extension SnapshotCommand {
         }
 
         private func backupPassphrase(_ backup: Backup, in file: String, keystore: SecretBytes?) throws(CommandFailure) -> SecretBytes? {
-            if backup.holdsKeyInClear { return nil }
+            if backup.holdsKeyInClear {
+                guard snapshotPassphraseFile ?? RestoreDefaults(config: member.config).backupPassphraseFile == nil else { throw .refused(Inspect.unexpectedPlaintext(StreamArgument.name(ofInput: self.file))) }
+                return nil
+            }
             let opens = Inspect.opens(file)
             if let snapshotPassphraseFile { return try Passphrase.read(snapshotPassphraseFile, opens: opens) }
             if let path = RestoreDefaults(config: member.config).backupPassphraseFile, let beside = try? Passphrase.read(path, opens: opens), opens(beside) { return beside }
@@ -348,7 +358,8 @@ extension SnapshotCommand {
                 testCopy
                     ? "This test copy accepts existing credentials, but signs new ones with keys of its own."
                     : "The previous members are not part of the new cluster. Do not run them alongside it, or two independent clusters will share the same keys.",
-            ] + BackupText.warnings(backup, file: file)
+            ] + (backup.isAuthenticated || backup.holdsKeyInClear ? [] : ["The backup's format is too old to show whether it was edited."])
+                + BackupText.warnings(backup, file: file)
         }
     }
 }

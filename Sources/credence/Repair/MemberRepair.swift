@@ -106,10 +106,11 @@ extension MemberCommand {
             let name = Table.printable(plan.name)
             var lines = ["\(directory) contains member \(name)\(plan.clusterID.map { " of cluster \($0)" } ?? ", which belongs to no cluster"). Its keys, log and state will be permanently deleted."]
             if let export = plan.keptExport {
-                return lines + ["It was superseded, and may have changes that the successor lacks. An export of its audit log stays in \(directory)/\(export)."]
+                lines.append("Its log may have the last copy of recent changes, so an export of it stays in \(directory)/\(export).")
+            } else if plan.isMember {
+                lines.append("WARNING: its log cannot be exported, and may have the last copy of recent changes.")
             }
-            guard plan.isMember else { return lines }
-            lines.append("WARNING: its log may have the last copy of recent changes. Unless you have exported them, first run: credence audit export backups/ --from-directory \(ShellWord.quoted(directory))")
+            guard plan.isMember, !plan.isSuperseded else { return lines }
             let others = plan.others.map(Table.printable)
             lines.append(
                 others.isEmpty

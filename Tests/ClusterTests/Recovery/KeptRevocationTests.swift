@@ -16,17 +16,19 @@ extension ClusterTests {
                     """)
                 try await site.awaitFollowing(site.verifiers)
                 try await site.stopMembers(keepingDisks: true)
-                let first = try await site.restore("backups --until $(cat until) --keep-revocations")
+                let first = try await site.restore("backups --until $(cat until)")
                 #expect(first.contains(/(?s)applied again:.*\(b\) of b.*UNDONE.*\(a\) of a/), "\(first)")
                 try await site.expectEverywhere(accepted: ["a", "c", "d"])
 
                 // This history has a backup, but no export of its first entries.
-                try await site.run("credence token edit c --disable; credence snapshot save backups/m3/ --key-in-clear")
+                try await site.run(
+                    "credence token edit c --disable; credence snapshot save backups/m3/ --passphrase-file backup.passphrase"
+                )
                 try await site.awaitFollowing(site.verifiers)
                 try await site.stopMembers(keepingDisks: false)
                 let histories = try await site.histories().map(\.file)
                 try #require(histories.count == 2 && histories[1].hasPrefix("backups/m3/"), "\(histories)")
-                try await site.restore("backups --replay \(histories[1]) --keep-revocations")
+                try await site.restore("backups --replay \(histories[1])")
                 try await site.expectEverywhere(accepted: ["a", "d"])
 
                 // The second history has later entries, but not those that it left out.
@@ -40,7 +42,7 @@ extension ClusterTests {
                 try await site.run("credence audit export backups/m3 --from-directory \(site.voter.data)")
                 // The first restore has copied the revocation of b, which now turns out to be part of the mistake.
                 try await site.restore(
-                    "backups --replay \(histories[0]) --until $(cat until) --drop-through 999 --keep-revocations")
+                    "backups --replay \(histories[0]) --until $(cat until) --drop-through 999")
                 try await site.expectEverywhere(accepted: ["a", "b"])
             }
         }
@@ -86,8 +88,40 @@ extension ClusterTests {
 
                     # Only a limit before the damage accepts the loss.
                     restore() { rm -rf r; credence snapshot restore b --data r --advertise 127.0.0.1:1 --encrypt-keystore false --yes "$@"; }
-                    restore --until now && exit 1
-                    restore --until $(($(cat last) - 1))
+                    restore --until now --no-keep-revocations && exit 1
+                    restore --until $(($(cat last) - 1)) && exit 1
+                    restore --until $(($(cat last) - 1)) --no-keep-revocations
+                    """)
+            }
+        }
+
+        @Test("a backup is not restored without the export beside it, or without the one that a wipe has left")
+        func singleFile() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
+                try await shell.run(
+                    """
+                    (umask 077; echo 'of the backup' > passphrase)
+                    credence snapshot save b/ --passphrase-file passphrase; credence snapshot save clear --key-in-clear
+                    credence revoke --kind owner --unseen one; credence audit export b; credence revoke --kind owner --unseen two
+                    restore() { rm -rf r; credence snapshot restore --data r --advertise 127.0.0.1:1 --encrypt-keystore false --yes \\
+                        --snapshot-passphrase-file passphrase "$@" 2> said; }
+                    restore b/*.snapshot && exit 1; grep 'may have revocations' said
+                    restore b/*.snapshot --no-keep-revocations
+                    restore b/*.snapshot --replay b/*.audit
+                    cp -r b c; echo > c/newer.snapshot; restore c/credence-*.snapshot --replay c/*.audit && exit 1; grep newer said
+                    restore clear --no-keep-revocations && exit 1; grep 'key in plaintext' said
+                    credence snapshot inspect b --passphrase-file passphrase 2>&1 | grep 'the backup is unchanged'
+                    """)
+                try await cluster.kill(cluster[0])
+                let data = await cluster[0].data
+                try await shell.run(
+                    """
+                    credence member wipe --data \(data) --yes
+                    restore() { credence snapshot restore b --data \(data) --advertise 127.0.0.1:1 --encrypt-keystore false --yes \\
+                        --snapshot-passphrase-file passphrase 2> said; }
+                    restore && exit 1; grep 'has later changes' said
+                    cp \(data)/m1-*.audit b; restore
                     """)
             }
         }

@@ -160,7 +160,7 @@ extension ClusterTests {
                     credence audit export export
                     """)
                 try await site.cluster.killAfterWriting(site.verifier)
-                try await site.restore("first --replay export --until $(cat until)", as: "r1")
+                try await site.restore("first --replay export --until $(cat until) --no-keep-revocations", as: "r1")
                 try await site.run("credence cluster declare-gone m1 web; \(Self.save("second"))")
                 try await site.letFollow()
                 try await site.run("credence revoke - < key")
@@ -186,7 +186,7 @@ extension ClusterTests {
                 }
                 for (backup, name) in [("second", "r1"), ("first", "r2")] {
                     try await site.cluster.killAfterWriting(site.verifier)
-                    try await site.restore(backup, as: name)
+                    try await site.restore(backup + " --no-keep-revocations", as: name)
                     try await site.letFollow()
                 }
             }

@@ -125,7 +125,7 @@ private struct RecoveryModel {
     private mutating func restore(_ source: String) async throws {
         let keepsRevocations = Bool.random(using: &random)
         let output = try await site.restore(
-            source + (keepsRevocations ? " --keep-revocations" : ""), atReplica: Bool.random(using: &random))
+            source + (keepsRevocations ? "" : " --no-keep-revocations"), atReplica: Bool.random(using: &random))
         unsavedRevocations = []
         let undone = output.firstRange(of: "UNDONE").map { output[$0.upperBound...] } ?? ""
         let revived = savedRevocations.intersection(try await site.acceptedKeys(on: site.voter))
@@ -175,7 +175,7 @@ private struct RecoveryModel {
                 """
                 for file in \(files.reversed().joined(separator: " ")); do
                     rm -rf trial trial.audit
-                    restore $file --until \(change.index) --data trial --advertise 127.0.0.1:1 || continue
+                    restore $file --until \(change.index) --no-keep-revocations --data trial --advertise 127.0.0.1:1 || continue
                     credence audit export trial.audit --from-directory trial
                     if grep -q \(change.chain) trial.audit; then exit 0; fi
                 done

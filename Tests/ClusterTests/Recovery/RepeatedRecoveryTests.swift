@@ -16,7 +16,7 @@ extension ClusterTests {
                     """)
                 try await site.expectEverywhere(accepted: ["late", "rotated"])
                 try await site.stopMembers(keepingDisks: false)
-                let output = try await site.restore("backups --until $(cat until)")
+                let output = try await site.restore("backups --until $(cat until) --no-keep-revocations")
                 #expect(output.contains("STOP WORKING: 2 API keys."), "\(output)")
                 try await site.expectEverywhere(accepted: ["early"])
                 try await site.run("ls \(site.ephemeral.data)/*.audit")
@@ -149,7 +149,7 @@ extension ClusterTests {
                     let member = try await cluster.newMember(name)
                     try await shell.run(
                         "credence snapshot restore $(ls -t b/* | sed -n \(position)p) --data \(member.data) "
-                            + "--advertise \(member.address) --encrypt-keystore false --yes")
+                            + "--advertise \(member.address) --encrypt-keystore false --yes --no-keep-revocations")
                     try await cluster.start(member)
                     let inspection = try await shell.attempt(
                         """

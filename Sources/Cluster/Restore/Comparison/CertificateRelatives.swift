@@ -1,5 +1,6 @@
 import Crypto
 import HashTreeCollections
+import Synchronization
 import TrustStore
 
 /// Finds the certificates of one state in another state, where they may have other fingerprints.
@@ -56,8 +57,20 @@ extension TrustedCertificateRecord {
 }
 
 extension NewAuthority {
+    private static let knownIdentitiesMax: Int = 1_024
+    /// By DER. A comparison looks for the relatives of each CA among all others, and parsing takes most of that time.
+    private static let knownIdentities: Mutex<[[UInt8]: String]> = Mutex([:])
+
     /// The CA's name and key. A certificate that cannot be parsed has no relatives.
-    var identity: String { (try? Certificate(der: certificate))?.issuerIdentity.text ?? fingerprint }
+    var identity: String {
+        Self.knownIdentities.withLock { known in
+            if let identity: String = known[certificate] { return identity }
+            guard let parsed = try? Certificate(der: certificate) else { return fingerprint }
+            if known.count == Self.knownIdentitiesMax { known = [:] }
+            known[certificate] = parsed.issuerIdentity.text
+            return parsed.issuerIdentity.text
+        }
+    }
 }
 
 extension AuthorityRecord {

@@ -33,6 +33,7 @@ struct RevocationComparison {
         missing += broadRevocations(in: target, now: now)
         missing += descendantRevocations(in: target)
         missing += suspensions(in: target)
+        missing += renamedIssuers(in: target)
         missing += authorityRemovals(in: target)
         missing += roleRestrictions(in: target)
         missing += issuerRestrictions(in: target)
