@@ -156,12 +156,15 @@ struct ReleasedDataChecks {
 
     /// The backup restores to a cluster that gives the same verdicts.
     func backup() async throws {
+        // A restore refuses to ignore the later export that some fixtures have beside the backup.
+        let alone = "\(cluster.directory)/alone/backup.credence"
+        let copied = try await cluster.run(["-D", "\(cluster.directory)/backup.credence", alone], binary: "install")
+        try #require(copied.exitCode == 0, "\(copied.transcript)")
         let port = (cluster.members.map(\.port).max() ?? 0) + 2
         let restored = Member(name: "restored", port: port, directory: cluster.directory)
         let done = try await cluster.run(
             [
-                "snapshot", "restore", "\(cluster.directory)/backup.credence", "--snapshot-passphrase-file",
-                "\(cluster.directory)/backup.pass",
+                "snapshot", "restore", alone, "--snapshot-passphrase-file", "\(cluster.directory)/backup.pass",
             ]
                 + restored.restoreArguments + cluster.keystoreArguments)
         #expect(done.exitCode == 0, "\(done.transcript)")
