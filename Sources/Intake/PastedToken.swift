@@ -63,7 +63,7 @@ package enum PastedToken {
     // MARK: - Recognizing a complete token
 
     /// A complete JWS has three parts. The signature length of its algorithm determines where it ends.
-    private static func isWholeJWS(_ text: String) -> Bool {
+    package static func isWholeJWS(_ text: String) -> Bool {
         let parts = text.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
         guard parts.count == 3, text.allSatisfy(isJWSCharacter) else { return false }
         guard let headerBytes = Base64URL.decode(Array(parts[0]).span), let header = try? JSON(parsing: headerBytes),

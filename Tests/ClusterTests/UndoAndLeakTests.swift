@@ -13,6 +13,13 @@ extension ClusterTests {
                     """
                     backend=$(credence token create --subject backend --scope admin)
                     as() { CREDENCE_TOKEN=$backend "$@" --ca ca.crt --address \(await cluster[0].address); }
+                    \(Self.newKey) beside > beside
+                    openssl genpkey -algorithm ed25519 > unknown.key
+                    cat beside unknown.key | credence revoke - > said && exit 1
+                    grep 'matches no stored client certificate' said
+                    credence token verify - --audience api < beside && exit 1
+                    cat beside unknown.key | credence revoke - --accept-remaining
+
                     for n in 1 2 3 4; do as \(Self.newKey) customer/$n > key; done
                     as credence trust issue --name deputy --out deputy --admin
                     as credence client create portal --scope read --audience @cluster
@@ -102,7 +109,7 @@ extension ClusterTests {
                     gzip < app.log | credence revoke - 2> said && exit 1
                     grep 'compressed with gzip' said
                     \(Self.newKey) logged > logged
-                    { cat logged; echo; gzip < first; echo done; } | credence revoke - --format json > said
+                    { cat logged; echo; gzip < first; echo done; } | credence revoke - --format json > said && exit 1
                     jq -e '.warnings[0] | contains("compressed with gzip")' said
                     credence token verify - --audience api < logged && exit 1
                     \(Self.newKey) current > current
@@ -112,6 +119,13 @@ extension ClusterTests {
                     credence revoke - --format json < app.log | jq -e '.outcome == "revoked" and (.matches | length) == 3'
                     for key in first last; do credence token verify - --audience api < $key && exit 1; done
                     credence trust explain device.crt && exit 1
+
+                    \(Self.newKey) beside > beside
+                    openssl genpkey -algorithm ed25519 > unknown.key
+                    cat beside unknown.key | credence revoke - > said && exit 1
+                    grep 'matches no stored client certificate' said
+                    credence token verify - --audience api < beside && exit 1
+                    cat beside unknown.key | credence revoke - --accept-remaining
 
                     for n in 1 2 3 4; do \(Self.newKey) c$n; done > four
                     echo no | script -qec 'credence revoke - < four' /dev/null

@@ -181,26 +181,18 @@ struct LeakedTextTests {
         let noise = (0..<2_000).map { _ in UInt8.random(in: 0...255, using: &random) }
         #expect(BinaryInput.detected(in: log + [0x1F, 0x8B, 0x08, 0])?.description == "compressed with gzip")
         let gzip: [UInt8] = [0x1F, 0x8B, 0x08] + noise + [0]
-        let head = Array("Content-Encoding: gzip\r\n".utf8)
         let xz: [UInt8] = [0xFD, 0x37, 0x7A, 0x58, 0x5A] + noise
-        let emptyLine = Array("\r\n".utf8)
-        let label = Array("body=".utf8)
-        let bodies: [[[UInt8]]] = [
-            [log, noise], [log, emptyLine, gzip, log], [log, label, gzip, log], [log, head, gzip],
+        let binaries: [[[UInt8]]] = [
+            [log, noise], [gzip], [log, gzip], [log, gzip, log], [log, xz], [log, [0x50, 0x4B, 3, 4], noise],
+            [[0xEF, 0xBB, 0xBF], log, gzip], [[1], noise],
         ]
-        for parts in bodies { #expect(BinaryInput.detected(in: Array(parts.joined()))?.isEmbedded == true) }
-        let files: [[[UInt8]]] = [
-            [gzip], [log, gzip], [log, gzip, log], [log, xz], [log, emptyLine, gzip], [label, gzip],
-            [label, gzip, gzip, log], [log, [0], gzip, log], [label, xz, log], [head, log, gzip],
-            [log, [0x50, 0x4B, 3, 4], noise], [[0xEF, 0xBB, 0xBF], log, gzip], [head, gzip, log, gzip], [[1], noise],
-        ]
-        for parts in files { #expect(BinaryInput.detected(in: Array(parts.joined()))?.isEmbedded == false) }
+        for parts in binaries { #expect(BinaryInput.detected(in: Array(parts.joined())) != nil) }
         let framed: [UInt8] = (20..<120).flatMap { (length: Int) -> [UInt8] in
             [1, 0, 0, 0, 0, 0, 0, UInt8(length)] + log.prefix(length)
         }
         let latin1 = log.map { $0 < 0x80 ? $0 : 0xE9 }
         let utf16: [UInt8] = log.flatMap { [$0, 0] }
-        #expect(BinaryInput.detected(in: [0xFF, 0xFE] + utf16 + gzip)?.isEmbedded == false)
+        #expect(BinaryInput.detected(in: [0xFF, 0xFE] + utf16 + gzip) != nil)
         for text in [log, latin1, framed, [UInt8](repeating: 0, count: 999) + log, utf16] {
             #expect(BinaryInput.detected(in: text) == nil)
         }

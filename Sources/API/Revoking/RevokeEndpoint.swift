@@ -119,6 +119,13 @@ enum RevokeEndpoint {
         let isEnforced = runs.allSatisfy(\.after.isEnforced)
         var response = resolution.response
         response.warnings = resolution.warnings + distinctWarnings(of: runs)
+        let administrators: Int = adminTokenCount(issuedByLeakedTokensOf: runs, besides: stops)
+        if administrators > 0 {
+            response.unrevokedCount = (response.unrevokedCount ?? 0) + Int64(administrators)
+            response.warnings?.append(
+                "Admin tokens that this token issued still work (\(administrators)). After a leak, revoke it again with its descendants."
+            )
+        }
         response.stops = PlanReport.list(stops)
         response.stopsCount = PlanReport.count(stops)
         if !request.dryRun {
@@ -137,6 +144,17 @@ enum RevokeEndpoint {
         response.ends = Body(CredentialLoss(of: runs.map(\.before)))
         labelUndoIDs(in: &response, of: request, exchange)
         return response
+    }
+
+    private static func adminTokenCount(issuedByLeakedTokensOf runs: [RevocationRun], besides stops: [PlanEntry]) -> Int
+    {
+        let leaked: [RevocationRun] = runs.filter {
+            $0.revocation.holder.kind == .token && $0.revocation.holder.way == .secret && $0.revocation.extent == .own
+        }
+        let issued: [AccessItem] = leaked.flatMap(\.after.graph.items).filter {
+            $0.kind == .token && !$0.standing.hasEnded && $0.scopes?.contains(ScopeSet.administration) == true
+        }
+        return Set(issued.map(\.id)).subtracting(stops.map(\.id)).count
     }
 
     private static func distinctWarnings(of runs: [RevocationRun]) -> [String] {

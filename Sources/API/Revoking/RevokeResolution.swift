@@ -5,7 +5,7 @@ import TrustStore
 
 /// What the text or the secrets of a request to `POST /1.0/revoke` identify.
 struct RevokeResolution: Sendable {
-    /// The most meanings of an ambiguous text that a response lists.
+    /// The most meanings of an ambiguous text, or unknown secrets, that a response lists.
     private static let choicesMax: Int = 20
     private static let secretOutsideRole: Problem = Problem(
         roleRefusal:
@@ -43,7 +43,14 @@ struct RevokeResolution: Sendable {
                 roleRefusal = refusal
             }
         }
-        warnings = resolver.warnings(aboutKeysAmong: request.candidates)
+        let unrevoked: [String] = LeakRemainder(
+            among: request.candidates, matches: matches, in: view, at: now, isAdministrator: roles == nil
+        ).descriptions
+        warnings = Array(unrevoked.prefix(Self.choicesMax))
+        if unrevoked.count > warnings.count {
+            warnings.append("The input has \(unrevoked.count - warnings.count) more such secrets.")
+        }
+        if !unrevoked.isEmpty { response.unrevokedCount = Int64(unrevoked.count) }
         if let warning: String = request.text.flatMap({ LeakedText($0).skippedCertificatesWarning }) {
             warnings.append(warning)
         }

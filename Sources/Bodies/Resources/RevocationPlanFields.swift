@@ -65,6 +65,10 @@ package struct RevokeResultFields: Fields {
     package let serialMatches = OptionalField(
         "serial_matches", .objects(SerialMatchFields.self),
         "If nothing matches: what the text would mean as a serial number.")
+    package let unrevokedCount = OptionalField(
+        "unrevoked_count", .integer,
+        "The number of secrets that may still work: unknown ones and private keys in the input, and admin tokens that a leaked token issued. The warnings name them."
+    )
 
     static let descendantUndoSummary: String =
         "The IDs in undo_ids that bring back only descendants. The others bring back the owner's own credentials, including a leaked one."

@@ -26,14 +26,18 @@ struct LeakBatches {
         guard all.count > 1 else { return RevocationInput.Requests(all: all, warnings: warnings) }
 
         var matching: [Request] = []
+        var hasRemainder: Bool = false
         for request in all {
             if let plan: Body<RevokeResultFields> = try await remote.emptyPlan(of: request) {
                 warnings += plan.warnings ?? []
+                if plan.unrevokedCount != nil { hasRemainder = true }
             } else {
                 matching.append(request)
             }
         }
-        return RevocationInput.Requests(all: matching.isEmpty ? [all[all.count - 1]] : matching, warnings: warnings)
+        return RevocationInput.Requests(
+            all: matching.isEmpty ? [all[all.count - 1]] : matching, warnings: warnings,
+            unfinished: hasRemainder ? RevocationInput.remainder : nil)
     }
 
     /// Returns at least one batch.

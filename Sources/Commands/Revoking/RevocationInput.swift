@@ -21,6 +21,8 @@ struct RevocationInput {
         var isLeak: Bool { all[0].secrets != nil }
     }
 
+    static let remainder: CommandFailure = .refused(
+        "a secret may still work; deal with the warnings above, or pass --accept-remaining")
     private static let nameBytesMax: Int = 1_024
 
     let remote: Remote
@@ -92,18 +94,13 @@ struct RevocationInput {
         return try await requests(forText: text, in: bytes, acceptsName: true)
     }
 
-    /// Secrets in the readable part are always revoked. A binary file also fails the command, because it may hold more.
+    /// Secrets in the readable part are always revoked. The command then fails, because the binary part may have more.
     private func requests(forText text: String, in bytes: [UInt8], beside binary: BinaryInput)
         async throws(CommandFailure) -> Requests
     {
         var requests: Requests = try await requests(forText: text, in: bytes, acceptsName: false)
         requests.warnings.append(
             "The command cannot search input that is \(binary.description), so any secrets in that part still work.")
-        if binary.isEmbedded {
-            requests.warnings.append("To search that part, extract it and convert it with `\(binary.reader)`.")
-            return requests
-        }
-
         let advice: String = "unpack any archive and convert each file to text, for example with `\(binary.reader)`"
         guard try await remote.emptyPlan(of: requests.all[0]) == nil else {
             throw .usage("the input is \(binary.description), so nothing was revoked; \(advice)")
@@ -126,9 +123,7 @@ struct RevocationInput {
         var requests: Requests = try await LeakBatches(remote: remote, base: base).requests(for: leak)
         // If none of the candidates is a secret, the whole text is tried as a name.
         if mayBeName, try await remote.emptyPlan(of: requests.all[0]) != nil { return asText }
-        if !leak.isComplete || leak.hasUnreadableKey {
-            requests.unfinished = .refused("the input may have a secret that still works; see the warning above")
-        }
+        if !leak.isComplete || leak.hasUnreadableKey { requests.unfinished = Self.remainder }
         if let warning: String = leak.skippedCertificatesWarning { requests.warnings.append(warning) }
         return requests
     }

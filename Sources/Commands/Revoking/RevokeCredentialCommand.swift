@@ -30,7 +30,8 @@ struct RevokeCredentialCommand: Verb {
             "With --with-descendants, keep what was issued before this time: a timestamp, a date, or a duration such as 2d."
     )
     var since: String?
-    @Flag(help: "With --with-descendants, succeed even if related access still works.") var acceptRemaining: Bool =
+    @Flag(help: "With --with-descendants or a leak, succeed even if the command names something that may still work.")
+    var acceptRemaining: Bool =
         false
     @Option(help: "Match only this kind: owner, token, certificate, client, key, issuer, add_token or join_token.")
     var kind: String?
@@ -73,18 +74,21 @@ struct RevokeCredentialCommand: Verb {
             .requests(for: text)
         for warning in requests.warnings { Terminal.error("WARNING: \(Table.printable(warning))") }
         defer { if requests.isLeak { Terminal.error(Self.limitOfSearch) } }
-        try await carryOut(requests, remote)
+        let result: Plan = try await carryOut(requests, remote)
+        guard !acceptRemaining else { return }
         if let failure: CommandFailure = requests.unfinished { throw failure }
+        if StreamArgument.isStandardInput(text), result.unrevokedCount != nil { throw RevocationInput.remainder }
     }
 
-    private func carryOut(_ requests: RevocationInput.Requests, _ remote: Remote) async throws(CommandFailure) {
+    private func carryOut(_ requests: RevocationInput.Requests, _ remote: Remote) async throws(CommandFailure) -> Plan {
         guard !dryRun else {
             let plan: Plan = try await plan(requests, remote)
             showStops(of: plan)
             if let text: String = LossPreview(plan.ends).text ?? LossPreview(plan.ends).permanence {
                 Terminal.error(text)
             }
-            return finish(plan, "This was a dry run, so nothing was revoked.")
+            finish(plan, "This was a dry run, so nothing was revoked.")
+            return plan
         }
         let hasShownPlan: Bool = try await confirm(requests, remote)
         var results: [Plan] = []
@@ -100,7 +104,11 @@ struct RevokeCredentialCommand: Verb {
                 rejections.append(error)
             }
         }
-        guard let first: CommandFailure = rejections.first else { return try conclude(merged(results, of: requests)) }
+        guard let first: CommandFailure = rejections.first else {
+            let result: Plan = merged(results, of: requests)
+            try conclude(result)
+            return result
+        }
         var messages: [String] = rejections.map(\.message)
         if !results.isEmpty {
             messages.append("Only part of the input was revoked.")
@@ -173,6 +181,7 @@ struct RevokeCredentialCommand: Verb {
         }
         if !undoIDs.isEmpty { last.undoIDs = undoIDs }
         last.ends = first.ends
+        last.unrevokedCount = first.unrevokedCount
         if let descendantUndoIDs { last.descendantUndoIDs = descendantUndoIDs }
         return last
     }

@@ -19,6 +19,7 @@ extension Body<RevokeResultFields> {
             $0.stillWorks = Self.distinct((self.remainder.stillWorks ?? []) + (later.remainder.stillWorks ?? []))
             $0.stillWorksCount = (self.remainder.stillWorksCount ?? 0) + (later.remainder.stillWorksCount ?? 0)
         }
+        if let count: Int64 = self.unrevokedCount { merged.unrevokedCount = count + (later.unrevokedCount ?? 0) }
         if let first = self.ends, let second = later.ends { merged.ends = first.adding(second) }
         return merged
     }

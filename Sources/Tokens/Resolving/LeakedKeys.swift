@@ -4,6 +4,18 @@ internal import TrustStore
 
 /// The public keys in a request, each of which stands for a private key that has leaked.
 struct LeakedKeys {
+    struct ClusterKey {
+        let key: [UInt8]?
+        let owner: String
+        let remedy: Remedy
+
+        init(of certificate: [UInt8], owner: String, remedy: Remedy) {
+            key = try? Certificate(der: certificate).subjectPublicKeyInfo
+            self.owner = owner
+            self.remedy = remedy
+        }
+    }
+
     /// Every DER sequence begins with this byte, and so does a public key inside a certificate.
     private static let sequenceTag: UInt8 = 0x30
 
@@ -42,12 +54,29 @@ struct LeakedKeys {
         try? Certificate(der: authority.certificate).subjectPublicKeyInfo
     }
 
+    /// The leaked keys that the cluster itself uses, and how to replace each.
+    func clusterKeys(in state: TrustState) -> [ClusterKey] {
+        guard !keys.isEmpty, let cluster: ClusterRecord = state.cluster else { return [] }
+        let serverRemedy: Remedy =
+            cluster.isServerCertificateOperators ? .uploadServerCertificate : .resetServerCertificate
+        var all: [ClusterKey] = [
+            ClusterKey(of: cluster.caCertificate, owner: "the cluster's CA", remedy: .rotateSecrets),
+            ClusterKey(
+                of: cluster.serverCertificate.first ?? [], owner: "the server certificate", remedy: serverRemedy),
+        ]
+        all += state.members.values.sorted { $0.name < $1.name }.map {
+            ClusterKey(of: $0.certificate, owner: "a member", remedy: .removeKeyHolder($0.name))
+        }
+        return all.filter { $0.key.map(keys.contains) ?? false }
+    }
+
     func unmatchedCount(in state: TrustState) -> Int {
         let lengths = Set<Int>(keys.map(\.count))
         var unmatched: Set<[UInt8]> = keys
         unmatched.subtract(entries(in: state).flatMap { leakedKeys(of: $0, lengths: lengths) })
         unmatched.subtract(state.signingKeys.values.compactMap(\.publicKey))
         unmatched.subtract(authorities(in: state).compactMap(Self.key))
+        unmatched.subtract(clusterKeys(in: state).compactMap(\.key))
         unmatched.subtract(certificates.compactMap { try? Certificate(pem: $0).subjectPublicKeyInfo })
         return unmatched.count
     }

@@ -73,25 +73,6 @@ extension Resolver {
         return found
     }
 
-    /// About the public keys among the strings whose owners a revocation does not reach.
-    package func warnings(aboutKeysAmong candidates: [String]) -> [String] {
-        let keys = LeakedKeys(among: candidates)
-        var warnings: [String] = keys.authorities(in: view.state).map { authority in
-            guard roles == nil else { return "The input has the private key of a trusted CA. Tell an administrator." }
-            let command: String = Remedy.remove(.authority, authority.name).command
-            return
-                "The input has the private key of a trusted CA. To stop trusting all of its clients, run `\(command)`."
-        }
-        let count: Int = keys.unmatchedCount(in: view.state)
-        guard count > 0 else { return warnings }
-        let subject: String =
-            count == 1 ? "A private key in the input matches" : "\(count) private keys in the input match"
-        warnings.append(
-            "\(subject) no stored client certificate or signing key. If a trusted CA issued its certificate, revoke that certificate by its file."
-        )
-        return warnings
-    }
-
     /// If a restore lost the renewal that issued this certificate, its entry has another fingerprint. Both are meant.
     private func resolve(_ certificate: Certificate) -> [Match] {
         let entry: TrustedCertificateRecord? = RenewalPermit.entry(ofLostRenewal: certificate, in: view.state)

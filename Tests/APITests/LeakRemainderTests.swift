@@ -1,0 +1,70 @@
+import Cluster
+import Crypto
+import Intake
+import JOSE
+import Testing
+import TrustStore
+
+@testable import API
+
+@Suite("What remains after a leak is revoked")
+struct LeakRemainderTests {
+    private func revoke(_ secrets: [String], _ served: ServedMember, descendants: Bool = false) async throws -> JSON {
+        try await served.operate(
+            "POST", "/1.0/revoke", ["secrets": .strings(secrets), "with_descendants": .bool(descendants)])
+    }
+
+    private func secrets(of served: ServedMember) async throws -> [String] {
+        var secrets: [String] = []
+        for isKey in [false, true] {
+            let body: JSON = ["subject": "shop", "scopes": ["app"], "audience": "api", "api_key": .bool(isKey)]
+            secrets.append(try #require(try await served.operate("POST", "/1.0/tokens", body)["token"]?.stringValue))
+        }
+        return secrets
+    }
+
+    @Test("the secrets of another cluster are named without their text, and revoked ones are not")
+    func unknownSecrets() async throws {
+        try await ServedMember.with { staging in
+            let join = JoinToken(
+                serverName: "m2", fingerprint: String(repeating: "a", count: 64), addresses: ["127.0.0.1:1"],
+                secret: String(repeating: "b", count: 64), expiresAt: 4_000_000_000)
+            let foreign = try await secrets(of: staging) + [join.text]
+            try await ServedMember.with { production in
+                let own = try await secrets(of: production)
+                let mixed = try await revoke(own + foreign, production)
+                #expect(mixed["unrevoked_count"] == 3 && mixed["matches"]?.arrayValue?.count == 2)
+                #expect(mixed["warnings"]?.arrayValue?.count == 3)
+                #expect(!foreign.contains { mixed.encodedString.contains($0.suffix(20)) })
+                #expect(try await revoke(own, production)["unrevoked_count"] == nil)
+            }
+        }
+    }
+
+    @Test("the keys of the cluster's CA and server certificate remain, even beside their certificates")
+    func clusterKeys() async throws {
+        try await ServedMember.with { served in
+            let cluster = try #require(served.member.view.state.cluster)
+            for der in [cluster.caCertificate, cluster.serverCertificate[0]] {
+                let certificate = try Certificate(der: der)
+                let pair = [certificate.pem, PEM.encode(label: "PUBLIC KEY", certificate.subjectPublicKeyInfo)]
+                let plan = try await served.operate(
+                    "POST", "/1.0/revoke", ["secrets": .strings(try await secrets(of: served) + pair), "dry_run": true])
+                #expect(plan["unrevoked_count"] == 1)
+            }
+        }
+    }
+
+    @Test(
+        "an admin token that a leaked one issued remains until its descendants are revoked", arguments: ["ops", "bob"])
+    func adminTokens(subject: String) async throws {
+        try await ServedMember.with { served in
+            let leaked = try await served.mint("ops", ["admin"])
+            let body: JSON = ["subject": .string(subject), "scopes": ["admin"]]
+            #expect(try await served.send("POST", "/1.0/tokens", body, token: leaked).status < 300)
+            #expect(try await revoke([leaked], served)["unrevoked_count"] == 1)
+            #expect(try await revoke([leaked], served, descendants: true)["unrevoked_count"] == nil)
+            #expect(try await revoke([leaked], served)["unrevoked_count"] == nil)
+        }
+    }
+}
