@@ -17,7 +17,8 @@ package struct LogExport: Sendable {
     package let lastIndex: UInt64
     /// Zero if the log has only routine entries.
     let lastChangeIndex: UInt64
-    private let dataDirectory: String
+    /// A data directory, or its log file.
+    private let source: String
 
     /// Exports the log into a directory. Returns nil if the log has no entries.
     ///
@@ -32,7 +33,7 @@ package struct LogExport: Sendable {
         let file: MemberFile = try AuditFiles.settle(directory) { stores in
             firstIndex = start { (try? stores.chain(at: LogIndex($0.index))) == $0.chain }
         }
-        let export: LogExport? = try LogExport(of: directory, file, from: firstIndex)
+        let export: LogExport? = try LogExport(reading: directory.path, file, from: firstIndex)
         try export?.write(into: target)
         return export
     }
@@ -49,14 +50,19 @@ package struct LogExport: Sendable {
 
     /// Verifies the log from an entry on, and writes nothing yet. Nil if the log has no such entries.
     init?(of directory: DataDirectory, from firstIndex: UInt64 = 0) throws(StartError) {
-        try self.init(of: directory, try AuditFiles.settle(directory), from: firstIndex)
+        try self.init(reading: directory.path, try AuditFiles.settle(directory), from: firstIndex)
     }
 
-    private init?(of directory: DataDirectory, _ file: MemberFile, from first: UInt64) throws(StartError) {
+    /// The whole log, or the Raft log alone if another file is damaged. That has the newest entries.
+    static func salvaged(from directory: DataDirectory, _ file: MemberFile) -> LogExport? {
+        (try? LogExport(of: directory)) ?? (try? LogExport(reading: directory.logPath, file, from: 0))
+    }
+
+    private init?(reading source: String, _ file: MemberFile, from first: UInt64) throws(StartError) {
         var indexes: ClosedRange<UInt64>?
         var lastChain: [UInt8] = []
         var lastChange: UInt64 = 0
-        try Self.read(directory.path, from: first) { index, _, kind, bytes, _, chain in
+        try Self.read(source, from: first) { index, _, kind, bytes, _, chain in
             indexes = min(indexes?.lowerBound ?? index, index)...index
             lastChain = chain
             if EntrySignificance(index: index, kind: UInt64(kind), payload: bytes).isChange { lastChange = index }
@@ -67,7 +73,7 @@ package struct LogExport: Sendable {
         firstIndex = indexes.lowerBound
         lastIndex = indexes.upperBound
         lastChangeIndex = lastChange
-        dataDirectory = directory.path
+        self.source = source
     }
 
     /// The file is durable when this returns.
@@ -76,7 +82,7 @@ package struct LogExport: Sendable {
         let output = Output(path: path + ".part")
         try? PrivateFile.discard(output.path)
         defer { try? PrivateFile.discard(output.path) }
-        try Self.read(dataDirectory, from: firstIndex, each: output.add)
+        try Self.read(source, from: firstIndex, each: output.add)
         do throws(FileError) {
             try output.finish()
             try PrivateFile.publish(output.path, as: path, replacing: true)

@@ -33,7 +33,7 @@ package struct Wiping {
         defer { directory.release() }
         guard var file = try directory.readMemberFile() else { throw .noMember(path: directory.path) }
         var plan = Self.plan(file, directory)
-        let export: LogExport? = file.phase == .ready ? try? LogExport(of: directory) : nil
+        let export: LogExport? = file.phase == .ready ? .salvaged(from: directory, file) : nil
         plan.keptExport = export?.name
         plan.isSuperseded = directory.successor != nil
         guard confirm(plan) else { throw .declined }

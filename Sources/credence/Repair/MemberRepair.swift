@@ -81,7 +81,7 @@ extension MemberCommand {
     struct Wipe: Verb {
         static let configuration = CommandConfiguration(
             abstract: "Delete a stopped member's data, keys first, so that the directory can be reused.",
-            discussion: "For a member that a restore or a recovery has superseded, an export of the audit log stays in the directory.")
+            discussion: "An export of the audit log stays in the directory, because it may have the last copy of recent changes.")
         @OptionGroup var member: StoppedMemberOptions
         @Flag(help: "Do not prompt for confirmation.") var yes = false
 
