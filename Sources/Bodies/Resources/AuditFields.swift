@@ -20,6 +20,8 @@ package struct AuditHeadFields: Fields {
     )
     package let missing = OptionalField(
         "missing", .objects(AuditGapFields.self), "The entries that this member lacks. Absent if it has all of them.")
+    package let mac = OptionalField(
+        "mac", .string, "Authenticates an export that ends with this chain hash. Absent on a verifier.")
 
     package init() {}
 }

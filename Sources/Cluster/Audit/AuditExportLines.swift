@@ -13,7 +13,9 @@ package enum AuditExportLines {
     }
 
     /// - Parameter name: `base` before a run of entries, or `end` after the last entry.
-    package static func point(_ name: String, _ index: Int64, _ chain: [UInt8]) -> String {
-        JSON.object([name: .object(["index": .integer(index), "chain": .string(Hex.encode(chain))])]).encodedString
+    package static func point(_ name: String, _ index: Int64, _ chain: [UInt8], mac: [UInt8]? = nil) -> String {
+        var point: JSONObject = ["index": .integer(index), "chain": .string(Hex.encode(chain))]
+        point["mac"] = mac.map { .string(Hex.encode($0)) }
+        return JSON.object([name: .object(point)]).encodedString
     }
 }

@@ -15,6 +15,9 @@ package struct LaterEntries: Sendable {
     /// later than the known state.
     private let survivorEntries: [Entry]
 
+    /// The ends of the exports that have a MAC.
+    private var macs: [(index: UInt64, chain: [UInt8], mac: [UInt8], file: String)] = []
+
     /// An entry's term must be lower than this.
     private static let termLimit: UInt64 = 1 << 62
 
@@ -52,6 +55,26 @@ package struct LaterEntries: Sendable {
             throw .unreadable("it has more than \(bytesMax) bytes of later changes; use a newer backup")
         }
         entries.append(entry)
+    }
+
+    /// Keeps the MAC of an export, if the entries end where the export does.
+    package mutating func note(_ mac: [UInt8]?, of chain: [UInt8], in file: String) {
+        guard let mac, chain == walk.chain else { return }
+        macs.append((walk.index, chain, mac, file))
+    }
+
+    /// The index up to which a MAC shows that the entries are the cluster's own. Throws if a MAC does not match.
+    func lastAuthenticatedIndex(key: KeyCustody.DataKey) throws(StartError) -> UInt64 {
+        var last: UInt64 = 0
+        for end in macs {
+            switch ExportMAC.check(end.mac, of: end.chain, key: key) {
+            case .valid: last = end.index
+            case .otherKey: continue
+            case .invalid:
+                throw .cannotReplay("the audit export \(end.file) was changed after it was written; use another copy")
+            }
+        }
+        return last
     }
 
     /// False if the later entries are only routine ones.

@@ -12,9 +12,9 @@ package struct RebuildPlan: Sendable {
     package let changedAt: Int64
     /// The number of entries that are replayed on top of the backup or of the surviving member's state.
     package let replayedCount: Int
-    /// The replayed changes that add an administrator or a source of trust. The operator must check that they are
-    /// genuine.
-    package let grants: [LoggedChange]
+    /// The replayed changes that add an administrator or a source of trust, and that no MAC authenticates. The operator
+    /// must check that they are genuine.
+    package internal(set) var grants: [LoggedChange]
     /// The first change that a user made after `--until`.
     package let firstLaterChange: LoggedChange?
     /// The changes after `--until` that took access away.

@@ -104,14 +104,16 @@ package struct Restoring: Sendable {
         }
         var replay = Replay(state, at: store.applied)
         let history = try ReplayedHistory(laterEntries?.entries ?? [], after: replay, until: until)
-        let secrets = try RestoredSecrets(
-            history, cluster: history.kept.state.cluster ?? cluster, backupCustody: Self.custody(of: state, cluster, dataKey, file: path), isTestCopy: isTestCopy)
+        let backupCustody = try Self.custody(of: state, cluster, dataKey, file: path)
+        let authenticated: UInt64 = try laterEntries?.lastAuthenticatedIndex(key: backupCustody.dataKey) ?? 0
+        let secrets = try RestoredSecrets(history, cluster: history.kept.state.cluster ?? cluster, backupCustody: backupCustody, isTestCopy: isTestCopy)
         let key = try PrivateKey.generate(.p256)
         let certificate = try Founding.makeMemberCertificate(
             key.publicKey, clusterID: cluster.id, member: id, authority: secrets.authority, secrets.authorityKey, now: WallClock.nowSeconds())
-        let (rebuilding, plan) = try rebuild(
+        var (rebuilding, plan) = try rebuild(
             around: NewMember(id: id, name: name, addresses: advertise, publicKey: key.publicKey.spki, certificate: certificate.der), history, secrets,
             scratch: directory.statePath + ".next")
+        plan.grants.removeAll { $0.index <= authenticated }
         guard confirm(plan) else { throw StartError.declined }
 
         let entries = history.keptEntries + rebuilding.entries

@@ -79,12 +79,13 @@ extension AuditCommand {
         static func write(_ file: String, since backup: Backup?, from source: Source) async throws(CommandFailure) {
             let output = Output(writer: try AuditExportFile.Writer(creating: file), backup: backup)
             do throws(CommandFailure) {
+                var served: AuditCheck?
                 switch source {
                 case .member(let remote):
-                    _ = try await Verify.checkRemote(remote, from: output.firstIndex, each: output.write)
+                    served = try await Verify.checkRemote(remote, from: output.firstIndex, each: output.write)
                 case .dataDirectory(let directory): try Self.read(directory, into: output)
                 }
-                try output.finish()
+                try output.finish(served: served)
             } catch {
                 output.writer.abandon()
                 try? PrivateFile.remove(file)
@@ -172,7 +173,9 @@ extension AuditCommand {
             try writer.write(text)
         }
 
-        func finish() throws(CommandFailure) {
+        /// - Parameter served: The check of a running member's log, which has its MAC.
+        func finish(served: AuditCheck?) throws(CommandFailure) {
+            if served?.chain == check.chain { check.mac = served?.mac }
             // A stretch is a run of consecutive entries, so a second one means that the log has a gap.
             let isUnbroken = check.stretches.count == 1
             guard backup == nil || (continuesBackup && isUnbroken) else {

@@ -11,7 +11,7 @@ import Notation
 ///     {"credence_audit":1}
 ///     {"base":{"index":0,"chain":"00…"}}
 ///     {"index":1,"term":1,"kind":1,"bytes":"…","chain":"…"}
-///     {"end":{"index":1,"chain":"…"}}
+///     {"end":{"index":1,"chain":"…","mac":"…"}}
 enum AuditExportFile {
     static let firstLine = AuditExportLines.first
     /// The largest entry in base64, with room to spare.
@@ -22,8 +22,8 @@ enum AuditExportFile {
         AuditExportLines.entry(index: text.index, term: text.term, kind: text.kind, bytes: text.bytes, chain: text.chain)
     }
 
-    static func line(_ name: String, _ index: Int64, _ chain: [UInt8]) -> String {
-        AuditExportLines.point(name, index, chain)
+    static func line(_ name: String, _ index: Int64, _ chain: [UInt8], mac: [UInt8]? = nil) -> String {
+        AuditExportLines.point(name, index, chain, mac: mac)
     }
 
     static func isOne(_ path: String) throws(AuditFault) -> Bool {
@@ -98,11 +98,13 @@ enum AuditExportFile {
             if isAtEnd, line.isEmpty { return }
             guard !isAtEnd else { throw damaged("the file has data after the end marker") }
             guard let json = try? JSON(trusting: line) else { throw damaged("its line in the file is corrupt") }
+            let mac: [UInt8]? = json["end"]?["mac"]?.stringValue.flatMap { Hex.decode($0) }
             if let base = Self.point(json["base"]), line == Array(AuditExportFile.line("base", base.index, base.chain).utf8) {
                 try check.begin(at: base.index, chain: base.chain)
                 self.base = base
-            } else if let end = Self.point(json["end"]), line == Array(AuditExportFile.line("end", end.index, end.chain).utf8) {
+            } else if let end = Self.point(json["end"]), line == Array(AuditExportFile.line("end", end.index, end.chain, mac: mac).utf8) {
                 guard end.index == check.index, end.chain == check.chain else { throw damaged("the last entry does not match the end marker of the file") }
+                check.mac = mac
                 isAtEnd = true
             } else if var text = Self.entry(json), line == Array(AuditExportFile.line(text).utf8) {
                 try check.take(text)
@@ -162,7 +164,7 @@ enum AuditExportFile {
 
         func finish(_ check: AuditCheck) throws(CommandFailure) {
             try begin()
-            try put(AuditExportFile.line("end", check.index, check.chain))
+            try put(AuditExportFile.line("end", check.index, check.chain, mac: check.mac))
             do throws(FileError) {
                 try file.take()?.finish(path: path)
             } catch {

@@ -11,6 +11,7 @@ struct AuditPages {
         let index: Int64
         let chain: [UInt8]
         let missing: MissingAuditEntries
+        let mac: [UInt8]?
     }
 
     let remote: Remote
@@ -33,7 +34,7 @@ struct AuditPages {
             Terminal.error(
                 "WARNING: the newest \(count) entries are left out, because this verifier cannot write them to its disk. Free space without restarting it, and run this command again.")
         }
-        return Head(index: head.index, chain: chain, missing: MissingAuditEntries(head))
+        return Head(index: head.index, chain: chain, missing: MissingAuditEntries(head), mac: head.mac.flatMap { Hex.decode($0) })
     }
 
     /// Returns nil for a caller whose role sees only the entries about its own subjects.

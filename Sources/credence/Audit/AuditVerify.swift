@@ -76,6 +76,7 @@ extension AuditCommand {
             guard check.chain == head.chain else {
                 throw failure(.entry(index: UInt64(head.index), what: "its hash differs from the hash of the entry that the member applied"))
             }
+            check.mac = head.mac
             return check
         }
 

@@ -23,6 +23,7 @@ enum LaterAuditExport {
                     "cannot use the audit export \(path): it ends at entry \(check.index) and does not continue entry "
                         + "\(entries.lastIndex); use a newer export of the same cluster, or omit it")
             }
+            entries.note(check.mac, of: check.chain, in: path)
         }
     }
 
@@ -85,6 +86,7 @@ enum LaterAuditExport {
             guard entries.lastIndex == part.through else {
                 throw .cannotReplay("cannot use the audit export \(part.span.path): \(reason)")
             }
+            entries.note(check.mac, of: check.chain, in: part.span.path)
         }
     }
 }

@@ -34,7 +34,8 @@ struct RebuildOptions: ParsableArguments {
         }
         lines += Self.list(
             plan.grants,
-            "These replayed changes add an administrator or a source of trust. Check that they are genuine:")
+            "These replayed changes add an administrator or a source of trust, and are not authenticated. Check that they are genuine:"
+        )
         lines +=
             plan.review?.explanation(of: plan, keepsRevocations: keepsRevocations, isBrief: Terminal.isErrorTerminal)
             ?? []

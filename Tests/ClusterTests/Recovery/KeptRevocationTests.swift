@@ -47,6 +47,45 @@ extension ClusterTests {
             }
         }
 
+        @Test("an export with a wrong MAC is rejected, and the plan lists the administrators of one without a MAC")
+        func authenticatedExport() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
+                try await shell.run(
+                    """
+                    restore() {
+                        rm -rf copy; credence snapshot restore backup --replay "$1" --data copy --name copy \\
+                            --advertise 127.0.0.1:1 --encrypt-keystore false --yes 2> said
+                    }
+                    mkdir exports; credence snapshot save backup --key-in-clear; credence audit export exports/early
+                    credence token create --subject newcomer --scope admin --name newcomer; credence audit export exports/real
+                    restore exports/real; grep genuine said && exit 1
+                    jq -c 'del(.end.mac)' exports/real > exports/stripped
+                    restore exports/stripped; grep -A 1 genuine said | grep newcomer
+                    jq -c --argjson early "$(tail -n 1 exports/early)" 'if .end then .end.mac = $early.end.mac else . end' \\
+                        exports/real > exports/extended
+                    restore exports/extended && exit 1
+                    grep 'was changed after it was written' said
+                    """)
+            }
+        }
+
+        @Test("a wipe leaves an export although the state is damaged")
+        func damagedWipe() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
+                try await shell.run("credence revoke --kind owner --unseen one; \(Self.head) > last")
+                try await cluster.kill(cluster[0])
+                try await shell.run(
+                    """
+                    data=\(cluster[0].data)
+                    rm -f $data/state.db*; seq 9999 > $data/state.db
+                    credence member wipe --data $data --yes
+                    tail -n 1 $data/*.audit | jq -e ".end.index >= $(cat last)"
+                    """)
+            }
+        }
+
         @Test("a damaged, compressed or misplaced export is used, named or refused")
         func damagedFiles() async throws {
             try await withCluster(["m1"]) { cluster in

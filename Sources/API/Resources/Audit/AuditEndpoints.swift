@@ -41,6 +41,7 @@ enum AuditEndpoints {
             if head.unstoredCount > 0 { body.unstored = Int64(head.unstoredCount) }
             body.refusedCalls = Int64(clamping: exchange.settings.counters.refusedCallsCount)
             body.missing = describe(head.gaps)
+            body.mac = exchange.member.exportMAC(of: head.end.chain).map { Hex.encode($0) }
             return .sync(body.json)
         },
     ]
