@@ -76,6 +76,16 @@ package final class ByteStream: LoopHandle, Transport {
         return PeerCredentials(descriptor: descriptor)
     }
 
+    /// Whether the peer has closed its side or reset the connection, even if reading is paused or bytes are unread.
+    package var hasPeerClosed: Bool {
+        guard let descriptor else { return true }
+        var entry = pollfd(fd: descriptor, events: Self.peerShutdownEvent, revents: 0)
+        return unsafe poll(&entry, 1, 0) > 0
+    }
+
+    /// POLLRDHUP, which Glibc does not export to Swift.
+    private static let peerShutdownEvent: Int16 = 0x2000
+
     /// For error texts.
     var peerName: String {
         peerAddress?.description ?? (kind == .pipe ? "the other end of the Unix socket" : "the peer")

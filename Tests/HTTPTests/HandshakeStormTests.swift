@@ -46,7 +46,7 @@ struct HandshakeStormTests {
                 loops: [loop], settings: settings,
                 onHandshakeFailure: { failure in
                     let names: [HandshakeFailure.Cause: String] = [
-                        .notTLS: "marked", .timeout: "timeout", .overloaded: "overloaded",
+                        .notTLS: "marked", .timeout: "timeout", .overloaded: "overloaded", .closed: "closed",
                     ]
                     journal.add(names[failure.cause] ?? "storm")
                     onEvent()
@@ -79,7 +79,7 @@ struct HandshakeStormTests {
             storm.clients.last?.send(Self.markedHello)
             storm.open.send(Self.request)
         }
-        #expect(try await storm.events(count: 101) == ["request"] + Self.storm(7) + ["marked"] + Self.storm(92))
+        #expect(try await storm.events(count: 101) == ["request"] + Self.storm(1) + ["marked"] + Self.storm(98))
     }
 
     @Test("does not starve the oldest handshake")
@@ -92,20 +92,30 @@ struct HandshakeStormTests {
         #expect(try await storm.events(count: 100) == ["marked"] + Self.storm(99))
     }
 
-    @Test("does not delay a handshake in its middle from an address that connects at intervals")
-    func regularClient() async throws {
-        var settings = HTTPServerSettings.patient
-        settings.trustedProxies = TrustedProxies(networks: [try #require(IPNetwork("127.0.0.1"))])
-        let storm = try await Storm(settings: settings)
-        func header(_ number: Int) -> [UInt8] { Array("PROXY TCP4 192.0.2.\(number) 192.0.2.1 40000 443\r\n".utf8) }
-        storm.clients[0].send(header(0) + Self.markedHello)
-        while storm.journal.events.withLock(\.isEmpty) { try await Task.sleep(for: .milliseconds(1)) }
-        try await Task.sleep(for: RegularClients.interval.lowerBound * 2)
-        let hellos = (1..<100).map { $0 == 50 ? header(0) + Self.markedHello : header($0) + Self.invalidHello }
+    @Test("costs no work for clients that have left")
+    func abandoned() async throws {
+        let storm = try await Storm()
         storm.loop.execute {
-            for (client, hello) in zip(storm.clients.dropFirst(), hellos) { client.send(hello) }
+            for client in storm.clients.dropLast() {
+                client.send(Self.invalidHello)
+                client.close()
+            }
+            storm.clients.last?.send(Self.markedHello)
         }
-        #expect(try await storm.events(count: 100) == ["marked", "marked"] + Self.storm(98))
+        #expect(try await storm.events(count: 100).sorted() == Array(repeating: "closed", count: 99) + ["marked"])
+    }
+
+    @Test("takes the places of its own handshakes, and not that of an open connection")
+    func room() async throws {
+        var settings = HTTPServerSettings.patient
+        settings.connectionsMax = 101
+        let storm = try await Storm(settings: settings)
+        let late = try await RawClient.connect(to: storm.address, on: storm.loop)
+        late.send(Self.markedHello)
+        while storm.journal.events.withLock(\.isEmpty) { try await Task.sleep(for: .milliseconds(1)) }
+        storm.open.send(Self.request)
+        #expect(await storm.open.received { $0.hasSuffix("ok") }.hasSuffix("ok"))
+        #expect(try await storm.events(count: 2) == ["marked", "request"])
     }
 
     @Test("does not delay a request if each first message arrives in two parts")

@@ -259,7 +259,7 @@ struct StreamTests {
         let queuedBytes: Int = await withCheckedContinuation { continuation in
             loop.execute {
                 let server = RequestLoop(
-                    loop: loop, settings: .patient, regularClients: RegularClients(), onPeer: nil, onAcceptFailure: nil, onHandshakeFailure: nil
+                    loop: loop, settings: .patient, onPeer: nil, onAcceptFailure: nil, onHandshakeFailure: nil
                 ) { _ in Handler(source: Source()) }
                 let transport = StallingTransport(loop: loop)
                 server.serve(transport, .clear)

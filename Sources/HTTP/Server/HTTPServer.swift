@@ -22,9 +22,8 @@ package final class HTTPServer: Sendable {
         handler: @escaping @Sendable (EventLoop) -> any RequestHandler
     ) {
         precondition(!loops.isEmpty, "a server needs a loop to run on")
-        let regularClients = RegularClients()
         parts = loops.map { loop in
-            LoopBound(RequestLoop(loop: loop, settings: settings, regularClients: regularClients, onPeer: onPeer, onAcceptFailure: onAcceptFailure, onHandshakeFailure: onHandshakeFailure, makeHandler: handler), on: loop)
+            LoopBound(RequestLoop(loop: loop, settings: settings, onPeer: onPeer, onAcceptFailure: onAcceptFailure, onHandshakeFailure: onHandshakeFailure, makeHandler: handler), on: loop)
         }
     }
 

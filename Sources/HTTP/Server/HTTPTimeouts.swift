@@ -3,8 +3,8 @@
 package struct HTTPTimeouts: Sendable, Equatable {
     /// From accepting a TLS connection to the end of its handshake. After it: closed.
     package var handshake: Duration = .seconds(10)
-    /// How long each step of a handshake may wait for others. This time does not count toward `handshake`.
-    package var handshakeQueue: Duration = .seconds(60)
+    /// How long each step of a handshake may wait for others. Few clients wait longer. This time does not count toward `handshake`.
+    package var handshakeQueue: Duration = .seconds(10)
     /// From a request's first byte (or a connection's start) to the end of its head. After it: 408.
     package var header: Duration = .seconds(10)
     /// From the end of the head to the end of the body. After it: 408.

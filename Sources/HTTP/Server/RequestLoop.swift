@@ -17,7 +17,6 @@ final class RequestLoop {
     var tlsContext: TLSContext?
     var keepsAlive = true
     let waitingHandshakes: HandshakeQueue
-    let regularClients: RegularClients
 
     private(set) lazy var handler: any RequestHandler = makeHandler(loop)
     private let makeHandler: @Sendable (EventLoop) -> any RequestHandler
@@ -34,7 +33,7 @@ final class RequestLoop {
     private static let tick: Duration = .milliseconds(500)
 
     init(
-        loop: EventLoop, settings: HTTPServerSettings, regularClients: RegularClients, onPeer: (@Sendable (DetachedTLSStream) -> Void)?,
+        loop: EventLoop, settings: HTTPServerSettings, onPeer: (@Sendable (DetachedTLSStream) -> Void)?,
         onAcceptFailure: (@Sendable (EventLoopError) -> Void)?,
         onHandshakeFailure: (@Sendable (HandshakeFailure) -> Void)?,
         makeHandler: @escaping @Sendable (EventLoop) -> any RequestHandler
@@ -42,7 +41,6 @@ final class RequestLoop {
         self.loop = loop
         tasks = LoopTasks(on: loop)
         waitingHandshakes = HandshakeQueue(on: loop)
-        self.regularClients = regularClients
         self.settings = settings
         budget = BufferBudget(bytesMax: settings.bufferedBytesMax)
         self.onPeer = onPeer
@@ -91,7 +89,8 @@ final class RequestLoop {
     private func makeRoom() -> Bool {
         var silent: [(since: MonotonicInstant, id: ObjectIdentifier, end: () -> Void)] = []
         for (id, connection) in connections where !leaving.contains(id) {
-            if let since = connection.silentSince { silent.append((since, id, connection.abort)) }
+            // A connection in use is silent between its requests, and must outlast the handshakes of a storm.
+            if let since = connection.silentSince { silent.append((since + settings.timeouts.handshake, id, connection.abort)) }
         }
         for (id, handshake) in handshakes where !leaving.contains(id) { silent.append((handshake.beganAt, id, handshake.abort)) }
         silent.sort { $0.since < $1.since }

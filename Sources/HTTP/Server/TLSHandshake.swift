@@ -21,6 +21,8 @@ final class TLSHandshake {
     private var firstByte: UInt8?
     /// True once the client has been told that this port needs HTTPS.
     private var isRefused: Bool = false
+    /// True once TLS has received any bytes.
+    private(set) var hasBegun: Bool = false
 
     /// RFC 8446 §5.1: the content type of a handshake record.
     private static let handshakeRecord: UInt8 = 22
@@ -47,7 +49,7 @@ final class TLSHandshake {
             guard let first = bytesAfterProxyHeader(), !first.isEmpty else { return }
             (preamble, firstByte) = ([], first[0])
             guard !PlainHTTPRefusal.isRequest(beginningWith: first[0]) else { return refusePlainHTTP() }
-            enqueue(first.span, priority: isFromRegularClient() ? .urgent : .ordinary)
+            enqueue(first.span)
         }
         stream.onClose = { [self] _ in owner.forget(self) }
         stream.start()
@@ -55,31 +57,37 @@ final class TLSHandshake {
 
     var isOpen: Bool { stream.isOpen }
 
-    private func isFromRegularClient() -> Bool {
-        guard let host: String = clientAddress?.hostText else { return false }
-        return owner.regularClients.noteConnection(from: host, at: .now())
-    }
-
     /// Every read waits its turn, because any of them can complete the message that starts the key exchange.
-    private func enqueue(_ bytes: borrowing Span<UInt8>, priority: HandshakeQueue.Priority) {
+    private func enqueue(_ bytes: borrowing Span<UInt8>) {
         unread.append(bytes)
         socket.pauseReading()
         deadline.beginWaiting(at: .now())
-        owner.waitingHandshakes.add(self, priority: priority)
+        owner.waitingHandshakes.add(self)
     }
 
     /// Passes the waiting bytes to TLS.
     func proceed() {
+        closeIfAbandoned()
         guard isOpen else { return }
+        hasBegun = true
         deadline.endWaiting(at: .now())
         let bytes: [UInt8] = exchange(&unread, with: [])
         socket.onBytes = passToTLS
         socket.resumeReading()
         passToTLS?(bytes.span)
-        if stream.isHandshaking { socket.onBytes = { [self] in enqueue($0, priority: .urgent) } }
+        if stream.isHandshaking { socket.onBytes = { [self] in enqueue($0) } }
+    }
+
+    /// Reading is paused in the queue, so the socket does not report that its client has left. A client may close its side
+    /// after its last message, but not after its first.
+    private func closeIfAbandoned() {
+        guard isOpen, !hasBegun, !unread.isEmpty, socket.hasPeerClosed else { return }
+        report(.closed)
+        stream.close()
     }
 
     func tick(at now: MonotonicInstant) {
+        closeIfAbandoned()
         guard let cause: HandshakeFailure.Cause = deadline.failure(at: now), stream.isOpen else { return }
         if !isRefused, firstByte != nil || !preamble.isEmpty { report(cause) }
         stream.close()
