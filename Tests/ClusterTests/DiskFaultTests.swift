@@ -28,10 +28,7 @@ extension ClusterTests {
                         _ = try await eventually("\(member.name) verifies on a full disk") {
                             (try? await member.call("GET", "/auth/verify", token: good))?.status == 200 ? true : nil
                         }
-                        let verdict = try await eventually("\(member.name) responds on its socket") {
-                            try? await member.verdict(on: revoked)
-                        }
-                        #expect(verdict["reason"] == "token_revoked")
+                        #expect(try await member.verdict(on: revoked)["reason"] == "token_revoked")
                         try await member.awaitLog("no space left")
                     }
                 }

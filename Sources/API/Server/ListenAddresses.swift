@@ -104,9 +104,10 @@ struct ListenAddresses: Sendable {
     /// - Parameter context: nil for a verifier, which offers the network nothing.
     /// - Returns: where the TLS listener is, or else the one that services use.
     func open(on server: HTTPServer, tls context: TLSContext?) async throws(ServerError) -> SocketAddress {
+        // A script that has seen /readyz succeed on a port uses the socket next.
+        let socket = try await Self.listen(.unix(path: socketPath, mode: Self.socketMode), socketPath, on: server)
         var address = loopback.first
         if let context { address = try await Self.listen(.tls(tls, context), "\(tls)", on: server) }
-        let socket = try await Self.listen(.unix(path: socketPath, mode: Self.socketMode), socketPath, on: server)
         for address in loopback { _ = try await Self.listen(.clear(address), "\(address)", on: server) }
         return address ?? socket
     }
