@@ -169,6 +169,7 @@ package final class CredenceServer: Sendable {
             await http.replaceTLSContext { member.serverTLS.context }
             var tasks: [Task<Void, Never>] = [Task { await search.run() }]
             tasks.append(Task { [settings] in await settings.repeatedFailures.reportPeriodically(to: logger) })
+            tasks.append(Task { await Readiness.shedConnections(of: member, from: http) })
             // Members with a cluster secret have reached each other before, and a new pod's DNS record may take a while.
             if options.clusterSecret == nil { tasks.append(Task { await member.warnIfUnreachable(hasJoinedNow: started.isJoiner) }) }
             if let voters = options.member.voters { tasks.append(Task { await member.raiseVoters(to: voters) }) }

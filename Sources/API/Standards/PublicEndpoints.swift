@@ -150,31 +150,29 @@ enum PublicEndpoints {
         guard !exchange.settings.shutdown.hasBegun else {
             throw .unavailable(.shuttingDown, "this member is about to stop; send new requests to another member")
         }
-        if let trouble = exchange.member.troubleAffectingReadiness {
+        let freshness = exchange.member.freshness(of: exchange.view)
+        switch Readiness(of: exchange.member, in: exchange.view) {
+        case .outOfService(let trouble):
             var problem = outOfService(because: trouble, exchange)
             if let cause = exchange.member.haltCause {
                 problem.metadata = [HaltCause.fieldName: .string(cause.rawValue)]
             }
             throw problem
-        }
-        if exchange.state.cluster != nil, exchange.state.isBelowFloor {
+        case .belowFloor:
             throw .unavailable(
                 .memberStale,
                 "this member's state is at feature level \(exchange.state.featureLevel), and it serves from level \(TrustState.featureLevelMin); "
                     + "the level rises once a voter runs version \(CredenceVersion.text), and a majority of the voters supports that level"
             )
-        }
-        let freshness = exchange.member.freshness(of: exchange.view)
-        guard freshness.vouches else {
-            let age = freshness.ageMilliseconds
+        case .stale:
             let why =
-                age.map { "has not been confirmed up to date for \($0) ms" }
+                freshness.ageMilliseconds.map { "has not been confirmed up to date for \($0) ms" }
                 ?? "has not been confirmed up to date since the member started"
             throw .unavailable(.memberStale, "this member's state \(why)")
-        }
-        guard exchange.member.time.seconds != nil else { throw .clockUnsure }
-        guard !exchange.member.awaitsInboundConnections else {
+        case .clockUnsure: throw .clockUnsure
+        case .notReachable:
             throw .unavailable(.notReachable, "other voters have not connected to this member since it started")
+        case .ready: break
         }
         if let warning = StalenessWarning(freshness) {
             return health("ready", warning: warning.text).with(.warning, warning.value)

@@ -77,6 +77,11 @@ package final class HTTPServer: Sendable {
         for part in parts { await part.run { $0.endConnections(ofClients: fingerprints) } }
     }
 
+    /// Closes the open TLS connections: those that have been idle for this long immediately, and the others after their next response.
+    package func retireTLSConnections(idleFor idle: Duration) async {
+        for part in parts { await part.run { $0.retireTLSConnections(idleFor: idle) } }
+    }
+
     /// From now on, each response closes its connection. The listeners stay open.
     package func disableKeepAlive() async {
         for part in parts { await part.run { $0.keepsAlive = false } }

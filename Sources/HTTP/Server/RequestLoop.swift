@@ -169,6 +169,11 @@ final class RequestLoop {
         }
     }
 
+    func retireTLSConnections(idleFor idle: Duration) {
+        let now = MonotonicInstant.now()
+        for connection in connections.values where connection.isTLS { connection.retire(idleFor: idle, at: now) }
+    }
+
     // MARK: Stopping
 
     /// Stops listening and closes what is idle; `done` runs once nothing is left.

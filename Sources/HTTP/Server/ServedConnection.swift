@@ -118,6 +118,16 @@ final class ServedConnection {
         endStream()
     }
 
+    var isTLS: Bool {
+        if case .tls = info.kind { true } else { false }
+    }
+
+    /// A busy client may be sending its next request, so it is told in a response.
+    func retire(idleFor idle: Duration, at now: MonotonicInstant) {
+        guard let silentSince, now - silentSince >= idle else { return machine.closeAfterAnswer() }
+        stop(at: now)
+    }
+
     func abort() {
         transport.close()
     }
