@@ -11,10 +11,12 @@ package enum Feature: Sendable {
     case endedCredentials
     /// A backup has a MAC. The previous release cannot read it.
     case authenticatedBackups
+    /// A pending key stops waiting for caches when the key that it replaces stops signing.
+    case promptSuccessors
 
     var level: Int64 {
         switch self {
-        case .namedAccess, .lastingRevocations, .endedCredentials, .authenticatedBackups: 9
+        case .namedAccess, .lastingRevocations, .endedCredentials, .authenticatedBackups, .promptSuccessors: 9
         }
     }
 }

@@ -141,8 +141,8 @@ enum PublicEndpoints {
             .with(.cacheControl, "public, max-age=\(keySetSecondsMax)")
     }
 
-    /// The cache lifetime plus one more fetch must fit within the time for which a key is published before it signs.
-    private static let keySetSecondsMax = Member.keyAnnouncementSeconds / 2
+    /// A cache accepts a revoked key for this long.
+    private static let keySetSecondsMax: Int64 = 60
 
     /// A member that cannot write still verifies tokens. It is ready only if no quorum of other voters can write either.
     /// A fault of the member is reported before staleness, because the staleness is only a consequence of the fault.

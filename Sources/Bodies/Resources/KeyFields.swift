@@ -35,7 +35,7 @@ package struct NewKeyFields: Fields {
     package let algorithm = Field("algorithm", .signingAlgorithm, "\(SigningKeyAlgorithm.namesText).")
     package let activateIn = OptionalField(
         "activate_in", .duration,
-        "Minimum delay in seconds before the key starts signing. Default: 120 when replacing a key pair, so that JWKS caches can refresh; otherwise 0."
+        "Minimum delay in seconds before the key starts signing. Default: 7200 when replacing a key pair, so that JWKS caches can refresh; otherwise 0."
     )
 
     package init() {}

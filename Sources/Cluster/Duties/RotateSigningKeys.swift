@@ -6,9 +6,9 @@ import TrustStore
 /// Rotates key pairs that have reached the rotation period. Symmetric keys are not rotated, because a service that
 /// shares one cannot fetch its successor.
 struct RotateSigningKeys: Duty {
-    /// How long a new key is published before it signs, provided that another key can sign in the meantime. This lets
-    /// cached copies of the JWKS pick it up.
-    static let announcementSeconds: Int64 = 120
+    /// How long a new key is published before it signs, provided that another key can sign in the meantime. Gateways ignore
+    /// the JWKS's cache header, and do not fetch it again for an unknown key. Envoy keeps it for 10 minutes, and Istio for 20.
+    static let announcementSeconds: Int64 = 2 * 3_600
 
     private var hasLoggedPause = false
 
@@ -26,9 +26,10 @@ struct RotateSigningKeys: Duty {
             return
         }
         hasLoggedPause = false
+        let delaySeconds: Int64 = min(Self.announcementSeconds, round.state.settings.keyRotationSeconds / 2)
         for algorithm in due {
             round.send("rotate \(algorithm.rawValue)") { context in
-                let key: NewSigningKey? = await Self.generateKey(algorithm, context.shared)
+                let key: NewSigningKey? = await Self.generateKey(algorithm, activateIn: delaySeconds, context.shared)
                 return { _, _ in
                     guard let key else { return [] }
                     return [key]
@@ -38,12 +39,14 @@ struct RotateSigningKeys: Duty {
     }
 
     /// Returns nil after logging a failure.
-    private static func generateKey(_ algorithm: SigningKeyAlgorithm, _ shared: SharedMemberState) async
+    private static func generateKey(
+        _ algorithm: SigningKeyAlgorithm, activateIn seconds: Int64, _ shared: SharedMemberState
+    ) async
         -> NewSigningKey?
     {
         shared.logger.notice("rotating a signing key on schedule", metadata: ["algorithm": "\(algorithm.rawValue)"])
         do throws(ProposeError) {
-            return try await SigningKeyFactory(shared).generate(algorithm, activateIn: announcementSeconds)
+            return try await SigningKeyFactory(shared).generate(algorithm, activateIn: seconds)
         } catch {
             shared.logger.error("failed to rotate a signing key", metadata: ["reason": "\(error)"])
             return nil

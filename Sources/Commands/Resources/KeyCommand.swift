@@ -51,11 +51,11 @@ extension KeyCommand {
                 key is then used only for verification.
 
                 Example:
-                  credence key rotate --algorithm ES256 --activate-in 10m
+                  credence key rotate --algorithm ES256 --activate-in 1d
                 """)
 
         @Option(help: "Signing algorithm: ES256, ES384, ES512, EdDSA, RS256 to RS512, PS256 to PS512, or HS256 to HS512. Default: the algorithm that `credence key default` has set, or else ES256.") var algorithm: String?
-        @Option(help: "Minimum delay before the new key starts signing (90, 10m, 1d). Default: 2m when replacing a key pair, otherwise 0.") var activateIn: String?
+        @Option(help: "Minimum delay before the new key starts signing (90, 10m, 1d). Default: 2h when replacing a key pair, otherwise 0.") var activateIn: String?
         @OptionGroup var existing: IfNotExists
         @OptionGroup var connection: ConnectionOptions
 

@@ -16,7 +16,7 @@ export const rotateKey = currentAlgorithm => openDialog({
     { name: 'algorithm', label: 'Algorithm', value: currentAlgorithm, options: algorithms },
     {
       name: 'delay', label: 'Activation delay',
-      hint: 'Optional. The minimum time before the new key signs. The default is 2m when it replaces a key pair.',
+      hint: 'Optional. The minimum time before the new key signs. The default is 2h when it replaces a key pair.',
     },
   ],
   command: ({ algorithm, delay }) => cli('key rotate', { algorithm, 'activate-in': delay }),
