@@ -85,6 +85,25 @@ struct OAuthTokenTests {
         }
     }
 
+    @Test("a client revokes its own token with an assertion, repeatedly, but not another client's", arguments: ["token", "revoke"])
+    func revocationByAssertion(endpoint: String) async throws {
+        try await ServedMember.with { served async throws in
+            let client = try await trusted(served, restricted: true)
+            let issuer = try #require(served.member.view.state.cluster?.issuer)
+            func revoke(_ token: String, proof: String? = nil) async throws -> Int {
+                let proof = try proof ?? assertion(client, served, ["aud": .string("\(issuer)/oauth2/\(endpoint)")])
+                let body = "token=\(token)&client_assertion=\(proof)&client_assertion_type=\(OAuthName.assertionType)"
+                return try await served.send("POST", "/oauth2/revoke", body: body, fields: Self.form).status
+            }
+            let used = try assertion(client, served)
+            let own = try #require(try await ask(served, byAssertion(used)).json["access_token"]?.stringValue)
+            #expect(try await revoke(own, proof: used) == 401)
+            for token in [own, own, "not-a-token"] { #expect(try await revoke(token) == 200) }
+            #expect(try await verdict(own, served)["reason"] == "token_revoked")
+            #expect(try await revoke(try await served.mint("other", ["app"])) == 403)
+        }
+    }
+
     @Test("private_key_jwt: an assertion for us is a proof; each of its rules is needed")
     func privateKeyJWT() async throws {
         try await ServedMember.with { served async throws in

@@ -235,7 +235,6 @@ struct ResourceTests {
             #expect(first["activate_after"] == JSON.null)
             let atOnce = try await served.send("POST", "/1.0/keys", ["algorithm": "ES256", "activate_in": 0], over: ServedMember.root).metadata
             #expect(atOnce["activate_after"] == atOnce["created_at"])
-            // Copies of the set last half as long as the announcement.
             let published = try await served.send("GET", "/.well-known/jwks.json")
             #expect(published.fields["cache-control"] == "public, max-age=60")
             #expect(published.json["keys"]?.arrayValue?.count == 4)

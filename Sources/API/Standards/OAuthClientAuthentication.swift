@@ -8,12 +8,13 @@ import JOSE
 import Tokens
 import TrustStore
 
-/// Determines which client sent a request to the token endpoint.
+/// Determines which client sent a request to the token endpoint, or an assertion to the revocation endpoint.
 struct OAuthClientAuthentication {
     let exchange: Exchange
+    var path: String = OAuthTokenEndpoint.path
 
     /// Authenticates the client by its secret or its assertion. If it sent neither, the certificate of the connection counts.
-    func oauthClient(_ request: OAuthTokenRequest) async throws(OAuthError) -> OAuthClient {
+    func oauthClient(assertion text: String?, clientID: String?) async throws(OAuthError) -> OAuthClient {
         if case .client(let record) = exchange.caller { return OAuthClient(record) }
         let client: OAuthClient
         let assertion: ClientAssertion?
@@ -22,15 +23,15 @@ struct OAuthClientAuthentication {
             if case .untrusted(let reason?) = exchange.caller, reason == .unknownClient || reason.isOfMember {
                 throw reason
             }
-            assertion = try clientAssertion(request)
+            assertion = try clientAssertion(text)
             client = if let assertion { OAuthClient(assertion.client) } else { try presentedClient() }
         } catch {
             var failure: OAuthError = Self.failure(error)
             // The handler has caught up for the other credentials already.
-            failure.mayBeOutdated = request.assertion != nil && error.suggestsNewRecord
+            failure.mayBeOutdated = text != nil && error.suggestsNewRecord
             throw failure
         }
-        if let clientID = request.clientID, clientID.lowercased() != client.id {
+        if let clientID, clientID.lowercased() != client.id {
             throw OAuthError(
                 .invalidClient,
                 "client_id must be the fingerprint of the trusted client certificate that authenticates this request")
@@ -56,10 +57,15 @@ struct OAuthClientAuthentication {
         )
     }
 
-    private func clientAssertion(_ request: OAuthTokenRequest) throws(RejectionReason) -> ClientAssertion? {
-        guard let text = request.assertion else { return nil }
-        return try exchange.member.authenticate(
-            assertion: Array(text.utf8).span, path: OAuthTokenEndpoint.path, in: exchange.view)
+    /// Libraries name the token endpoint or the requested one as the audience.
+    private func clientAssertion(_ text: String?) throws(RejectionReason) -> ClientAssertion? {
+        guard let bytes: [UInt8] = text.map({ Array($0.utf8) }) else { return nil }
+        do throws(RejectionReason) {
+            return try exchange.member.authenticate(assertion: bytes.span, path: path, in: exchange.view)
+        } catch .audienceMismatch where path != OAuthTokenEndpoint.path {
+            return try exchange.member.authenticate(
+                assertion: bytes.span, path: OAuthTokenEndpoint.path, in: exchange.view)
+        }
     }
 
     /// Marks the assertion as used before anything is granted. If two requests have the same assertion, only one succeeds,

@@ -27,7 +27,15 @@ enum OAuthEndpoints {
             summary: "Authorization endpoint. Always returns an error, because Credence has no browser authorization flow", statuses: [400]), authorize),
         IntrospectionEndpoint.endpoint,
         .postFormWaiting(revocationPath, revocation) { (exchange, form) async throws(Problem) in
-            try await revoke(exchange, token: try form.required(\OAuthRevocationRequestFields.token))
+            let token: String = try form.required(\OAuthRevocationRequestFields.token)
+            try exchange.limitStrangers()
+            let authenticated: Exchange
+            do throws(OAuthError) {
+                authenticated = try await authenticatingAssertion(in: form, exchange)
+            } catch {
+                return error.answer
+            }
+            return try await revoke(authenticated, token: token)
         },
     ]
 
@@ -38,9 +46,15 @@ enum OAuthEndpoints {
 
     // MARK: Revocation
 
+    /// The client of a `client_assertion` becomes the caller, unless the request has another credential.
+    private static func authenticatingAssertion(in form: FormBody, _ exchange: Exchange) async throws(OAuthError) -> Exchange {
+        guard !exchange.caller.isTrusted, let text: String = try OAuthTokenRequest.assertion(in: form) else { return exchange }
+        let client: OAuthClient = try await OAuthClientAuthentication(exchange: exchange, path: revocationPath).oauthClient(assertion: text, clientID: nil)
+        return exchange.with(caller: exchange.state.certificateEntry(presented: client.id).map { .certificate($0, token: nil) })
+    }
+
     /// RFC 7009 §2.2: a token that is no good already has what its owner wants, whatever is wrong with it.
     private static func revoke(_ exchange: Exchange, token: String) async throws(Problem) -> Answer {
-        try exchange.limitStrangers()
         let bytes = Array(token.utf8)
         // One that is no good for want of its key would be good as soon as that is fetched.
         let exchange = try await IssuerKeyRefresh(exchange: exchange).knowingKey(of: bytes).confirmingAbsence(of: bytes)
@@ -57,7 +71,8 @@ enum OAuthEndpoints {
         }
         // Of tokens that their holder signs for himself he could make, and revoke, as many as fill the table for good.
         let isOwnMaking = known.map { $0.method != .cluster } ?? false
-        let isOwn = TokenOwnership(exchange: exchange).brought(bytes) || (known.map(TokenOwnership(exchange: exchange).got) ?? false)
+        let ownership = TokenOwnership(exchange: exchange)
+        let isOwn = ownership.brought(bytes) || (known.map(ownership.got) ?? ownership.isClient)
         let needsPermission = !isOwn || isOwnMaking
         if needsPermission { try exchange.caller.require(.admin, orRole: .revoke, in: exchange.view.tokens) }
         if case .rejected(let reason, nil) = verdict, reason.isOfMember { throw Problem(ofMember: reason) }
@@ -93,7 +108,8 @@ enum OAuthEndpoints {
             $0.introspectionEndpoint = place + introspectionPath
             $0.introspectionEndpointAuthMethodsSupported = ["Bearer"] + bySecret + byCertificate
             $0.revocationEndpoint = place + revocationPath
-            $0.revocationEndpointAuthMethodsSupported = bySecret + byCertificate
+            $0.revocationEndpointAuthMethodsSupported = bySecret + ["private_key_jwt"] + byCertificate
+            $0.revocationEndpointAuthSigningAlgValuesSupported = signatures
             // OpenID Connect Discovery §3 wants openid here, authorization_endpoint and a response type, and RS256 for id tokens, of
             // which there are none.
             $0.scopesSupported = ["openid"] + BuiltInScopes.all
@@ -114,6 +130,14 @@ enum OAuthEndpoints {
 /// Decides whether a token belongs to the caller of the revocation endpoint.
 private struct TokenOwnership {
     let exchange: Exchange
+
+    /// A client cannot know whether its token has already ended, so it needs no permission for an invalid one.
+    var isClient: Bool {
+        switch exchange.caller {
+        case .client, .certificate(_, nil): true
+        default: false
+        }
+    }
 
     /// Whether it is the caller who got a token at the token endpoint (RFC 7009 §2.1).
     func got(_ token: VerifiedToken) -> Bool {

@@ -30,7 +30,7 @@ enum OAuthTokenEndpoint {
         if let holder = try authentication.holder(of: request) {
             client = holder
         } else {
-            client = try await authentication.oauthClient(request)
+            client = try await authentication.oauthClient(assertion: request.assertion, clientID: request.clientID)
         }
         return try await OAuthGrant(exchange: exchange).grant(request, to: client)
     }

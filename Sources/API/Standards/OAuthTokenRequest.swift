@@ -68,7 +68,7 @@ struct OAuthTokenRequest {
         return token
     }
 
-    private static func assertion(in form: FormBody) throws(OAuthError) -> String? {
+    static func assertion(in form: FormBody) throws(OAuthError) -> String? {
         let assertion = try form.oauthValue(\.clientAssertion)
         let expectedType = assertion == nil ? nil : OAuthName.assertionType
         guard try form.oauthValue(\.clientAssertionType) == expectedType else {

@@ -142,6 +142,8 @@ package struct AuthorizationServerMetadataFields: Fields {
     package let tokenEndpointAuthMethodsSupported = Field("token_endpoint_auth_methods_supported", .strings)
     package let tokenEndpointAuthSigningAlgValuesSupported = Field(
         "token_endpoint_auth_signing_alg_values_supported", .strings)
+    package let revocationEndpointAuthSigningAlgValuesSupported = Field(
+        "revocation_endpoint_auth_signing_alg_values_supported", .strings)
     package let tlsClientCertificateBoundAccessTokens = Field("tls_client_certificate_bound_access_tokens", .boolean)
     package let idTokenSigningAlgValuesSupported = Field("id_token_signing_alg_values_supported", .strings)
 
