@@ -21,6 +21,14 @@ package enum ShellCommand {
         return .failed(signal == 0 ? "exit code \(exitCode)" : "signal \(signal)")
     }
 
+    /// What a command prints. Nil if the command fails.
+    package static func output(of command: String) -> [UInt8]? {
+        guard let pipe = unsafe popen(command, "r") else { return nil }
+        var bytes: [UInt8] = []
+        while let byte = unsafe UInt8(exactly: fgetc(pipe)) { bytes.append(byte) }
+        return unsafe pclose(pipe) == 0 ? bytes : nil
+    }
+
     private static func spawn(_ command: String) -> pid_t? {
         var actions = unsafe posix_spawn_file_actions_t()
         guard unsafe posix_spawn_file_actions_init(&actions) == 0 else { return nil }

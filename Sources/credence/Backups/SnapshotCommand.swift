@@ -230,6 +230,7 @@ extension SnapshotCommand {
         private func service(in directory: String, advertise settled: [String], encrypts: Bool, _ sources: OptionSources) throws(CommandFailure) -> RestoredService? {
             guard start, let config = member.config else { return nil }
             guard try !sources.values("advertise", advertise).isEmpty else { throw .usage("set this machine's address as advertise in \(config), or pass --advertise") }
+            try ServiceUnit.checkCanListen(on: sources.value("listen", listen.given) ?? ListenOption.standard, loopbackPort: sources.value("listen-loopback", nil))
             // The service has neither the flags nor the environment of this command.
             func option(_ name: String, flag: String?, otherwise value: String?) -> (name: String, value: String)? {
                 (flag ?? (sources.isInFile(name) ? nil : value)).map { (name, $0) }

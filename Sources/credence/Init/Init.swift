@@ -63,7 +63,8 @@ struct Init: Verb {
             throw .usage("--create-cluster must be true here; to forbid a new cluster, set create-cluster: false in the configuration")
         }
         let config = ConfigurationFile(path: FilePaths.absolute(config ?? Self.standardConfig))
-        let given = try InitAnswers(self, config.sources())
+        var given = try InitAnswers(self, config.sources())
+        if Self.isForUnit(config.path) { try given.adoptServicePassphrase() }
         var answers = try Terminal.isInteractive ? given.asked() : given.complete()
         if Self.isForUnit(config.path) { try answers.bringPassphrase(to: Self.systemPassphrase) }
         if case .passphraseFile(let path) = answers.keystore, StreamArgument.isInherited(path) {
@@ -77,6 +78,7 @@ struct Init: Verb {
         let text: String
         do throws(CommandFailure) {
             try service?.check()
+            if start { try ServiceUnit.checkCanListen(on: answers.listenAddress, loopbackPort: answers.listenLoopback) }
             authority = try saveCa.map { (path) throws(CommandFailure) in try AuthorityOutput(path: path, dataDirectory: answers.data) }
             // What the file says otherwise is found before anything is made.
             let options = written(answers.options(passphraseFile: answers.passphraseFile(beside: config.path)), config.path)
@@ -158,7 +160,7 @@ struct Init: Verb {
         do throws(CommandFailure) { settings = try ServeSettings(flags, sources) } catch { throw sources.placed(error) }
         Terminal.endOnSignalsAsFirstProcess()
         let logger = settings.logger(SharedLogLevel(settings.logLevel), to: try ErrorLines.start(settings.logFormat))
-        var server = try settings.serverOptions(withJoin: answers.join, saveToken: FirstStartOptions.value("save-token", saveToken))
+        var server = try settings.serverOptions(withJoin: answers.join, saveToken: FirstStartOptions.value("save-token", saveToken), passphrase: answers.servicePassphrase)
         server.member.requiresOwnJoinToken = true
         if sources.isInFile("cluster-secret-file") { server.peerWaitMax = Self.peerWaitMax }
         return try await Serve.initialize(server, logger)

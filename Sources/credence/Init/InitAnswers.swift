@@ -12,6 +12,8 @@ struct InitAnswers {
         case passphraseFile(String)
         case passphrase(SecretBytes)
         case generated
+        /// From the unit's encrypted credential. It is never written to a file.
+        case ofService(SecretBytes)
         case open
     }
 
@@ -84,7 +86,7 @@ struct InitAnswers {
         switch keystore {
         case .open: return
         case .passphrase, .passphraseFile: guard sources.isInFile("encrypt-keystore") else { return }
-        case .generated: break
+        case .generated, .ofService: break
         }
         throw .usage("the configuration or the environment sets encrypt-keystore to false; remove that option to use a passphrase")
     }
@@ -180,10 +182,27 @@ struct InitAnswers {
     /// The file that the passphrase is read from at every start; nil for none.
     func passphraseFile(beside config: String) -> String? {
         switch keystore {
-        case nil, .open: nil
+        case nil, .open, .ofService: nil
         case .passphraseFile(let path): FilePaths.absolute(path)
         case .passphrase, .generated: generatedFile.map(FilePaths.absolute) ?? FilePaths.directory(of: config) + "/passphrase"
         }
+    }
+
+    var servicePassphrase: SecretBytes? {
+        if case .ofService(let secret) = keystore { secret } else { nil }
+    }
+
+    /// If the unit has an encrypted credential, the service would not get any other passphrase.
+    mutating func adoptServicePassphrase() throws(CommandFailure) {
+        if case .open = keystore { return }
+        guard !configured.contains("keystore-passphrase-file"), let secret = try ServiceUnit.encryptedPassphrase() else { return }
+        var given: SecretBytes = secret
+        if case .passphrase(let other) = keystore { given = other }
+        if case .passphraseFile(let path) = keystore { given = try Passphrase.read(path) }
+        guard given == secret else {
+            throw .usage("the service has another passphrase in LoadCredentialEncrypted, so nothing was changed; pass no passphrase to use that one")
+        }
+        keystore = .ofService(secret)
     }
 
     /// The unit reads the passphrase in one place only, and its service could not read it in somebody's home.
@@ -216,7 +235,7 @@ struct InitAnswers {
     /// A generated passphrase is kept for all later attempts, because a keystore may already depend on it.
     private func passphraseToStore(at path: String) throws(CommandFailure) -> SecretBytes? {
         switch keystore {
-        case nil, .open, .passphraseFile: return nil
+        case nil, .open, .passphraseFile, .ofService: return nil
         case .passphrase(let secret): return secret
         case .generated:
             guard !PrivateFile.exists(path) else { return nil }
@@ -242,19 +261,21 @@ struct InitAnswers {
         return AddressText.normalized(first ?? defaultAddress, defaultPort: port ?? AddressText.defaultPort)
     }
 
+    var listenAddress: String { listen ?? Self.listening(for: firstAddress) }
+
     /// For `serve`, and for its configuration.
     func options(passphraseFile: String?) -> [(name: String, value: String)] {
         let address = firstAddress
         var options = [("data", data)]
         if !configured.contains("advertise") { options.append(("advertise", address)) }
-        options.append(("listen", listen ?? Self.listening(for: address)))
+        options.append(("listen", listenAddress))
         if !peers.isEmpty { options.append(("peer", peers.joined(separator: ","))) }
         if !serviceAddresses.isEmpty { options.append(("service-address", serviceAddresses.joined(separator: ","))) }
         if let listenLoopback { options.append(("listen-loopback", listenLoopback)) }
         if let name { options.append(("name", name)) }
         if let passphraseFile {
             options.append(("keystore-passphrase-file", passphraseFile))
-        } else {
+        } else if servicePassphrase == nil {
             options.append(("encrypt-keystore", "false"))
         }
         return options.map { (name: $0.0, value: $0.1) }

@@ -21,6 +21,7 @@ struct MemberService {
                 "--start needs a systemd service named credence that reads \(configPath); install the package and run this command as root, or omit --start"
             )
         }
+        try ServiceUnit.checkCanWrite(dataDirectory)
     }
 
     private var isRunning: Bool { ShellCommand.run("systemctl is-active --quiet credence") == .succeeded }

@@ -197,7 +197,7 @@ struct ServeSettings {
     }
 
     /// Does not read the environment.
-    func serverOptions(withJoin join: String?, saveToken: String?) throws(CommandFailure) -> ServerOptions {
+    func serverOptions(withJoin join: String?, saveToken: String?, passphrase: SecretBytes? = nil) throws(CommandFailure) -> ServerOptions {
         let clusterSecret = try FirstStartOptions.clusterSecret(file: clusterSecretFile, peers: peers)
         var member = MemberOptions(
             dataDirectory: data, name: name, advertise: advertise,
@@ -208,7 +208,8 @@ struct ServeSettings {
         // An ephemeral verifier discards its data at every start.
         member.encryptsKeystore = encryptsKeystore && !member.isEphemeral
         if member.isEphemeral { member.reserveBytesMax = 0 }
-        if member.encryptsKeystore { member.passphrase = try Passphrase.find(file: passphraseFile, opens: Rekeying(dataDirectory: data).isOpened) }
+        member.passphrase = passphrase
+        if member.encryptsKeystore, passphrase == nil { member.passphrase = try Passphrase.find(file: passphraseFile, opens: Rekeying(dataDirectory: data).isOpened) }
         member.announcesAddresses = isAdvertiseGiven
         member.peers = peers
         member.serviceAddresses = serviceAddresses
