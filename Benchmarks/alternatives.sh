@@ -42,20 +42,20 @@ CONF
 }
 
 # The floor is nginx with a constant response, so it has only the costs of TLS, HTTP and the kernel.
-start_floor() {
-    local pin=(taskset -c "$server_cpus")
+start_floor() { # [name certificate]
+    local name="${1-floor}" certificate="$work/${2-server}" pin=(taskset -c "$server_cpus")
     install_program nginx-light nginx || { cannot "nginx is not installed" && return 1; }
     need_server_certificate
-    assign_ports floor
-    start_nginx floor <<CONF
+    assign_ports "$name"
+    start_nginx "$name" <<CONF
 daemon off; pid nginx.pid; events { worker_connections 4096; }
 http {
     access_log off; client_body_temp_path body; proxy_temp_path proxy; fastcgi_temp_path fastcgi; uwsgi_temp_path uwsgi; scgi_temp_path scgi;
-    keepalive_requests 1000000000; ssl_protocols TLSv1.3; ssl_certificate $work/server.crt; ssl_certificate_key $work/server.key;
-    server { listen 127.0.0.1:${ports[floor]} ssl backlog=1024; return 200; }
+    keepalive_requests 1000000000; ssl_protocols TLSv1.3; ssl_certificate $certificate.crt; ssl_certificate_key $certificate.key;
+    server { listen 127.0.0.1:${ports[$name]} ssl backlog=1024; return 200; }
 }
 CONF
-    url[floor]="https://127.0.0.1:${ports[floor]}"
+    url[$name]="https://127.0.0.1:${ports[$name]}"
 }
 
 # Its cache has room for every token.
