@@ -66,6 +66,29 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical }
             exp_annotations: { summary: "The cluster has no leader, so writes fail", alarm: no-leader }
+  - name: CredenceNoLeader tells clusters apart by each label, and ignores verifiers and the labels of single members
+    interval: 1m
+    input_series:
+      - { series: 'credence_raft_is_leader{instance="a", zone="1"}', values: "1x20" }
+      - { series: 'credence_raft_is_leader{instance="b", zone="2"}', values: "0x20" }
+      - { series: 'credence_raft_is_leader{instance="a", job="prod"}', values: "0x20" }
+      - { series: 'credence_raft_is_leader{instance="a", namespace="prod"}', values: "0x20" }
+      - { series: 'credence_raft_is_leader{instance="a", service="prod"}', values: "0x20" }
+      - { series: 'credence_raft_is_leader{instance="a", cluster="prod"}', values: "0x20" }
+      - { series: 'credence_raft_is_leader{instance="verifier", namespace="shop"}', values: "0x20" }
+      - { series: 'credence_raft_is_voter{instance="verifier", namespace="shop"}', values: "0x20" }
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CredenceNoLeader
+        exp_alerts:
+          - exp_labels: { severity: critical, job: prod }
+            exp_annotations: { summary: "The cluster has no leader, so writes fail", alarm: no-leader }
+          - exp_labels: { severity: critical, namespace: prod }
+            exp_annotations: { summary: "The cluster has no leader, so writes fail", alarm: no-leader }
+          - exp_labels: { severity: critical, service: prod }
+            exp_annotations: { summary: "The cluster has no leader, so writes fail", alarm: no-leader }
+          - exp_labels: { severity: critical, cluster: prod }
+            exp_annotations: { summary: "The cluster has no leader, so writes fail", alarm: no-leader }
   - name: CredenceMemberUnheard
     interval: 1m
     input_series:
@@ -227,6 +250,17 @@ tests:
             exp_annotations: { summary: "The job a/late-credence-backup has missed a backup", alarm: a-backup-is-missing }
           - exp_labels: { severity: warning, namespace: a, cronjob: suspended-credence-backup }
             exp_annotations: { summary: "The job a/suspended-credence-backup has missed a backup", alarm: a-backup-is-missing }
+  - name: CredenceBackupMissed names the Kubernetes cluster
+    interval: 1m
+    input_series:
+      - { series: 'kube_cronjob_spec_suspend{cluster="prod", namespace="a", cronjob="credence-backup"}', values: "1x120" }
+      - { series: 'kube_cronjob_spec_suspend{cluster="staging", namespace="a", cronjob="credence-backup"}', values: "0x120" }
+    alert_rule_test:
+      - eval_time: 100m
+        alertname: CredenceBackupMissed
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: prod, namespace: a, cronjob: credence-backup }
+            exp_annotations: { summary: "The job a/credence-backup has missed a backup", alarm: a-backup-is-missing }
   - name: CredenceDiskSlow
     interval: 1m
     input_series:
@@ -271,6 +305,32 @@ tests:
         alertname: CredenceQuorumNotWriting
         exp_alerts:
           - exp_labels: { severity: critical }
+            exp_annotations: { summary: "Too many voters have a full or stalled disk, so writes fail", alarm: the-disk-is-full }
+  - name: CredenceQuorumNotWriting counts the voters of each cluster, also if their instances have the same names
+    interval: 1m
+    input_series:
+      # Two of three voters cannot write.
+      - { series: 'credence_info{cluster="prod", instance="a", member="a"}', values: "1x20" }
+      - { series: 'credence_info{cluster="prod", instance="b", member="b"}', values: "1x20" }
+      - { series: 'credence_raft_is_voter{cluster="prod", instance="a"}', values: "1x20" }
+      - { series: 'credence_raft_is_voter{cluster="prod", instance="b"}', values: "1x20" }
+      - { series: 'credence_raft_is_voter{cluster="prod", instance="c"}', values: "1x20" }
+      - { series: 'credence_member_disk_trouble{cluster="prod", instance="a", member="a"}', values: "1x20" }
+      - { series: 'credence_member_disk_trouble{cluster="prod", instance="b", member="b"}', values: "1x20" }
+      # One of three voters and a replica cannot write.
+      - { series: 'credence_info{cluster="staging", instance="a", member="a"}', values: "1x20" }
+      - { series: 'credence_info{cluster="staging", instance="b", member="b"}', values: "1x20" }
+      - { series: 'credence_raft_is_voter{cluster="staging", instance="a"}', values: "1x20" }
+      - { series: 'credence_raft_is_voter{cluster="staging", instance="b"}', values: "0x20" }
+      - { series: 'credence_raft_is_voter{cluster="staging", instance="c"}', values: "1x20" }
+      - { series: 'credence_raft_is_voter{cluster="staging", instance="d"}', values: "1x20" }
+      - { series: 'credence_member_disk_trouble{cluster="staging", instance="a", member="a"}', values: "1x20" }
+      - { series: 'credence_member_disk_trouble{cluster="staging", instance="b", member="b"}', values: "1x20" }
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CredenceQuorumNotWriting
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: prod }
             exp_annotations: { summary: "Too many voters have a full or stalled disk, so writes fail", alarm: the-disk-is-full }
   - name: CredenceDiskFilling fires 30 days before the disk is full
     interval: 1m

@@ -1,5 +1,6 @@
 # Prometheus alerting rules for Credence. Load them with `rule_files: [alerts.yaml]`.
 # The `alarm` annotation of each alert is the anchor of its runbook in docs/operating/alarms.md.
+# The labels job, namespace, service and cluster tell clusters apart. They must be the same on all voters of a cluster.
 groups:
   - name: credence
     rules:
@@ -17,8 +18,9 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is unreachable"
           alarm: a-member-is-silent
+      # Only voters count, because a verifier can have the labels of its application.
       - alert: CredenceNoLeader
-        expr: max(credence_raft_is_leader) == 0
+        expr: max by (job, namespace, service, cluster) (credence_raft_is_leader unless credence_raft_is_voter == 0) == 0
         for: 30s
         labels: { severity: critical }
         annotations:
@@ -101,7 +103,7 @@ groups:
       # For the backup job of the Helm chart. It needs kube-state-metrics, and works with any schedule.
       - alert: CredenceBackupMissed
         expr: |
-          count by (namespace, cronjob) (
+          count by (cluster, namespace, cronjob) (
             (kube_cronjob_status_last_schedule_time{cronjob=~".*credence.*-backup"}
               unless kube_cronjob_status_last_successful_time >= kube_cronjob_status_last_schedule_time)
             or kube_cronjob_next_schedule_time{cronjob=~".*credence.*-backup"} < time()
@@ -127,9 +129,12 @@ groups:
           summary: "The disk of {{ $labels.member }} is stalled or full"
           alarm: a-disk-is-slow
       - alert: CredenceQuorumNotWriting
-        expr: >-
-          2 * count(credence_member_disk_trouble == 1 and on (instance, member) credence_info and on (instance) credence_raft_is_voter == 1)
-          >= count(credence_raft_is_voter == 1)
+        expr: |
+          2 * count by (job, namespace, service, cluster) (
+            credence_member_disk_trouble == 1
+            and on (job, namespace, service, cluster, instance, member) credence_info
+            and on (job, namespace, service, cluster, instance) credence_raft_is_voter == 1
+          ) >= count by (job, namespace, service, cluster) (credence_raft_is_voter == 1)
         for: 2m
         labels: { severity: critical }
         annotations:
