@@ -40,7 +40,7 @@ extension ClusterTests {
                 let run = try await PythonTool.run(
                     "ask_as_proxy.py",
                     input: [
-                        "proxy": "envoy", "file": .string("\(PythonTool.repository)/cluster/proxies/envoy-mtls.yaml"),
+                        "file": .string("\(PythonTool.repository)/cluster/proxies/envoy-mtls.yaml"),
                         "replace": ["127.0.0.1:8451": .string("127.0.0.1:\(loopback)")], "requests": .array(requests),
                     ])
                 let answers = (try? JSON(parsing: run.output))?.arrayValue ?? []

@@ -4,15 +4,14 @@ import TestTraits
 import Testing
 
 extension ClusterTests {
-    /// These proxies are not available from Debian, PyPI or conda-forge. The tests simulate their auth subrequests,
-    /// based on their documentation and source code.
+    /// Envoy is not available from Debian, PyPI or conda-forge. The tests simulate its auth subrequests,
+    /// based on its documentation and source code.
     @Suite("Auth subrequests of simulated proxies")
     struct ProxyQuestionTests {
         @Test(
-            "the Envoy and ingress-nginx examples allow only authorized tokens, with any HTTP method", .ci,
-            .enabled("no Python with Envoy's schema: see cluster/test") { await PythonTool.hasSchemas },
-            arguments: ["envoy", "ingress"])
-        func questions(proxy: String) async throws {
+            "the Envoy example allows only authorized tokens, with any HTTP method", .ci,
+            .enabled("no Python with Envoy's schema: see cluster/test") { await PythonTool.hasSchemas })
+        func questions() async throws {
             let loopback = try await FreePorts.take()
             try await withCluster(["m1"], firstArguments: ["--listen-loopback", "\(loopback)"]) { cluster in
                 let member = await cluster[0]
@@ -41,13 +40,9 @@ extension ClusterTests {
                             ))
                     }
                 }
-                let replace: JSON =
-                    proxy == "ingress"
-                    ? ["credence.default.svc": .string(member.address)]
-                    : ["127.0.0.1:8451": .string("127.0.0.1:\(loopback)")]
-                let file = proxy == "envoy" ? "proxies/envoy.yaml" : "kubernetes/ingress.yaml"
+                let replace: JSON = ["127.0.0.1:8451": .string("127.0.0.1:\(loopback)")]
                 let given: JSON = [
-                    "proxy": .string(proxy), "file": .string("\(PythonTool.repository)/cluster/\(file)"),
+                    "file": .string("\(PythonTool.repository)/cluster/proxies/envoy.yaml"),
                     "replace": replace, "requests": .array(cases.map(\.request)),
                 ]
                 let run = try await PythonTool.run("ask_as_proxy.py", input: given)
@@ -66,9 +61,8 @@ extension ClusterTests {
             .enabled("no Python with Kubernetes' schemas: see cluster/test") { await PythonTool.hasSchemas })
         func manifests() async throws {
             let folder = "\(PythonTool.repository)/cluster/kubernetes"
-            let run = try await PythonTool.run(
-                "check_manifests.py", ["\(folder)/credence.yaml", "\(folder)/ingress.yaml"])
-            #expect(run.exitCode == 0 && run.line.hasSuffix(" 6"), "\(run.transcript)")
+            let run = try await PythonTool.run("check_manifests.py", ["\(folder)/credence.yaml"])
+            #expect(run.exitCode == 0 && run.line.hasSuffix(" 5"), "\(run.transcript)")
         }
     }
 }

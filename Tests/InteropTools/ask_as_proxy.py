@@ -1,13 +1,12 @@
-"""Sends auth subrequests to a member as Envoy and ingress-nginx do when configured with the project's examples.
+"""Sends auth subrequests to a member as Envoy does when configured with the project's examples.
 
-Each proxy function reads its example. It returns a function that builds the subrequest for a client's request, and the response
+`envoy` reads an example. It returns a function that builds the subrequest for a client's request, and the response
 headers that the proxy forwards.
 
-Reads {"proxy", "file", "replace": {TEXT: TEXT}, "requests": [{"method", "target", "fields", "certificate"}]} and prints the responses."""
+Reads {"file", "replace": {TEXT: TEXT}, "requests": [{"method", "target", "fields", "certificate"}]} and prints the responses."""
 import http.client
 import json
 import re
-import ssl
 import sys
 from urllib.parse import quote, urlsplit
 
@@ -46,34 +45,19 @@ def envoy(text):
     return question, kept
 
 
-def ingress(text):
-    """Models nginx's auth_request, which sends all of the client's headers."""
-    manifest = yaml.safe_load(text)
-    notes = {name.removeprefix("nginx.ingress.kubernetes.io/"): value for name, value in manifest["metadata"]["annotations"].items()}
-
-    def question(method, target, fields):
-        told = {"X-Original-URL": "https://api.example" + target, "X-Original-Method": method, "X-Sent-From": "nginx-ingress-controller"}
-        return notes["auth-method"], notes["auth-url"], fields | told
-
-    return question, notes["auth-response-headers"].split(",")
-
-
 given = json.load(sys.stdin)
 text = open(given["file"]).read()
 for old, new in given["replace"].items():
     assert old in text, old
     text = text.replace(old, new)
-question, kept = {"envoy": envoy, "ingress": ingress}[given["proxy"]](text)
+question, kept = envoy(text)
 answers = []
 for request in given["requests"]:
     method, url, fields = question(request["method"], request["target"], request["fields"])
     # Envoy replaces this placeholder with the client's certificate as percent-encoded PEM.
     fields = {name: value.replace("%DOWNSTREAM_PEER_CERT%", quote(request.get("certificate", ""))) for name, value in fields.items()}
     place = urlsplit(url)
-    kind = http.client.HTTPSConnection if place.scheme == "https" else http.client.HTTPConnection
-    # ingress-nginx does not verify the server certificate either.
-    context = {"context": ssl._create_unverified_context()} if place.scheme == "https" else {}
-    member = kind(place.netloc, timeout=10, **context)
+    member = http.client.HTTPConnection(place.netloc, timeout=10)
     member.request(method, url[len(f"{place.scheme}://{place.netloc}"):], headers=fields)
     answer = member.getresponse()
     answers.append({"status": answer.status, "fields": {name.lower(): answer.headers[name] for name in kept if name in answer.headers}})
