@@ -59,6 +59,7 @@ extension ClusterTests {
                     try await expectAlternativeNames(proxy)
                     try await expectEveryKindOfClient(proxy)
                     try await expectNoForgery(proxy)
+                    try await expectWebSockets(proxy)
                     if kind != .envoy { try await expectBoundTokens(proxy) }
                     try await expectRevocations(proxy)
                     try await cluster.suspend(cluster[0])
@@ -166,6 +167,20 @@ extension ClusterTests {
             }
             let result = try await proxy.send([["certificate": "own", "headers": .object(claimed)]])[0]
             #expect(result.status == 200 && !names.contains { result.seen[$0].contains("mallory") }, "\(result.seen)")
+        }
+
+        private func expectWebSockets(_ proxy: CertificateProxy) async throws {
+            let webSocket: JSON = [
+                "Connection": "Upgrade", "Upgrade": "websocket", "Sec-WebSocket-Version": "13",
+                "Sec-WebSocket-Key": "MDEyMzQ1Njc4OWFiY2RlZg==",
+            ]
+            let h2c: JSON = ["Connection": "Upgrade", "Upgrade": "h2c"]
+            let steps: [JSON] = [
+                ["certificate": "own", "headers": webSocket], ["certificate": "unknown", "headers": webSocket],
+                ["certificate": "own", "headers": h2c],
+            ]
+            let statuses: [Int] = try await proxy.send(steps).map(\.status)
+            #expect(statuses[0] == 101 && statuses[1] == 401 && statuses[2] != 101, "\(statuses)")
         }
 
         private func expectBoundTokens(_ proxy: CertificateProxy) async throws {

@@ -79,6 +79,10 @@ extension ClusterTests.KubernetesTests {
         }
         let upgrade = ["--header", "Connection: Upgrade", "--header", "Upgrade: other", "--max-time", "60"]
         #expect(try await pages.ask(token, options: host + upgrade).status == 200)
+        let handshake: [String] = ["Connection: Upgrade", "Upgrade: websocket", "Authorization: Bearer \(token)"]
+        let reply = try await RawClient.webSocket(
+            port: pages.port, host: "api.example", fields: handshake, message: "hello")
+        #expect(SeenRequest(reply)["x-auth-subject"] == ["customer/42"], "\(reply.encodedString)")
 
         try #require(try await member.revoke(token, by: admin) != nil)
         #expect(try await pages.ask(token, options: host).status == 401)

@@ -81,7 +81,7 @@ extension ClusterTests.ProxyTests {
     }
 
     @Test(
-        "a proxy that supports WebSockets opens one only for a valid token, and passes on its subject",
+        "a proxy opens a WebSocket only for a valid token, and passes on its subject",
         .enabled("no proxy: see cluster/test") { !Guard.installed.isEmpty }, arguments: Guard.installed)
     func webSockets(_ kind: Guard) async throws {
         try await withGuardedPages(kind) { pages in
@@ -94,14 +94,13 @@ extension ClusterTests.ProxyTests {
                     "X-Auth-Subject: mallory",
                 ],
                 ["Connection: Upgrade", "Upgrade: h2c", "Upgrade: websocket"],
+                ["Connection: Upgrade", "Upgrade: websocket, h2c"],
             ] {
                 let answer = try await RawClient.webSocket(
                     port: pages.port, fields: fields + [authorization], message: "hello")
-                // Traefik opens no WebSocket if the client also requests h2c.
-                guard kind.passesWebSockets, kind != .traefik || !fields.contains("Upgrade: h2c") else {
-                    #expect(answer == .null, "\(fields): \(answer.encodedString)")
-                    continue
-                }
+                // A proxy may decline the upgrade if the client also requests h2c.
+                let requestsH2C: Bool = fields.contains { $0.hasSuffix("h2c") }
+                if requestsH2C, answer == .null { continue }
                 let seen = SeenRequest(answer)
                 #expect(seen.body == "hello" && seen["upgrade"] == ["websocket"], "\(fields): \(answer.encodedString)")
                 #expect(
@@ -109,9 +108,12 @@ extension ClusterTests.ProxyTests {
                     "\(fields): \(answer.encodedString)")
                 #expect(seen["authorization"] == [], "\(fields): \(answer.encodedString)")
             }
-            let stranger = try await RawClient.webSocket(
-                port: pages.port, fields: ["Connection: Upgrade", "Upgrade: websocket"], message: "hello")
-            #expect(stranger == .null, "without a token: \(stranger.encodedString)")
+            for path in ["/page", "/healthz"] {
+                let answer = try await RawClient.webSocket(
+                    port: pages.port, path: path, fields: ["Connection: Upgrade", "Upgrade: websocket"],
+                    message: "hello")
+                #expect(answer == .null, "\(path) without a token: \(answer.encodedString)")
+            }
         }
     }
 }

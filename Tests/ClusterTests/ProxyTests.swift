@@ -215,7 +215,6 @@ extension ClusterTests.ProxyTests {
         #expect(try await pages.ask(token + "A", options: stream).status == 401)
         let other = SeenRequest(try await pages.ask(token, options: ["--request-target", "/page?next=/stream/"]))
         #expect(other["authorization"] == [] && other["x-auth-subject"] == ["customer/42"])
-        guard kind.passesWebSockets else { return }
         let fields: [String] = ["Connection: Upgrade", "Upgrade: websocket", "Authorization: Bearer \(token)"]
         let socket = SeenRequest(try await RawClient.webSocket(port: pages.port, path: "/stream/chat", fields: fields, message: "hello"))
         #expect(socket["authorization"] == ["Bearer \(token)"] && socket.body == "hello")

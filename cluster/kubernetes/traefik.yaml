@@ -8,16 +8,20 @@
 # If Credence runs in another namespace, replace `default` in the address. If the members have your own server certificate,
 # store its CA instead, and use a name from that certificate in the address.
 # Add a NetworkPolicy that lets only Traefik reach the application. Otherwise, any pod can send it any identity.
-# cluster/proxies/traefik-routes.yaml has the rules for CORS, WebSockets and public paths.
+# cluster/proxies/traefik-routes.yaml has the rules for CORS, streaming routes and public paths.
 apiVersion: traefik.io/v1alpha1
 kind: IngressRoute
 metadata: { name: orders }
 spec:
   routes:
-  # Allow no CONNECT and no upgrade. A client could send any identity over such a connection.
+  # Allow no CONNECT and no upgrade except WebSocket. A client could send any identity over such a connection.
   - match: "Host(`api.example`) && !Method(`CONNECT`)"
     kind: Rule
     middlewares: [{ name: no-upgrade }, { name: credence }, { name: without-token }]
+    services: [{ name: orders, port: 80 }]
+  - match: "Host(`api.example`) && Method(`GET`) && HeaderRegexp(`Upgrade`, `(?i)^websocket$`)"
+    kind: Rule
+    middlewares: [{ name: websocket-only }, { name: credence }, { name: without-token }]
     services: [{ name: orders, port: 80 }]
 ---
 apiVersion: traefik.io/v1alpha1
@@ -25,6 +29,12 @@ kind: Middleware
 metadata: { name: no-upgrade }
 spec:
   headers: { customRequestHeaders: { Connection: "", Upgrade: "" } }
+---
+apiVersion: traefik.io/v1alpha1
+kind: Middleware
+metadata: { name: websocket-only }
+spec:
+  headers: { customRequestHeaders: { Connection: Upgrade, Upgrade: websocket } }
 ---
 apiVersion: traefik.io/v1alpha1
 kind: Middleware

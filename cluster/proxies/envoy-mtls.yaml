@@ -45,6 +45,8 @@ static_resources:
           stat_prefix: guard
           # Many applications treat underscores as dashes, so a client must not be able to send X_Auth_Subject.
           common_http_protocol_options: { headers_with_underscores_action: DROP_HEADER }
+          # Allow WebSocket upgrades only. An h2c upgrade would carry more requests that are never verified.
+          upgrade_configs: [{ upgrade_type: websocket }]
           route_config:
             virtual_hosts:
             - name: application

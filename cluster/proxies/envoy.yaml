@@ -8,7 +8,7 @@
 #   127.0.0.1, 8451          the member, started with --listen-loopback 8451
 #   orders:read              the required scopes, separated by spaces
 #   api.example              the required audience
-#   /stream/                 the path prefix of streamed responses
+#   /stream/                 the path prefix of WebSockets and other streams
 #   /healthz                 a path that needs no credential
 #   https://app.example      the origin whose pages may call the application (CORS)
 #
@@ -27,6 +27,8 @@ static_resources:
           stat_prefix: guard
           # Many applications treat underscores as dashes, so a client must not be able to send X_Auth_Subject.
           common_http_protocol_options: { headers_with_underscores_action: DROP_HEADER }
+          # Allow WebSocket upgrades only. An h2c upgrade would carry more requests that are never verified.
+          upgrade_configs: [{ upgrade_type: websocket }]
           route_config:
             virtual_hosts:
             - name: application
@@ -44,7 +46,8 @@ static_resources:
                   forward_not_matching_preflights: false
               routes:
               - match: { path: /healthz }
-                route: { cluster: application }
+                # Many applications accept a WebSocket on any path.
+                route: { cluster: application, upgrade_configs: [{ upgrade_type: websocket, enabled: false }] }
                 request_headers_to_remove: [authorization, x-api-key]
                 typed_per_filter_config:
                   envoy.filters.http.ext_authz:

@@ -23,24 +23,37 @@ tls:
 
 http:
   routers:
-    # Allow no CONNECT and no upgrade. A client could send any identity over such a connection.
+    # Allow no CONNECT and no upgrade except WebSocket. A client could send any identity over such a connection.
     certificates:
       entryPoints: [certificates]
       rule: "!Method(`CONNECT`)"
       tls: {}
       service: application
       middlewares: [remove-client-headers, pass-certificate, credence-certificate]
-    # For certificate-bound tokens. Delete this router if you use none.
+    certificates-websocket:
+      entryPoints: [certificates]
+      rule: "Method(`GET`) && HeaderRegexp(`Upgrade`, `(?i)^websocket$`)"
+      tls: {}
+      service: application
+      middlewares: [remove-client-headers, websocket-only, pass-certificate, credence-certificate]
+    # For certificate-bound tokens. Delete these two routers if you use none.
     bound:
       entryPoints: [bound]
       rule: "!Method(`CONNECT`)"
       tls: {}
       service: application
       middlewares: [remove-client-headers, pass-certificate, credence-bound, without-token]
+    bound-websocket:
+      entryPoints: [bound]
+      rule: "Method(`GET`) && HeaderRegexp(`Upgrade`, `(?i)^websocket$`)"
+      tls: {}
+      service: application
+      middlewares: [remove-client-headers, websocket-only, pass-certificate, credence-bound, without-token]
   middlewares:
     # pass-certificate sets no header for a client without a certificate, so the client's own must be removed first.
     remove-client-headers:
       headers: { customRequestHeaders: { Connection: "", Upgrade: "", X-Forwarded-Tls-Client-Cert: "" } }
+    websocket-only: { headers: { customRequestHeaders: { Connection: Upgrade, Upgrade: websocket } } }
     pass-certificate: { passTLSClientCert: { pem: true } }
     credence-certificate:
       forwardAuth:

@@ -35,14 +35,6 @@ enum Guard: String, Sendable, CaseIterable {
         }
     }
 
-    /// Whether the application can speak with a browser by WebSocket.
-    var passesWebSockets: Bool {
-        switch self {
-        case .haproxy, .haproxyJWT, .caddy, .traefik: true
-        case .nginx, .nginxTLS, .envoy, .apache, .apacheJWKS: false
-        }
-    }
-
     /// What it says when no member vouches. Apache's module takes every failure for a bad token.
     var statusWhenNobodyVouches: Int { self == .apache ? 401 : 503 }
 

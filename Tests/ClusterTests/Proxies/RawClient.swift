@@ -25,13 +25,14 @@ enum RawClient {
     }
 
     /// Opens a WebSocket and sends `message`. Returns the reply, or null if the upgrade was rejected.
-    static func webSocket(port: Int, path: String = "/page?x=1", fields: [String], message: String) async throws -> JSON
-    {
+    static func webSocket(
+        port: Int, host: String = "127.0.0.1", path: String = "/page?x=1", fields: [String], message: String
+    ) async throws -> JSON {
         let script = """
             import base64, hashlib, http.client, json, os, socket, sys
             given = json.load(sys.stdin)
             key = base64.b64encode(os.urandom(16)).decode()
-            lines = [f"GET {sys.argv[2]} HTTP/1.1", "Host: 127.0.0.1", "Sec-WebSocket-Version: 13", "Sec-WebSocket-Key: " + key]
+            lines = [f"GET {sys.argv[2]} HTTP/1.1", "Host: " + sys.argv[3], "Sec-WebSocket-Version: 13", "Sec-WebSocket-Key: " + key]
             connection = socket.create_connection(("127.0.0.1", int(sys.argv[1])), timeout=20)
             connection.sendall("\\r\\n".join(lines + given["fields"] + ["", ""]).encode())
             answer = http.client.HTTPResponse(connection)
@@ -47,7 +48,7 @@ enum RawClient {
             print(stream.read(int.from_bytes(stream.read(2), "big")).decode())
             """
         let given: JSON = ["fields": .array(fields.map { .string($0) }), "message": .string(message)]
-        return try await run(script, ["\(port)", path], input: given)
+        return try await run(script, ["\(port)", path, host], input: given)
     }
 
     private static func run(_ script: String, _ arguments: [String], input: JSON) async throws -> JSON {
