@@ -45,6 +45,9 @@ spec:
     tls: { caSecret: credence-ca }
     # Do not forward client headers that change how the member handles the request.
     authRequestHeaders: [Authorization, X-API-Key]
+    trustForwardHeader: false
+    # Delete this line if your CRDs are older than Traefik 3.6.9.
+    maxResponseBodySize: 1048576
     # The member's headers replace the client's in every spelling. PHP reads X_Auth.Subject as X-Auth-Subject.
     authResponseHeadersRegex: "(?i)^x.auth.(subject|scopes|method|token.id|projects|claims|name|restricted|authority|uri|dns|email)$"
 ---

@@ -11,7 +11,7 @@
 #   project=plant                              the required project
 #   scope=orders:read&audience=api.example     the required scope and audience of a bound token
 #
-# Traefik returns 500 instead of 503 if it cannot reach the member.
+# Traefik returns 500 instead of 503 if it cannot reach the member. Before Traefik 3.6.9, delete maxResponseBodySize.
 
 tls:
   stores:
@@ -60,12 +60,17 @@ http:
         address: "http://127.0.0.1:8451/auth/certificate/x-forwarded-tls-client-cert?project=plant"
         # Do not forward client headers that change how the member handles the request.
         authRequestHeaders: [X-Forwarded-Tls-Client-Cert]
+        # With false, Traefik would drop the header that pass-certificate has set.
+        trustForwardHeader: true
+        maxResponseBodySize: 1048576
         # The member's headers replace the client's in every spelling. PHP reads X_Auth.Subject as X-Auth-Subject.
         authResponseHeadersRegex: "(?i)^x.auth."
     credence-bound:
       forwardAuth:
         address: "http://127.0.0.1:8451/auth/bound/x-forwarded-tls-client-cert?scope=orders:read&audience=api.example"
         authRequestHeaders: [X-Forwarded-Tls-Client-Cert, Authorization]
+        trustForwardHeader: true
+        maxResponseBodySize: 1048576
         authResponseHeadersRegex: "(?i)^x.auth."
     # Do not pass the token to the application, so that it cannot leak from there.
     without-token: { headers: { customRequestHeaders: { Authorization: "" } } }

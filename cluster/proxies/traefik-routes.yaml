@@ -7,12 +7,13 @@
 # Replace these values:
 #   127.0.0.1:9000                             the protected application
 #   127.0.0.1:8451                             the member, started with --listen-loopback 8451
+#   127.0.0.2:8451                             the entry point `member`; each Traefik process on a host needs its own
 #   scope=orders:read&audience=api.example     the required scope and audience
 #   /stream/                                   the path prefix of WebSockets and other streams
 #   /healthz                                   a path that needs no credential
 #   https://app.example                        the origin whose pages may call the application (CORS)
 #
-# Traefik returns 502 instead of 503 if it cannot reach the member.
+# Traefik returns 502 instead of 503 if it cannot reach the member. Before Traefik 3.6.9, delete maxResponseBodySize.
 
 http:
   routers:
@@ -64,11 +65,18 @@ http:
         address: "http://127.0.0.2:8451/auth/verify?scope=orders:read&audience=api.example&from=x-api-key"
         # Do not forward client headers that change how the member handles the request.
         authRequestHeaders: [Authorization, X-API-Key]
+        trustForwardHeader: false
+        maxResponseBodySize: 1048576
         # The member's headers replace the client's in every spelling. PHP reads X_Auth.Subject as X-Auth-Subject.
         authResponseHeadersRegex: &identity "(?i)^x.auth.(subject|scopes|method|token.id|projects|claims|name|restricted|authority|uri|dns|email)$"
     # Only forwardAuth can remove headers by a pattern. The member's health check always succeeds.
     no-identity:
-      forwardAuth: { address: "http://127.0.0.2:8451/healthz", authRequestHeaders: [Accept], authResponseHeadersRegex: *identity }
+      forwardAuth:
+        address: "http://127.0.0.2:8451/healthz"
+        authRequestHeaders: [Accept]
+        trustForwardHeader: false
+        maxResponseBodySize: 1048576
+        authResponseHeadersRegex: *identity
     # Do not pass the token to the application, so that it cannot leak from there.
     without-token: { headers: { customRequestHeaders: { Authorization: "", X-API-Key: "" } } }
   services:
