@@ -119,7 +119,10 @@ spec:
       - { name: passphrase, secret: { secretName: "credence-passphrase", defaultMode: 288 } }
       - { name: cluster-secret, secret: { secretName: "credence-cluster-secret", defaultMode: 288 } }
   volumeClaimTemplates:
-  - metadata: { name: data }
+  # The API server adds apiVersion and kind, so Argo CD would report a difference without them.
+  - apiVersion: v1
+    kind: PersistentVolumeClaim
+    metadata: { name: data }
     spec:
       accessModes: [ReadWriteOnce]
       resources: { requests: { storage: "10Gi" } }

@@ -22,7 +22,10 @@ spec:
   template:
     {{- $template | nindent 4 }}
   volumeClaimTemplates:
-  - metadata: { name: data }
+  # The API server adds apiVersion and kind, so Argo CD would report a difference without them.
+  - apiVersion: v1
+    kind: PersistentVolumeClaim
+    metadata: { name: data }
     spec:
       accessModes: [ReadWriteOnce]
       resources: { requests: { storage: {{ quote .Values.storage.size }} } }
