@@ -153,8 +153,8 @@ extension ClusterTests {
         func openShift(isSet: Bool) async throws {
             let objects = try await Chart.render(Chart.jobs + ["--set", "maintenance=true,openshift=\(isSet)"])
             let text = JSON.array(objects).encodedString
-            #expect(text.ranges(of: "runAsNonRoot").count == 4)
-            #expect(text.ranges(of: "10001").count == (isSet ? 0 : 12))
+            #expect(text.ranges(of: "runAsNonRoot").count == 5)
+            #expect(text.ranges(of: "10001").count == (isSet ? 0 : 15))
         }
 
         @Test("the commands of the CronJobs save a backup, export the audit log and install a certificate")

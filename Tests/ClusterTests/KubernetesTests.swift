@@ -72,7 +72,7 @@ extension ClusterTests {
             for manifest in Files.text("\(PythonTool.repository)/\(file)").split(separator: "\n---\n") {
                 let version = try #require(manifest.firstMatch(of: /apiVersion: (\S+)/)).1
                 let kind = try #require(manifest.firstMatch(of: /\nkind: (\S+)/)).1.lowercased()
-                let name = try #require(manifest.firstMatch(of: /\nmetadata: \{ name: ([a-z\-]+)/)).1
+                let name = try #require(manifest.firstMatch(of: /\nmetadata: \{ name: ([a-z0-9\-]+)/)).1
                 let path = "/\(version == "v1" ? "api" : "apis")/\(version)/namespaces/default/\(kind)s/\(name)"
                 let arguments = [
                     "--insecure", "--request", "PATCH", "--oauth2-bearer", token, "--data-binary", "@-",
@@ -224,6 +224,29 @@ extension ClusterTests {
             }
         }
 
+        @Test(
+            "an upgrade forbids another cluster only if a member has been ready",
+            .enabled("no helm: see cluster/test") { GuardProgram.path("helm") != nil })
+        func firstClusterOnly() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let member = await cluster[0]
+                let token = try await member.mint("alice", by: cluster.adminToken, ["audience": "kubernetes"])
+                try await withAPIServer(asking: member) { url in
+                    let release = ChartRelease(url: url, token: token, home: member.directory)
+                    try await release.awaitNamespace()
+                    try await release.helm(["install", "credence", Chart.path])
+                    // The new pull secret also changes the Job's immutable pod template.
+                    try await release.upgrade(["--set", "image.pullSecrets[0].name=registry"])
+                    #expect(try await release.forbidsNewCluster() == false)
+                    for count in [1, 0] {
+                        try await release.setReadyReplicas(count)
+                        try await release.upgrade([])
+                        #expect(try await release.forbidsNewCluster())
+                    }
+                }
+            }
+        }
+
         @Test("the documented commands trust the tokens of one service account, and not those of another")
         func serviceAccounts() async throws {
             try await withCluster(["m1"]) { cluster in
@@ -281,7 +304,7 @@ extension ClusterTests {
 
                     let manifests = Files.text("\(PythonTool.repository)/cluster/kubernetes/credence.yaml").split(
                         separator: "\n---\n")
-                    #expect(manifests.count == 5)
+                    #expect(manifests.count == 10)
                     for manifest in manifests {
                         let version = try #require(manifest.firstMatch(of: /apiVersion: (\S+)/)).1
                         let kind = try #require(manifest.firstMatch(of: /\nkind: (\S+)/)).1.lowercased()

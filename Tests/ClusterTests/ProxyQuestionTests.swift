@@ -62,7 +62,7 @@ extension ClusterTests {
         func manifests() async throws {
             let folder = "\(PythonTool.repository)/cluster/kubernetes"
             let run = try await PythonTool.run("check_manifests.py", ["\(folder)/credence.yaml"])
-            #expect(run.exitCode == 0 && run.line.hasSuffix(" 5"), "\(run.transcript)")
+            #expect(run.exitCode == 0 && run.line.hasSuffix(" 10"), "\(run.transcript)")
         }
     }
 }

@@ -13,14 +13,36 @@ spec:
   maxUnavailable: 1
   selector: { matchLabels: { app: credence } }
 ---
+apiVersion: v1
+kind: ServiceAccount
+metadata: { name: credence-created, labels: { app: credence } }
+---
+# This gets the entry createCluster: "false" once the cluster exists. It outlives the volumes, and keeps empty pods from creating a cluster.
+apiVersion: v1
+kind: ConfigMap
+metadata: { name: credence-created, labels: { app: credence } }
+---
 # A member reads these settings when it starts. They are not part of the pod template, so changing them restarts no pod.
 apiVersion: v1
 kind: ConfigMap
 metadata: { name: credence-settings, labels: { app: credence } }
 data:
-  # Set this to "false" once the cluster exists. "true" would allow a second cluster behind the Service.
+  # "false" forbids even the first cluster, as a restore needs. "true" would allow a second cluster behind the Service.
   CREDENCE_CREATE_CLUSTER: ""
   CREDENCE_VOTERS: "3"
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: { name: credence-created, labels: { app: credence } }
+rules:
+- { apiGroups: [apps], resources: [statefulsets], resourceNames: [credence], verbs: [get, list, watch] }
+- { apiGroups: [""], resources: [configmaps], resourceNames: [credence-created], verbs: [get, patch] }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: { name: credence-created, labels: { app: credence } }
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: credence-created }
+subjects: [{ kind: ServiceAccount, name: credence-created }]
 ---
 # Members find each other through this headless Service. It includes pods that are not ready, because readiness needs a quorum.
 apiVersion: v1
@@ -43,7 +65,7 @@ spec:
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: { name: credence, labels: { app: credence }, annotations: { credence/template-hash: "1404ba506eebf548" } }
+metadata: { name: credence, labels: { app: credence }, annotations: { credence/template-hash: "aaa35d3739fd500c" } }
 spec:
   serviceName: credence-members
   replicas: 3
@@ -97,6 +119,7 @@ spec:
         - { name: CREDENCE_DATA, value: /var/lib/credence/data }
         - { name: CREDENCE_KEYSTORE_PASSPHRASE_FILE, value: /etc/credence/passphrase/passphrase }
         - { name: CREDENCE_LOG_FORMAT, value: json }
+        - { name: CREDENCE_CREATE_CLUSTER, valueFrom: { configMapKeyRef: { name: credence-created, key: createCluster, optional: true } } }
         ports: [{ name: https, containerPort: 8443 }]
         # Ready means that the member accepts tokens. Restarting a member that is not ready would not help.
         readinessProbe: { httpGet: { path: /readyz, port: https, scheme: HTTPS }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 2 }
@@ -126,3 +149,28 @@ spec:
     spec:
       accessModes: [ReadWriteOnce]
       resources: { requests: { storage: "10Gi" } }
+---
+# Waits for the first ready member, and then records that the cluster exists. The name has a hash, because a Job is immutable.
+apiVersion: batch/v1
+kind: Job
+metadata: { name: credence-created-82b05eb7, labels: { app: credence } }
+spec:
+  backoffLimit: 10000
+  template:
+    metadata: { labels: { app: credence-created } }
+    spec:
+      restartPolicy: OnFailure
+      serviceAccountName: credence-created
+      securityContext: {"fsGroup":10001,"fsGroupChangePolicy":"OnRootMismatch","runAsGroup":10001,"runAsNonRoot":true,"runAsUser":10001,"seccompProfile":{"type":"RuntimeDefault"}}
+      initContainers:
+      - name: wait
+        image: "registry.k8s.io/kubectl:v1.34.0"
+        command: [kubectl, wait, statefulset/credence, "--for=jsonpath={.status.readyReplicas}", --timeout=24h]
+        resources: { requests: { cpu: 10m, memory: 64Mi } }
+        securityContext: {"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true}
+      containers:
+      - name: record
+        image: "registry.k8s.io/kubectl:v1.34.0"
+        command: [kubectl, patch, configmap/credence-created, --patch, "{\"data\": {\"createCluster\": \"false\"}}"]
+        resources: { requests: { cpu: 10m, memory: 64Mi } }
+        securityContext: {"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true}

@@ -59,6 +59,17 @@ struct ChartRelease {
         try #require(try await call("PATCH", "\(Self.core)/secrets/credence-cluster-secret", patch).status == 200)
     }
 
+    func forbidsNewCluster() async throws -> Bool {
+        let record: JSON = try await call("GET", "\(Self.core)/configmaps/credence-created").json
+        return record["data"]?["createCluster"]?.stringValue == "false"
+    }
+
+    func setReadyReplicas(_ count: Int) async throws {
+        let status = #"{"status": {"replicas": 3, "readyReplicas": \#(count)}}"#
+        let patched = try await call("PATCH", "/apis/apps/v1/namespaces/default/statefulsets/credence/status", status)
+        try #require(patched.status == 200, "\(patched.summary)")
+    }
+
     /// Creates the pods and reports their readiness, as a controller and a kubelet would.
     func setPods(ready: [Bool]) async throws {
         for (number, isReady) in ready.enumerated() {

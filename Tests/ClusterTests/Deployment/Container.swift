@@ -74,6 +74,8 @@ extension Container {
             }
         }
         for variable in container["env"]?.arrayValue ?? [] {
+            // A rendered chart lacks the optional key that its Job adds.
+            if variable["valueFrom"]?["configMapKeyRef"] != nil { continue }
             let field = variable["valueFrom"]?["fieldRef"]?["fieldPath"]?.stringValue
             let value = field.flatMap { fields[$0] } ?? variable["value"]?.stringValue.map(expanded)
             environment[try #require(variable["name"]?.stringValue)] = value

@@ -7,9 +7,12 @@ replicas: 3
 # This only raises the cluster setting voters_max, and takes effect when a pod starts.
 voters: 0
 
-# Whether pods with empty volumes may create a new cluster. Set to false once the cluster exists, so that losing all volumes
-# causes an outage instead of an empty cluster that looks ready. Changing it restarts no pod.
+# Whether the release may create its first cluster. Set to false if you install it to restore a backup. Changing it restarts no pod.
 createCluster: true
+
+# Whether a Job forbids another cluster as soon as the first member is ready. It needs a Role and the image in tls.kubectlImage.
+# Without it, the next `helm upgrade` does that. With Argo CD or `helm template`, you must then set createCluster=false yourself.
+createdJob: true
 
 # Runs the pods without starting their members, for a restore or a recovery (docs/operating/backups.md).
 maintenance: false
@@ -100,6 +103,7 @@ tls:
   # A Secret of type kubernetes.io/tls, such as one that cert-manager maintains. If empty, the cluster CA issues the certificate.
   existingSecret: ""
   schedule: "41 * * * *"
+  # The Job of createdJob uses this image too.
   kubectlImage: registry.k8s.io/kubectl:v1.34.0
 
 # A ServiceMonitor for the Prometheus Operator.

@@ -69,6 +69,7 @@ spec:
     - { name: CREDENCE_DATA, value: /var/lib/credence/data }
     - { name: CREDENCE_KEYSTORE_PASSPHRASE_FILE, value: /etc/credence/passphrase/passphrase }
     - { name: CREDENCE_LOG_FORMAT, value: json }
+    - { name: CREDENCE_CREATE_CLUSTER, valueFrom: { configMapKeyRef: { name: {{ $name }}-created, key: createCluster, optional: true } } }
     {{- range .Values.extraEnv }}
     - {{ toJson . }}
     {{- end }}

@@ -10,7 +10,7 @@
   "serviceMonitor" "enabled existingSecret interval labels serverName"
   "backup" "address auditExport enabled existingClaim existingSecret keepDays schedule" -}}
 {{- $others := list
-  "replicas" "voters" "createCluster" "maintenance" "updateStrategy" "inlinePeers" "shutdownDelaySeconds" "requireSeparateNodes"
+  "replicas" "voters" "createCluster" "createdJob" "maintenance" "updateStrategy" "inlinePeers" "shutdownDelaySeconds" "requireSeparateNodes"
   "topologySpreadConstraints" "affinity" "priorityClassName" "serviceAccountName" "podAnnotations" "podLabels" "nodeSelector"
   "tolerations" "openshift" "podSecurityContext" "securityContext" "clusterDomain" "resources" "extraArgs" "extraEnv"
   "extraVolumes" "extraVolumeMounts" "global" "enabled" -}}

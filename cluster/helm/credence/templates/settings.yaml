@@ -5,7 +5,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata: { name: {{ $name }}-settings, {{ if not (eq (toString .Values.inlinePeers) "true") }}namespace: {{ quote .Release.Namespace }}, {{ end }}labels: { app: {{ $name }} } }
 data:
-  # Set this to "false" once the cluster exists. "true" would allow a second cluster behind the Service.
+  # "false" forbids even the first cluster, as a restore needs. "true" would allow a second cluster behind the Service.
   CREDENCE_CREATE_CLUSTER: {{ eq (toString .Values.createCluster) "false" | ternary "false" "" | quote }}
   CREDENCE_VOTERS: {{ int .Values.voters | default (min 7 (sub $replicas (mod (add1 $replicas) 2))) | quote }}
   {{- if not (eq (toString .Values.inlinePeers) "true") }}
