@@ -45,6 +45,13 @@ package enum APIKeyText {
         hasShape(text) && text.suffix(checksumCount).elementsEqual(checksum(of: text.dropLast(checksumCount)))
     }
 
+    /// Whether the text has the default prefix and the whole random part, from which a missing or wrong checksum follows.
+    package static func hasRandomPart(_ text: ArraySlice<UInt8>) -> Bool {
+        let tail: ArraySlice<UInt8> = text.dropFirst(defaultPrefix.utf8.count + 1)
+        return text.starts(with: "\(defaultPrefix)_".utf8) && (randomCount...tailCount).contains(tail.count)
+            && tail.allSatisfy(isBase62)
+    }
+
     /// The words of a text that have the form of a key. A mistyped key counts, because it is almost the whole secret.
     package static func all(in text: String) -> [String] {
         guard text.utf8.count > tailCount + 1 else { return [] }

@@ -56,12 +56,16 @@ struct LeakRemainderTests {
     }
 
     @Test(
-        "an admin token that a leaked one issued remains until its descendants are revoked", arguments: ["ops", "bob"])
-    func adminTokens(subject: String) async throws {
+        "admin access that a leaked token issued remains until its descendants are revoked",
+        arguments: [
+            ("/1.0/tokens", ["subject": "ops", "scopes": ["admin"]]),
+            ("/1.0/tokens", ["subject": "bob", "scopes": ["admin"]]),
+            ("/1.0/clients", ["name": "job", "scopes": ["admin"], "audiences": ["@cluster"]]),
+        ] as [(String, JSON)])
+    func administrators(path: String, body: JSON) async throws {
         try await ServedMember.with { served in
             let leaked = try await served.mint("ops", ["admin"])
-            let body: JSON = ["subject": .string(subject), "scopes": ["admin"]]
-            #expect(try await served.send("POST", "/1.0/tokens", body, token: leaked).status < 300)
+            #expect(try await served.send("POST", path, body, token: leaked).status < 300)
             #expect(try await revoke([leaked], served)["unrevoked_count"] == 1)
             #expect(try await revoke([leaked], served, descendants: true)["unrevoked_count"] == nil)
             #expect(try await revoke([leaked], served)["unrevoked_count"] == nil)

@@ -13,13 +13,6 @@ extension ClusterTests {
                     """
                     backend=$(credence token create --subject backend --scope admin)
                     as() { CREDENCE_TOKEN=$backend "$@" --ca ca.crt --address \(await cluster[0].address); }
-                    \(Self.newKey) beside > beside
-                    openssl genpkey -algorithm ed25519 > unknown.key
-                    cat beside unknown.key | credence revoke - > said && exit 1
-                    grep 'matches no stored client certificate' said
-                    credence token verify - --audience api < beside && exit 1
-                    cat beside unknown.key | credence revoke - --accept-remaining
-
                     for n in 1 2 3 4; do as \(Self.newKey) customer/$n > key; done
                     as credence trust issue --name deputy --out deputy --admin
                     as credence client create portal --scope read --audience @cluster
@@ -126,6 +119,11 @@ extension ClusterTests {
                     grep 'matches no stored client certificate' said
                     credence token verify - --audience api < beside && exit 1
                     cat beside unknown.key | credence revoke - --accept-remaining
+                    credence trust issue --name till --out till --project orders
+                    cat beside till.key | credence revoke - --kind token && exit 1
+                    echo "TLS_KEY=$(openssl pkey -in till.key -outform der | base64 -w0)" | credence revoke - | grep till
+                    { cat beside; echo '{"kty":"OKP","d":"\(String(repeating: "d", count: 43))"}'; } | credence revoke - && exit 1
+                    { cat beside; \(Self.newKey) cut | head -c -3; } | credence revoke - && exit 1
 
                     for n in 1 2 3 4; do \(Self.newKey) c$n; done > four
                     echo no | script -qec 'credence revoke - < four' /dev/null

@@ -119,11 +119,14 @@ enum RevokeEndpoint {
         let isEnforced = runs.allSatisfy(\.after.isEnforced)
         var response = resolution.response
         response.warnings = resolution.warnings + distinctWarnings(of: runs)
-        let administrators: Int = adminTokenCount(issuedByLeakedTokensOf: runs, besides: stops)
+        let leaked: [RevocationRun] = runs.filter { request.secrets != nil || $0.revocation.holder.way == .secret }
+        let administrators: Int =
+            request.withDescendants
+            ? 0 : administratorCount(issuedBy: leaked, besides: stops, in: exchange.member.view.tokens)
         if administrators > 0 {
             response.unrevokedCount = (response.unrevokedCount ?? 0) + Int64(administrators)
             response.warnings?.append(
-                "Admin tokens that this token issued still work (\(administrators)). After a leak, revoke it again with its descendants."
+                "This credential issued others with admin access, which still work (\(administrators)). After a leak, revoke it again with its descendants."
             )
         }
         response.stops = PlanReport.list(stops)
@@ -146,15 +149,14 @@ enum RevokeEndpoint {
         return response
     }
 
-    private static func adminTokenCount(issuedByLeakedTokensOf runs: [RevocationRun], besides stops: [PlanEntry]) -> Int
-    {
-        let leaked: [RevocationRun] = runs.filter {
-            $0.revocation.holder.kind == .token && $0.revocation.holder.way == .secret && $0.revocation.extent == .own
+    /// The administrators' credentials that a thief could have issued with a leaked one, and that the revocation leaves.
+    private static func administratorCount(
+        issuedBy leaked: [RevocationRun], besides stops: [PlanEntry], in view: TokenView
+    ) -> Int {
+        let administrators: [AccessItem] = leaked.flatMap(\.after.graph.items).filter {
+            !$0.kind.isShared && !$0.standing.hasEnded && view.isAdministrator($0)
         }
-        let issued: [AccessItem] = leaked.flatMap(\.after.graph.items).filter {
-            $0.kind == .token && !$0.standing.hasEnded && $0.scopes?.contains(ScopeSet.administration) == true
-        }
-        return Set(issued.map(\.id)).subtracting(stops.map(\.id)).count
+        return Set(administrators.map(\.id)).subtracting(stops.map(\.id)).count
     }
 
     private static func distinctWarnings(of runs: [RevocationRun]) -> [String] {

@@ -43,9 +43,15 @@ struct RevokeResolution: Sendable {
                 roleRefusal = refusal
             }
         }
-        let unrevoked: [String] = LeakRemainder(
+        var unrevoked: [String] = LeakRemainder(
             among: request.candidates, matches: matches, in: view, at: now, isAdministrator: roles == nil
         ).descriptions
+        if let kind: Match.Kind = request.wantedKind, request.secrets != nil {
+            let others: [Match] = resolver.secrets(among: request.candidates).filter {
+                $0.kind != kind && !$0.standing.hasEnded
+            }
+            unrevoked += others.map { "The \(RevocationRuns.list([$0])) is of another kind, and still works." }
+        }
         warnings = Array(unrevoked.prefix(Self.choicesMax))
         if unrevoked.count > warnings.count {
             warnings.append("The input has \(unrevoked.count - warnings.count) more such secrets.")

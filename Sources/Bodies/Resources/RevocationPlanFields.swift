@@ -67,7 +67,7 @@ package struct RevokeResultFields: Fields {
         "If nothing matches: what the text would mean as a serial number.")
     package let unrevokedCount = OptionalField(
         "unrevoked_count", .integer,
-        "The number of secrets that may still work: unknown ones and private keys in the input, and admin tokens that a leaked token issued. The warnings name them."
+        "The number of secrets that may still work: unknown ones and private keys in the input, and admin credentials that a leaked one issued. The warnings name them."
     )
 
     static let descendantUndoSummary: String =

@@ -94,6 +94,7 @@ struct LeakSearch {
         // The parts of a JWT are not secrets.
         let periods = Set<Int>(tokens.flatMap { $0.positions(of: ".") })
         for run in EmbeddedBase64.runs(in: word) where !periods.contains(run.endIndex) {
+            pem.read(base64: run)
             for text in EmbeddedBase64.texts(in: run) { add(text, depth: depth + 1) }
         }
     }

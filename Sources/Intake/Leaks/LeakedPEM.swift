@@ -11,12 +11,15 @@ struct LeakedPEM {
     private static let bodyBytesMax: Int = 64 << 10
     /// A text counts as part of a key if it shares this many consecutive characters with the key's base64.
     private static let fragmentLength: Int = 12
+    /// 256 bits in base64.
+    private static let privatePartLengthMin: Int = 43
 
     private var certificates: [Certificate] = []
     private var keys: [PublicKey] = []
     private var seenBodies: Set<ArraySlice<UInt8>> = []
     private var seenDER: Set<[UInt8]> = []
     private var hasKeyMarker: Bool = false
+    private var hasPrivateJWK: Bool = false
     /// The complete bodies of private keys that could not be read in that form.
     private var unreadBodies: [ArraySlice<UInt8>] = []
     /// All fragments of the private keys.
@@ -29,12 +32,28 @@ struct LeakedPEM {
         for (start, end) in zip(starts, starts.dropFirst() + [text.endIndex]) {
             read(block: text[start..<end].dropFirst(Self.beginMarker.utf8.count).prefix(Self.bodyBytesMax))
         }
+        // The member `d` of a JWK is its private part (RFC 7518, section 6).
+        let hasPrivatePart: Bool = text.positions(of: #""d""#).contains { start in
+            let value: ArraySlice<UInt8> = text[start...].dropFirst(3).drop { #" :""#.utf8.contains($0) }
+            return value.prefix(while: ByteClass.base64.contains).count >= Self.privatePartLengthMin
+        }
+        if hasPrivatePart, !text.positions(of: #""kty""#).isEmpty { hasPrivateJWK = true }
+    }
+
+    /// Reads a private key that is base64 of DER on one line, as in an environment variable.
+    mutating func read(base64 digits: ArraySlice<UInt8>) {
+        // This is how the tag of a DER sequence begins.
+        guard digits.first == UInt8(ascii: "M"), digits.count > Self.privatePartLengthMin,
+            let block: PEM.Block = PrivateKey.block(ofDER: EmbeddedBase64.decode(digits))
+        else { return }
+        if !add(digits, label: block.label, isKey: true) { hasKeyMarker = true }
     }
 
     var publicKeys: [String] { Set(keys.map { PEM.encode(label: "PUBLIC KEY", $0.spki) }).sorted() }
 
     /// A key that another layer of the text had in a readable form does not count.
     var hasUnreadableKey: Bool {
+        guard !hasPrivateJWK else { return true }
         guard !keys.isEmpty else { return hasKeyMarker }
         return unreadBodies.contains { !Self.overlaps($0, distinctiveFragments) }
     }

@@ -12,6 +12,14 @@ extension TokenView {
         return stored.map { judged($0, at: now) }.filter(\.standing.isCurrent).sortedByKindAndName
     }
 
+    package func isAdministrator(_ item: AccessItem) -> Bool {
+        switch item.kind {
+        case .token: ScopeSet(item.scopes ?? []).permits(ScopeSet.administration)
+        case .certificate: state.certificates[item.id]?.access == .administrator
+        default: grantsAdministration(item.stored)
+        }
+    }
+
     private func grantsAdministration(_ item: StoredItem) -> Bool {
         switch item.kind {
         case .authority: state.authorities[item.id]?.access == .administrator

@@ -10,8 +10,10 @@ internal import TrustStore
 package struct LeakRemainder: Sendable {
     private static let unknownHere: String =
         "is unknown to this cluster. It may be valid in another one, or may have been copied incorrectly."
+    private static let keyStartLength: Int = 16
 
     private let view: TokenView
+    private let matchedIDs: Set<String>
     private let now: Int64
     /// One sentence or two about each part. None contains the secret.
     package private(set) var descriptions: [String] = []
@@ -24,9 +26,10 @@ package struct LeakRemainder: Sendable {
     ) {
         self.view = view
         self.now = now
+        matchedIDs = Set(matches.map(\.id))
         descriptions += privateKeys(LeakedKeys(among: candidates), isAdministrator: isAdministrator)
-        descriptions += candidates.compactMap(apiKey)
-        descriptions += jwts(among: candidates, matchedIDs: Set(matches.map(\.id)))
+        descriptions += apiKeys(among: candidates)
+        descriptions += jwts(among: candidates)
         descriptions += admissionTokens(among: candidates)
     }
 
@@ -35,7 +38,7 @@ package struct LeakRemainder: Sendable {
             isAdministrator ? "To \(purpose), run `\(remedy.command)`." : "Tell an administrator."
         }
         let trusted: [AuthorityRecord] = keys.authorities(in: view.state).filter {
-            !view.authority(ofCertificate: $0.fingerprint).isRevoked
+            !matchedIDs.contains($0.fingerprint) && !view.authority(ofCertificate: $0.fingerprint).isRevoked
         }
         var found: [String] = trusted.map {
             "The input has the private key of a trusted CA. "
@@ -50,13 +53,22 @@ package struct LeakRemainder: Sendable {
         return found + repeatElement(unknown, count: keys.unmatchedCount(in: view.state))
     }
 
-    private func apiKey(_ text: String) -> String? {
-        let bytes: [UInt8] = Array(text.utf8)
-        guard APIKeyText.isWellFormed(bytes[...]), view.apiKey(withSecret: bytes.span) == nil else { return nil }
-        return "The API key that ends in \(text.suffix(4)) \(Self.unknownHere)"
+    private func apiKeys(among candidates: [String]) -> [String] {
+        let keys: [String] = candidates.filter {
+            let bytes = ArraySlice<UInt8>($0.utf8)
+            return APIKeyText.isWellFormed(bytes) || APIKeyText.hasRandomPart(bytes)
+        }
+        // A wrapped key is also a candidate without its last line.
+        let byStart = [Substring: [String]](grouping: keys) {
+            $0.split(separator: "_").last?.prefix(Self.keyStartLength) ?? ""
+        }
+        let unknown: [[String]] = byStart.values.filter { texts in
+            !texts.contains { view.apiKey(withSecret: $0.utf8.span) != nil }
+        }
+        return unknown.map { "The API key that ends in \($0[0].suffix(4)) \(Self.unknownHere)" }.sorted()
     }
 
-    private func jwts(among candidates: [String], matchedIDs: Set<String>) -> [String] {
+    private func jwts(among candidates: [String]) -> [String] {
         // Wrapped lines can be joined in several ways, so one token can have several candidates.
         let byPayload = [Substring: [String]](grouping: candidates.filter(PastedToken.isWholeJWS)) {
             $0.split(separator: ".", omittingEmptySubsequences: false)[1]
@@ -76,11 +88,12 @@ package struct LeakRemainder: Sendable {
         }
     }
 
+    /// Whether its signature is valid here, or its key is retired.
     private func isKnown(_ jwt: String) -> Bool {
-        guard case .rejected(let reason, nil) = TokenVerifier.verify(jwt.utf8.span, in: view, now: now) else {
-            return true
+        switch TokenVerifier.verify(jwt.utf8.span, in: view, now: now) {
+        case .accepted, .rejected(_, .some), .rejected(.keyRetired, _): true
+        case .rejected: false
         }
-        return reason == .keyRetired
     }
 
     /// Join and enrollment tokens name their cluster. One that names this cluster has a match, or has ended.
