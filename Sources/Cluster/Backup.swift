@@ -92,13 +92,14 @@ package struct Backup: Sendable {
     }
 
     /// Throws unless the passphrase opens the data key inside, and any MAC matches.
-    package static func checkKey(_ path: String, passphrase: SecretBytes) throws(BackupFault) {
+    package static func checkKey(_ path: String, passphrase: SecretBytes, exports: [ExportMAC] = []) throws(BackupFault) {
+        let dataKey: SecretBytes
         do throws(BackupError) {
-            let manifest = try BackupFile.check(path)
-            _ = try manifest.dataKey(passphrase: passphrase, file: path)
+            dataKey = try BackupFile.check(path).dataKey(passphrase: passphrase, file: path)
         } catch {
             throw BackupFault(description: error.description)
         }
+        for mac in exports { _ = try mac.isConfirmed(by: dataKey) }
     }
 
     /// By its first bytes; what is in it may still be damaged.

@@ -1,3 +1,4 @@
+import Crypto
 import Raft
 import Storage
 import TrustStore
@@ -10,13 +11,11 @@ package struct LaterEntries: Sendable {
     private(set) var entries: [Entry] = []
     /// Verifies the hash chain, and holds its current end.
     private var walk: AuditWalk
+    private let firstChain: [UInt8]
     private var byteCount: Int = 0
     /// The entries that the surviving member has logged but not applied. They fill the gap before an export that starts
     /// later than the known state.
     private let survivorEntries: [Entry]
-
-    /// The ends of the exports that have a MAC.
-    private var macs: [(index: UInt64, chain: [UInt8], mac: [UInt8], file: String)] = []
 
     /// An entry's term must be lower than this.
     private static let termLimit: UInt64 = 1 << 62
@@ -29,6 +28,7 @@ package struct LaterEntries: Sendable {
 
     init(after index: UInt64, chain: [UInt8], own: [Entry] = []) {
         walk = AuditWalk(after: index, chain: chain)
+        firstChain = chain
         survivorEntries = own
     }
 
@@ -57,24 +57,21 @@ package struct LaterEntries: Sendable {
         entries.append(entry)
     }
 
-    /// Keeps the MAC of an export, if the entries end where the export does.
-    package mutating func note(_ mac: [UInt8]?, of chain: [UInt8], in file: String) {
-        guard let mac, chain == walk.chain else { return }
-        macs.append((walk.index, chain, mac, file))
-    }
-
-    /// The index up to which a MAC shows that the entries are the cluster's own. Throws if a MAC does not match.
-    func lastAuthenticatedIndex(key: KeyCustody.DataKey) throws(StartError) -> UInt64 {
+    /// The index up to which a MAC shows that the entries are the cluster's own. The MACs of other histories are ignored.
+    func lastAuthenticatedIndex(among macs: [ExportMAC], dataKey: SecretBytes) throws(BackupFault) -> UInt64 {
+        let byChain = [[UInt8]: [ExportMAC]](grouping: macs, by: \.chain)
+        var chain: [UInt8] = firstChain
         var last: UInt64 = 0
-        for end in macs {
-            switch ExportMAC.check(end.mac, of: end.chain, key: key) {
-            case .valid: last = end.index
-            case .otherKey: continue
-            case .invalid:
-                throw .cannotReplay("the audit export \(end.file) was changed after it was written; use another copy")
-            }
+        for entry in entries {
+            chain = LogChain.link(entry, after: chain)
+            for mac in byChain[chain] ?? [] where try mac.isConfirmed(by: dataKey) { last = entry.index.rawValue }
         }
         return last
+    }
+
+    package func contains(index: UInt64, chainPrefix: [UInt8]) -> Bool {
+        entries.prefix { $0.index.rawValue <= index }.reduce(firstChain) { LogChain.link($1, after: $0) }.starts(
+            with: chainPrefix)
     }
 
     /// False if the later entries are only routine ones.

@@ -28,6 +28,8 @@ package struct RebuildPlan: Sendable {
     package let unconfirmedMembers: [String]
     /// The secrets that are replaced, because they cannot be decrypted or must not be used again.
     package var replacedSecrets: [EncryptedSecret] = []
+    /// How many of the replayed entries no MAC covers. Nil for a recovery, which checks none.
+    package var unauthenticatedCount: Int?
     /// The hosts for which the server certificate is replaced.
     package var addedServerHosts: [String] = []
     /// What becomes of the revocations that are not replayed. Nil for a recovery.

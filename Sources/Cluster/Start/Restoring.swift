@@ -27,6 +27,7 @@ package struct Restoring: Sendable {
     package var keepsAPIKeys: Bool = false
     /// These entries are replayed, up to `until`.
     package var laterEntries: LaterEntries?
+    package var exportMACs: [ExportMAC] = []
     package var until: ReplayLimit?
     /// The server certificate is replaced if it lacks one of these, unless it is the operator's own.
     package var serverAddresses: [String] = []
@@ -105,7 +106,12 @@ package struct Restoring: Sendable {
         var replay = Replay(state, at: store.applied)
         let history = try ReplayedHistory(laterEntries?.entries ?? [], after: replay, until: until)
         let backupCustody = try Self.custody(of: state, cluster, dataKey, file: path)
-        let authenticated: UInt64 = try laterEntries?.lastAuthenticatedIndex(key: backupCustody.dataKey) ?? 0
+        let authenticated: UInt64
+        do throws(BackupFault) {
+            authenticated = try laterEntries?.lastAuthenticatedIndex(among: exportMACs, dataKey: dataKey) ?? 0
+        } catch {
+            throw StartError.cannotReplay(error.description)
+        }
         let secrets = try RestoredSecrets(history, cluster: history.kept.state.cluster ?? cluster, backupCustody: backupCustody, isTestCopy: isTestCopy)
         let key = try PrivateKey.generate(.p256)
         let certificate = try Founding.makeMemberCertificate(
@@ -114,6 +120,7 @@ package struct Restoring: Sendable {
             around: NewMember(id: id, name: name, addresses: advertise, publicKey: key.publicKey.spki, certificate: certificate.der), history, secrets,
             scratch: directory.statePath + ".next")
         plan.grants.removeAll { $0.index <= authenticated }
+        plan.unauthenticatedCount = history.keptEntries.count { $0.index.rawValue > authenticated }
         guard confirm(plan) else { throw StartError.declined }
 
         let entries = history.keptEntries + rebuilding.entries

@@ -14,7 +14,7 @@ struct AuditCheck: Equatable {
     private(set) var stretches: [Stretch] = []
     private(set) var entryCount: UInt64 = 0
     private(set) var chain: [UInt8] = []
-    /// The MAC of `chain`, as the member or the file gives it. Only a restore can check it.
+    /// The MAC of `chain`, as a running member gives it. Only a restore can check it.
     var mac: [UInt8]?
     private var setAsideCount: UInt64 = 0
     private var stateIndex: Int64?

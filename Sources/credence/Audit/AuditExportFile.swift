@@ -104,7 +104,6 @@ enum AuditExportFile {
                 self.base = base
             } else if let end = Self.point(json["end"]), line == Array(AuditExportFile.line("end", end.index, end.chain, mac: mac).utf8) {
                 guard end.index == check.index, end.chain == check.chain else { throw damaged("the last entry does not match the end marker of the file") }
-                check.mac = mac
                 isAtEnd = true
             } else if var text = Self.entry(json), line == Array(AuditExportFile.line(text).utf8) {
                 try check.take(text)

@@ -23,7 +23,6 @@ enum LaterAuditExport {
                     "cannot use the audit export \(path): it ends at entry \(check.index) and does not continue entry "
                         + "\(entries.lastIndex); use a newer export of the same cluster, or omit it")
             }
-            entries.note(check.mac, of: check.chain, in: path)
         }
     }
 
@@ -51,15 +50,41 @@ enum LaterAuditExport {
                     + "or undo all later revocations with --no-keep-revocations"))
     }
 
-    /// Throws if the export that `member wipe` has left in the data directory has changes that the restore lacks.
-    static func checkNothingFollows(_ entries: LaterEntries, inDataDirectory path: String) throws(CommandFailure) {
-        guard let files = try? BackupFiles(in: path, depth: 0),
-            let later: String = export(continuing: entries, in: files)
+    /// Throws if an export that `member wipe` has left in the data directory has a change that the restore has not read.
+    /// That change may be in another history.
+    ///
+    /// - Parameter choice: Nil for a single backup.
+    static func checkNothingIsLeft(
+        inDataDirectory path: String, besides backup: Backup, _ known: LaterEntries, _ choice: BackupCatalog.Choice?
+    ) throws(CommandFailure) {
+        let otherBackups: [ListedBackup] = choice?.unusedHistories.flatMap(\.sources).map(\.backup) ?? []
+        let backupPoints: [LogPoint] =
+            [LogPoint(index: backup.index, chain: backup.chain)] + otherBackups.map(\.point)
+        func isUnread(_ span: ExportSpan) -> Bool {
+            guard let last: LogPoint = span.changeIndexes.last.flatMap(span.point) else { return false }
+            guard !backupPoints.contains(where: { $0.index >= last.index && span.contains($0) }) else { return false }
+            // The export of an earlier wipe, or of a member that was behind.
+            let isBeforeBackup: Bool = span.changedAt ?? .max <= backup.madeAt && last.index <= backup.index
+            guard !isBeforeBackup, !known.contains(index: last.index, chainPrefix: last.chainPrefix) else {
+                return false
+            }
+            return !(choice?.exportPaths ?? []).contains { path in
+                ExportOutline(reading: path).end?.index ?? .max >= last.index
+                    && ExportContents(reading: path, .positions).spans.contains { $0.contains(last) }
+            }
+        }
+        let left: [String] = (try? BackupFiles(in: path, depth: 0).exportPaths) ?? []
+        guard let later: String = left.first(where: { ExportContents(reading: $0).spans.contains(where: isUnread) })
         else { return }
         throw .refused(
             Table.printable(
                 "the export \(later) has later changes, which may be revocations; pass it to --replay or add it to the "
                     + "backup directory, or undo all later revocations with --no-keep-revocations"))
+    }
+
+    static func macs(of paths: [String]) -> [ExportMAC] {
+        // A pipe can be read only once.
+        paths.filter { (try? FileFacts(of: $0))?.isRegularFile == true }.compactMap { ExportOutline(reading: $0).mac }
     }
 
     private static func export(continuing known: LaterEntries, in files: BackupFiles) -> String? {
@@ -86,7 +111,6 @@ enum LaterAuditExport {
             guard entries.lastIndex == part.through else {
                 throw .cannotReplay("cannot use the audit export \(part.span.path): \(reason)")
             }
-            entries.note(check.mac, of: check.chain, in: part.span.path)
         }
     }
 }

@@ -32,6 +32,9 @@ struct RebuildOptions: ParsableArguments {
         if !replay.isEmpty {
             lines.append("\(plan.replayedCount) entries will be replayed, up to entry \(plan.lastIndex).")
         }
+        if let count: Int = plan.unauthenticatedCount, count > 0 {
+            lines.append("The last \(count) of them are in no authenticated export.")
+        }
         lines += Self.list(
             plan.grants,
             "These replayed changes add an administrator or a source of trust, and are not authenticated. Check that they are genuine:"

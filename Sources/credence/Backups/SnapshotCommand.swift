@@ -111,18 +111,20 @@ extension SnapshotCommand {
             var chosen = self
             let source = RestoreSource(file, requiring: replay)
             guard source != nil || replay.isEmpty else { throw .usage("--replay requires a directory") }
-            if let source { chosen.file = try source.chooseAndReport(until: nil, accepting: acceptLoss ? .any : .none).backup.path }
-            try BackupSpool.reading(chosen.file, chosen.inspect)
+            let choice = try source?.chooseAndReport(until: nil, accepting: acceptLoss ? .any : .none)
+            chosen.file = choice?.backup.path ?? file
+            let exports = LaterAuditExport.macs(of: choice?.exportPaths ?? [])
+            try BackupSpool.reading(chosen.file) { (path) throws(CommandFailure) in try chosen.inspect(path, exports: exports) }
         }
 
-        private func inspect(_ file: String) throws(CommandFailure) {
+        private func inspect(_ file: String, exports: [ExportMAC]) throws(CommandFailure) {
             let backup: Backup
             let checked = full ? try Scratch.with { path throws(BackupFault) in try Backup.checkState(file, scratch: path) } : Self.check(file)
             do throws(BackupFault) { backup = try checked.get() } catch { throw .refused(error.description) }
             if let passphraseFile {
                 guard !backup.holdsKeyInClear else { throw .refused(Self.unexpectedPlaintext(StreamArgument.name(ofInput: self.file))) }
                 let passphrase = try Passphrase.read(passphraseFile, opens: Self.opens(file))
-                do throws(BackupFault) { try Backup.checkKey(file, passphrase: passphrase) } catch { throw .refused(error.description) }
+                do throws(BackupFault) { try Backup.checkKey(file, passphrase: passphrase, exports: exports) } catch { throw .refused(error.description) }
             }
             var shown = backup.description.objectValue ?? [:]
             shown["checked"] = .string(full ? "state" : "checksums")
@@ -300,7 +302,7 @@ extension SnapshotCommand {
                 try LaterAuditExport.read(rebuild.replay, into: &later)
             }
             if keepRevocations, choice == nil { try LaterAuditExport.checkNothingFollows(later, beside: backup, at: self.file) }
-            if keepRevocations { try LaterAuditExport.checkNothingFollows(later, inDataDirectory: directory) }
+            if keepRevocations { try LaterAuditExport.checkNothingIsLeft(inDataDirectory: directory, besides: backup, later, choice) }
             let name = name ?? String(Terminal.hostName.prefix { $0 != "." })
             for line in explanation(backup, directory: directory, name: name) { Terminal.error(line) }
             try Terminal.requireConfirmable(yes: yes)
@@ -312,6 +314,7 @@ extension SnapshotCommand {
                 backupPassphrase: try backupPassphrase(backup, in: file, keystore: passphrase), revokeBefore: before)
             restoring.isTestCopy = testCopy
             restoring.laterEntries = later
+            restoring.exportMACs = LaterAuditExport.macs(of: choice?.exportPaths ?? rebuild.replay)
             restoring.until = limit
             restoring.keepsAPIKeys = rebuild.keepsAPIKeys
             restoring.review = review

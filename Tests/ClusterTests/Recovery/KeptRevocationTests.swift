@@ -66,7 +66,41 @@ extension ClusterTests {
                         exports/real > exports/extended
                     restore exports/extended && exit 1
                     grep 'was changed after it was written' said
+
+                    echo secret > pass; credence snapshot save dir/ --passphrase-file pass
+                    credence token create --subject second --scope admin --name second; credence audit export dir/
+                    credence revoke --kind owner --unseen one; credence audit export longer
+                    jq -c 'del(.end.mac)' longer > dir/stopped.audit
+                    credence snapshot restore dir --snapshot-passphrase-file pass --data other --name other \\
+                        --advertise 127.0.0.1:1 --encrypt-keystore false --yes 2> said
+                    grep 'in no authenticated export' said; grep genuine said && exit 1
+                    jq -c --argjson early "$(tail -n 1 exports/early)" 'if .end then .end.mac = $early.end.mac else . end' longer > dir/stopped.audit
+                    credence snapshot inspect dir --passphrase-file pass 2> said && exit 1
+                    grep 'was changed after it was written' said
                     """)
+            }
+        }
+
+        @Test("a second restore does not ignore the export that a wipe has left of the first one's history")
+        func wipedHistory() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
+                let member = cluster[0]
+                let options = (member.restoreArguments + cluster.keystoreArguments).joined(separator: " ")
+                let restore = "credence member wipe --data \(member.data) --yes; credence snapshot restore b \(options)"
+                try await shell.run(
+                    """
+                    credence snapshot save b/ --key-in-clear; \(Self.head) > until
+                    credence revoke --kind owner --unseen mistake; credence audit export b/
+                    """)
+                try await cluster.kill(member)
+                try await shell.run("\(restore) --until $(cat until)")
+                try await cluster.start(member)
+                try await shell.run("credence revoke --kind owner --unseen later")
+                try await cluster.kill(member)
+                let second = try await shell.attempt(restore)
+                #expect(
+                    second.exitCode == 1 && second.errorOutput.contains("has later changes"), "\(second.transcript)")
             }
         }
 

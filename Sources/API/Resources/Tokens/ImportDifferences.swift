@@ -56,7 +56,6 @@ struct ImportDifferences: Sendable {
                 + "if the file is newer, rotate or delete the key here")
     }
 
-    /// Nothing shows whether the secret comes from the same export as the key's current one.
     mutating func noteLostOverlap(of record: NamedTokenRecord) {
         guard others.count < Self.descriptionsMax else { return }
         others.append(

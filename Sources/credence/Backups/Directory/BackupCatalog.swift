@@ -14,6 +14,8 @@ final class BackupCatalog {
         let losses: [String]
         /// A sentence about the subdirectories that were not searched, if there are any.
         var unreadWarning: String?
+        /// Every export in the directory, chosen or not.
+        var exportPaths: [String] = []
 
         /// Whether the files have everything up to the limit. A limit beyond their last index is refused later.
         func reaches(_ limit: ReplayLimit) -> Bool {

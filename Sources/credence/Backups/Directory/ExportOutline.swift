@@ -18,6 +18,7 @@ struct ExportOutline {
     let base: LogPoint?
     /// Nil if the file is truncated.
     let end: LogPoint?
+    let mac: ExportMAC?
     /// False if the file ends after a whole line, or within its end marker.
     let endsWithinEntry: Bool
 
@@ -27,6 +28,7 @@ struct ExportOutline {
         base = Self.point("base", in: path, at: 0)
         let tailOffset: UInt64 = byteCount - min(byteCount, UInt64(Self.outerBytes))
         end = Self.point("end", in: path, at: tailOffset)
+        mac = Self.lines(of: path, at: tailOffset).lazy.compactMap { Self.mac(inEnd: $0["end"], of: path) }.first
         let tail: [UInt8] = (try? PrivateFile.read(path, from: tailOffset, countMax: Self.outerBytes)) ?? []
         let lastLine: ArraySlice<UInt8> =
             tail.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).last ?? []
@@ -48,6 +50,13 @@ struct ExportOutline {
             throw .unreadable("the search is over")
         }
         return found == point
+    }
+
+    private static func mac(inEnd end: JSON?, of path: String) -> ExportMAC? {
+        guard let mac: [UInt8] = end?["mac"]?.stringValue.flatMap({ Hex.decode($0) }),
+            let chain: [UInt8] = end?["chain"]?.stringValue.flatMap({ Hex.decode($0) })
+        else { return nil }
+        return ExportMAC(mac, chain: chain, file: path)
     }
 
     private static func point(_ name: String, in path: String, at offset: UInt64) -> LogPoint? {

@@ -43,6 +43,7 @@ struct RestoreSource {
             Terminal.error("WARNING: \(Table.printable(warning))")
         }
         var choice: BackupCatalog.Choice = try result.get()
+        choice.exportPaths = files.exportPaths
         choice.unreadWarning = Self.warning(unread: files.unreadDirectories)
         guard refused.isEmpty else {
             throw catalog.areUnreadArchives(refused) ? Self.failure(unread: refused) : Self.failure(losing: refused)
