@@ -15,8 +15,12 @@ package struct Wiping {
         package let isMember: Bool
         /// The name of the export that the wipe leaves in the directory. Nil if the log is empty or cannot be read.
         package var keptExport: String?
+        /// The new name of a log that cannot be exported. Its readable entries may exist nowhere else.
+        package var keptLog: String?
         package var isSuperseded = false
     }
+
+    package static let keptLogPrefix: String = "damaged-log-"
 
     package var dataDirectory: String
 
@@ -35,14 +39,26 @@ package struct Wiping {
         var plan = Self.plan(file, directory)
         let export: LogExport? = file.phase == .ready ? .salvaged(from: directory, file) : nil
         plan.keptExport = export?.name
+        if file.phase == .ready, export == nil, PrivateFile.exists(directory.logPath) { plan.keptLog = "\(Self.keptLogPrefix)\(file.memberID).db" }
         plan.isSuperseded = directory.successor != nil
         guard confirm(plan) else { throw .declined }
         try export?.write(into: directory.path)
+        if let name = plan.keptLog { try Self.keepLog(of: directory, as: name) }
         file.phase = .wiping
         try directory.write(file)
         try directory.removeMember()
         try directory.removeVerifierFile()
         try directory.removeMemberFile()
+    }
+
+    private static func keepLog(of directory: DataDirectory, as name: String) throws(StartError) {
+        do throws(FileError) {
+            for suffix in ["-wal", LogStore.journalPath(""), ""] where PrivateFile.exists(directory.logPath + suffix) {
+                try PrivateFile.move(directory.logPath + suffix, to: "\(directory.path)/\(name)\(suffix)")
+            }
+        } catch {
+            throw .dataDirectoryUnusable(path: directory.path, reason: "\(error)")
+        }
     }
 
     private static func plan(_ file: MemberFile, _ directory: DataDirectory) -> Plan {

@@ -78,9 +78,10 @@ struct BorrowedDirectory {
         } catch {
             throw .refused(error.description)
         }
-        guard let other = names.first(where: { !leftoverNames.contains($0) && !$0.hasSuffix(LogExport.suffix) }) else {
-            return
+        func isLeftByWipe(_ name: String) -> Bool {
+            leftoverNames.contains(name) || name.hasSuffix(LogExport.suffix) || name.hasPrefix(Wiping.keptLogPrefix)
         }
+        guard let other = names.first(where: { !isLeftByWipe($0) }) else { return }
         throw .refused(
             "\(path) is owned by \(user), and contains \(Table.printable(other)); "
                 + "choose another data directory, or move the other files out of it")

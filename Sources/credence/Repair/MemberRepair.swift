@@ -107,8 +107,8 @@ extension MemberCommand {
             var lines = ["\(directory) contains member \(name)\(plan.clusterID.map { " of cluster \($0)" } ?? ", which belongs to no cluster"). Its keys, log and state will be permanently deleted."]
             if let export = plan.keptExport {
                 lines.append("Its log may have the last copy of recent changes, so an export of it stays in \(directory)/\(export).")
-            } else if plan.isMember {
-                lines.append("WARNING: its log cannot be exported, and may have the last copy of recent changes.")
+            } else if let log = plan.keptLog {
+                lines.append("WARNING: its log cannot be exported, and may have the last copy of recent changes. It stays in \(directory)/\(log).")
             }
             guard plan.isMember, !plan.isSuperseded else { return lines }
             let others = plan.others.map(Table.printable)

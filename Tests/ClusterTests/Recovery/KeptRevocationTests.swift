@@ -120,6 +120,21 @@ extension ClusterTests {
             }
         }
 
+        @Test("a wipe keeps a log that it cannot export")
+        func damagedLog() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
+                try await cluster.kill(cluster[0])
+                try await shell.run(
+                    """
+                    data=\(cluster[0].data)
+                    rm -f $data/log.db*; seq 9999 | tee damaged > $data/log.db
+                    credence member wipe --data $data --yes
+                    cmp damaged $data/damaged-log-*.db
+                    """)
+            }
+        }
+
         @Test("a damaged, compressed or misplaced export is used, named or refused")
         func damagedFiles() async throws {
             try await withCluster(["m1"]) { cluster in
