@@ -37,7 +37,7 @@ struct RecoveryHistory {
     private var bases: [Int: (number: Int, changed: Set<Int>)] = [:]
     private var random: SplitMix64
 
-    init(seed: UInt64) throws {
+    init(seed: UInt64, stepCount: Int = Self.stepCount) throws {
         random = SplitMix64(seed: seed)
         let start = WallClock.nowSeconds() - 3_600
         cluster = try AuthorityCluster(now: start)
@@ -51,7 +51,7 @@ struct RecoveryHistory {
             cluster.apply(token)
         }
         for authority in Oracle.authorities { try addAuthority(authority, validity: start...start + 86_400) }
-        while stages.count < Self.stepCount {
+        while stages.count < stepCount {
             cluster.history.now += 60
             let before = cluster.view.state
             guard let step = try takeStep(), cluster.view.state.lastCommandIndex > before.lastCommandIndex else {
