@@ -11,7 +11,7 @@ import TrustStore
 @testable import Cluster
 
 /// Three callers revoke credentials concurrently, and a restore drops the job of one of them. The callers continue, and
-/// a second restore drops one of their later jobs, or returns to the original history.
+/// a second restore drops any job of either history.
 @Suite("Restoring twice with concurrent callers")
 struct RepeatedRestoreModelTests {
     private static let seedsCount: UInt64 = SuiteSize.current == .long ? 200 : 12
@@ -38,7 +38,7 @@ private struct RepeatedRestoreModel {
 
     enum Situation: CaseIterable {
         case revocationWithinRequest, revocationWithinDropThrough, repeatedRevocation
-        case secondMistake, correctedRestore
+        case secondMistake, earlierMistake, correctedRestore
     }
 
     private static let credentials = Set(RecoveryOracle.keys).union(RecoveryOracle.clients)
@@ -83,9 +83,15 @@ private struct RepeatedRestoreModel {
             check(second, after: all, dropping: [firstMistake, mistake], "\(context) the new history")
             seen.insert(.secondMistake)
         }
+        // This restore replays nothing of the first one, so the first mistake may be in effect again.
+        for mistake in jobs where mistake.indexes.allSatisfy({ $0 <= commonIndex }) {
+            let second = try continued.restored(without: mistake, alongside: originalFiles, scratch: scratch)
+            check(second, after: all, dropping: [mistake], possibly: firstMistake, "\(context) the new history")
+            seen.insert(.earlierMistake)
+        }
 
         let continuedFiles = [try continued.abandoned(after: commonIndex, backupPath: backupPath)]
-        for mistake in [firstMistake, nil] {
+        for mistake in jobs + [nil] {
             let second = try original.restored(without: mistake, alongside: continuedFiles, scratch: scratch)
             check(second, after: all, dropping: [mistake], "\(context) the original history")
             seen.insert(.correctedRestore)
@@ -94,11 +100,14 @@ private struct RepeatedRestoreModel {
 
     // MARK: The rule
 
-    private mutating func check(_ log: ConcurrentLog, after jobs: [Job], dropping mistakes: [Job?], _ context: String) {
+    private mutating func check(
+        _ log: ConcurrentLog, after jobs: [Job], dropping mistakes: [Job?], possibly optional: Job? = nil,
+        _ context: String
+    ) {
         let dropped = mistakes.compactMap { $0?.caller }
         let kept = jobs.filter { !dropped.contains($0.caller) }
         let accepted = log.accepted
-        let revived = accepted.intersection(Self.revoked(by: kept))
+        let revived = accepted.intersection(Self.revoked(by: kept.filter { $0.caller != optional?.caller }))
         let lost = Self.credentials.subtracting(accepted).subtracting(Self.revoked(by: kept))
         let history = "\(context) without \(dropped)\n\(jobs.map(\.description).joined(separator: "\n"))"
         if !revived.isEmpty { violations.append("\(revived.sorted()) work again: \(history)") }
