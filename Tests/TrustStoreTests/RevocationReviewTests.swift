@@ -446,7 +446,7 @@ struct RevocationReviewTests {
                 RemoveImportedKey(id: "i1"),
             ])
         let fork = try other.backup(at: start.count)
-        let empty = Branch(from: fork, commonIndex: fork.applied.index, droppedThrough: .zero)
+        let empty = Branch(from: fork, commonIndex: fork.applied.index, droppedThrough: .zero, restored: fork)
         var branch = empty
         try branch.follow(other.entries[start.count...], after: fork)
         var rebuilding = try makeRebuilding(of: other.logs[start.count + common.count].state)

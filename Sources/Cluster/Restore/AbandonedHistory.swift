@@ -37,12 +37,13 @@ package struct AbandonedHistory: Sendable {
     /// - Parameters:
     ///   - droppedThrough: The last entry whose revocations must not be applied.
     ///   - scratch: A path for a temporary copy of a backup's state.
-    func branch(droppedThrough: LogIndex, scratch: String) throws -> Branch? {
+    func branch(droppedThrough: LogIndex, restored: Replay, scratch: String) throws -> Branch? {
         var branch: Branch?
         for source in sources {
             let replay: Replay = try Self.load(source.backupPath, scratch: scratch)
             if branch == nil {
-                branch = Branch(from: replay, commonIndex: commonIndex, droppedThrough: droppedThrough)
+                branch = Branch(
+                    from: replay, commonIndex: commonIndex, droppedThrough: droppedThrough, restored: restored)
             } else {
                 branch?.skip(to: replay)
             }

@@ -28,12 +28,18 @@ struct Branch {
     /// The index of each certificate's last forced renewal, by its first fingerprint.
     private var forcedRenewals: [String: LogIndex] = [:]
     private var interim = InterimRecords()
-    /// Nil until a command follows dropped entries.
+    /// The restored state. If a mistake precedes the fork, both histories have it.
+    private let restored: Point
+    /// The later revocations on a state without any mistake. Nil until there is a later command.
     private var repeats: RepeatedCommands?
     /// The last entry that only a backup has.
     private var lastSkipped: LogIndex = .zero
 
-    init(from start: Replay, commonIndex: LogIndex, droppedThrough: LogIndex, except interleaved: Set<LogIndex> = []) {
+    init(
+        from start: Replay, commonIndex: LogIndex, droppedThrough: LogIndex, except interleaved: Set<LogIndex> = [],
+        restored: Replay
+    ) {
+        self.restored = Point(restored)
         self.commonIndex = commonIndex
         interleavedIndexes = interleaved
         self.droppedThrough = droppedThrough
@@ -56,9 +62,9 @@ struct Branch {
                 if interleavedIndexes.contains(entry.index) {
                     if withoutMistake == nil { withoutMistake = RepeatedCommands(on: fork.state) }
                     withoutMistake?.take(whole: applied.command, at: entry.index)
-                } else if droppedThrough > commonIndex, entry.index > droppedThrough {
+                } else if entry.index > max(droppedThrough, commonIndex) {
                     withoutMistake?.take(applied.command, at: entry.index)
-                    if repeats == nil { repeats = RepeatedCommands(on: fork.state) }
+                    if repeats == nil { repeats = RepeatedCommands(on: beforeMistake) }
                     repeats?.take(applied.command, at: entry.index)
                 }
                 interim.noteRevocations(repeatedBy: applied.command.change, at: entry.index, in: previous)
@@ -98,7 +104,11 @@ struct Branch {
     var remainder: [RevocationComparison] {
         let later: RevocationComparison = comparison(from: resumption, since: lastDroppedIndex, to: end)
         guard let repeats else { return [later] }
-        return [later, RevocationComparison(before: fork.state, after: repeats.state, sinceIndex: droppedThrough)]
+        return [
+            later,
+            RevocationComparison(
+                before: beforeMistake, after: repeats.state, sinceIndex: max(droppedThrough, commonIndex)),
+        ]
     }
 
     /// Those of the other requests that were logged during the mistake. Nil if there are none.
@@ -109,6 +119,8 @@ struct Branch {
     func lastingMistake(in target: TrustState) -> [String] {
         dropped.map { LastingMistake.warnings(about: $0, end: end.state, in: target) } ?? []
     }
+
+    private var beforeMistake: TrustState { restored.index < fork.index ? restored.state : fork.state }
 
     private func comparison(from start: Point, since index: LogIndex, to last: Point) -> RevocationComparison {
         RevocationComparison(

@@ -33,6 +33,8 @@ struct RepeatedCommands {
         if command.change is RaiseFeatureLevel { return command.change }
         // The leader's cleanup may result from the mistake.
         if command.actor.method == TrustStore.Actor.system.method { return nil }
+        // An earlier restore may have copied the mistake, which would hide a repetition again.
+        if command.actor.method == Rebuilding.operatorOfMachine.method { return nil }
         switch command.change {
         case is RevokeToken, is RevokeTokens, is RemoveNamedToken, is Revoke, is WithdrawRevocation, is SuspendSubject,
             is ResumeSubject:

@@ -108,12 +108,15 @@ package struct RevocationReview: Sendable {
         if !history.laterEntries.isEmpty {
             var tail = Branch(
                 from: history.kept, commonIndex: history.kept.applied.index,
-                droppedThrough: droppedThrough(in: ownRebuilds), except: mistake?.interleaved ?? [])
+                droppedThrough: droppedThrough(in: ownRebuilds), except: mistake?.interleaved ?? [],
+                restored: history.kept)
             try tail.follow(history.laterEntries, after: history.kept)
             subjects.append(Subject(branch: tail, rebuilds: ownRebuilds, path: nil, isCommitted: true))
         }
         for other in request.histories {
-            guard let branch = try other.branch(droppedThrough: droppedThrough(in: other.rebuilds), scratch: scratch)
+            guard
+                let branch = try other.branch(
+                    droppedThrough: droppedThrough(in: other.rebuilds), restored: history.kept, scratch: scratch)
             else { continue }
             subjects.append(
                 Subject(branch: branch, rebuilds: other.rebuilds, path: other.path, isCommitted: other.isCommitted))
