@@ -20,7 +20,9 @@ package enum ImportedSecret: Sendable {
         let followsStoredSecret: Bool =
             wasNeverRotated || stored.awaitsCurrentSecret || key.secret.hashes.contains(stored.hash)
         let wasRotatedHere: Bool = stored.prefix != nil && !followsStoredSecret
-        if wasRotatedHere || state.revokedTokens.contains(key.hash.tokenID) {
+        // A key's ID comes from its first secret, so the stored one has replaced this one.
+        let isFirstSecret: Bool = key.hash.tokenID == record.id
+        if wasRotatedHere || isFirstSecret || state.revokedTokens.contains(key.hash.tokenID) {
             self = .outdated
         } else {
             self = followsStoredSecret ? .newer : .unordered
