@@ -58,20 +58,15 @@ enum LaterAuditExport {
         inDataDirectory path: String, besides backup: Backup, _ known: LaterEntries, _ choice: BackupCatalog.Choice?
     ) throws(CommandFailure) {
         let otherBackups: [ListedBackup] = choice?.unusedHistories.flatMap(\.sources).map(\.backup) ?? []
-        let backupPoints: [LogPoint] =
-            [LogPoint(index: backup.index, chain: backup.chain)] + otherBackups.map(\.point)
+        let backupPoints: [LogPoint] = [LogPoint(index: backup.index, chain: backup.chain)] + otherBackups.map(\.point)
         func isUnread(_ span: ExportSpan) -> Bool {
-            guard let last: LogPoint = span.changeIndexes.last.flatMap(span.point) else { return false }
-            guard !backupPoints.contains(where: { $0.index >= last.index && span.contains($0) }) else { return false }
-            // The export of an earlier wipe, or of a member that was behind.
-            let isBeforeBackup: Bool = span.changedAt ?? .max <= backup.madeAt && last.index <= backup.index
-            guard !isBeforeBackup, !known.contains(index: last.index, chainPrefix: last.chainPrefix) else {
+            guard span.mayFollow(backup), let last: LogPoint = span.changeIndexes.last.flatMap(span.point) else {
                 return false
             }
-            return !(choice?.exportPaths ?? []).contains { path in
-                ExportOutline(reading: path).end?.index ?? .max >= last.index
-                    && ExportContents(reading: path, .positions).spans.contains { $0.contains(last) }
-            }
+            let isInBackup: Bool = backupPoints.contains { $0.index >= last.index && span.contains($0) }
+            let isReplayed: Bool = known.contains(index: last.index, chainPrefix: last.chainPrefix)
+            return !isInBackup && !isReplayed
+                && !(choice?.exportPaths ?? []).contains { export(at: $0, contains: last) }
         }
         let left: [String] = (try? BackupFiles(in: path, depth: 0).exportPaths) ?? []
         guard let later: String = left.first(where: { ExportContents(reading: $0).spans.contains(where: isUnread) })
@@ -79,7 +74,12 @@ enum LaterAuditExport {
         throw .refused(
             Table.printable(
                 "the export \(later) has later changes, which may be revocations; pass it to --replay or add it to the "
-                    + "backup directory, or undo all later revocations with --no-keep-revocations"))
+                    + "backup directory. If it belongs to another cluster, move it away"))
+    }
+
+    private static func export(at path: String, contains point: LogPoint) -> Bool {
+        ExportOutline(reading: path).end?.index ?? .max >= point.index
+            && ExportContents(reading: path, .positions).spans.contains { $0.contains(point) }
     }
 
     static func macs(of paths: [String]) -> [ExportMAC] {
@@ -112,6 +112,14 @@ enum LaterAuditExport {
                 throw .cannotReplay("cannot use the audit export \(part.span.path): \(reason)")
             }
         }
+    }
+}
+
+extension ExportSpan {
+    /// False for the log of another cluster or a test copy, and for one whose changes are older than the backup.
+    fileprivate func mayFollow(_ backup: Backup) -> Bool {
+        let isTestCopy: Bool = events.contains { if case .testCopy = $0.significance { true } else { false } }
+        return !isTestCopy && clusterID ?? backup.clusterID == backup.clusterID && changedAt ?? .max >= backup.madeAt
     }
 }
 

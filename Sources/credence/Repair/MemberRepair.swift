@@ -104,7 +104,7 @@ extension MemberCommand {
 
         private static func explanation(_ plan: Wiping.Plan, directory: String) -> [String] {
             let name = Table.printable(plan.name)
-            var lines = ["\(directory) contains member \(name)\(plan.clusterID.map { " of cluster \($0)" } ?? ", which belongs to no cluster"). Its keys, log and state will be permanently deleted."]
+            var lines = ["\(directory) contains member \(name)\(plan.clusterID.map { " of cluster \($0)" } ?? ", which belongs to no cluster"). Its keys\(plan.keptLog == nil ? ", log" : "") and state will be permanently deleted."]
             if let export = plan.keptExport {
                 lines.append("Its log may have the last copy of recent changes, so an export of it stays in \(directory)/\(export).")
             } else if let log = plan.keptLog {

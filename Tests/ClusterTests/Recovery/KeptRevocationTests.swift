@@ -85,7 +85,7 @@ extension ClusterTests {
         func wipedHistory() async throws {
             try await withCluster(["m1"]) { cluster in
                 let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
-                let member = cluster[0]
+                let member = await cluster[0]
                 let options = (member.restoreArguments + cluster.keystoreArguments).joined(separator: " ")
                 let restore = "credence member wipe --data \(member.data) --yes; credence snapshot restore b \(options)"
                 try await shell.run(
