@@ -7,6 +7,8 @@ package enum APIKeyText {
     package static let prefixBytesMax: Int = 24
     /// 43 base62 characters hold 256 bits.
     package static let randomCount: Int = 43
+    /// A key that a log has masked with one letter has fewer different characters.
+    private static let distinctRandomCountMin: Int = 18
     private static let checksumCount: Int = 6
     /// The number of characters after the underscore that ends the prefix.
     private static let tailCount: Int = randomCount + checksumCount
@@ -49,7 +51,7 @@ package enum APIKeyText {
     package static func hasRandomPart(_ text: ArraySlice<UInt8>) -> Bool {
         let tail: ArraySlice<UInt8> = text.dropFirst(defaultPrefix.utf8.count + 1)
         return text.starts(with: "\(defaultPrefix)_".utf8) && (randomCount...tailCount).contains(tail.count)
-            && tail.allSatisfy(isBase62)
+            && tail.allSatisfy(isBase62) && Set(tail).count >= distinctRandomCountMin
     }
 
     /// The words of a text that have the form of a key. A mistyped key counts, because it is almost the whole secret.

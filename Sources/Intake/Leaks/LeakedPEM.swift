@@ -11,6 +11,7 @@ struct LeakedPEM {
     private static let bodyBytesMax: Int = 64 << 10
     /// A text counts as part of a key if it shares this many consecutive characters with the key's base64.
     private static let fragmentLength: Int = 12
+    private static let withinBraces = ByteClass { !"{}".utf8.contains($0) }
     /// 256 bits in base64.
     private static let privatePartLengthMin: Int = 43
 
@@ -32,12 +33,18 @@ struct LeakedPEM {
         for (start, end) in zip(starts, starts.dropFirst() + [text.endIndex]) {
             read(block: text[start..<end].dropFirst(Self.beginMarker.utf8.count).prefix(Self.bodyBytesMax))
         }
-        // The member `d` of a JWK is its private part (RFC 7518, section 6).
-        let hasPrivatePart: Bool = text.positions(of: #""d""#).contains { start in
-            let value: ArraySlice<UInt8> = text[start...].dropFirst(3).drop { #" :""#.utf8.contains($0) }
-            return value.prefix(while: ByteClass.base64.contains).count >= Self.privatePartLengthMin
+        if !text.positions(of: "kty").isEmpty, Self.withinBraces.runs(in: text).contains(where: Self.isPrivateJWK) {
+            hasPrivateJWK = true
         }
-        if hasPrivatePart, !text.positions(of: #""kty""#).isEmpty { hasPrivateJWK = true }
+    }
+
+    /// The member `d` of a JWK is its private part (RFC 7518, section 6). Python prints it with single quotes.
+    private static func isPrivateJWK(_ object: ArraySlice<UInt8>) -> Bool {
+        guard !object.positions(of: "kty").isEmpty else { return false }
+        return (object.positions(of: #""d""#) + object.positions(of: "'d'")).contains { start in
+            let value: ArraySlice<UInt8> = object[start...].dropFirst(3).drop { #" :"'"#.utf8.contains($0) }
+            return value.prefix(privatePartLengthMin).count(where: ByteClass.base64.contains) == privatePartLengthMin
+        }
     }
 
     /// Reads a private key that is base64 of DER on one line, as in an environment variable.
@@ -46,7 +53,7 @@ struct LeakedPEM {
         guard digits.first == UInt8(ascii: "M"), digits.count > Self.privatePartLengthMin,
             let block: PEM.Block = PrivateKey.block(ofDER: EmbeddedBase64.decode(digits))
         else { return }
-        if !add(digits, label: block.label, isKey: true) { hasKeyMarker = true }
+        _ = add(digits, label: block.label, isKey: true)
     }
 
     var publicKeys: [String] { Set(keys.map { PEM.encode(label: "PUBLIC KEY", $0.spki) }).sorted() }
