@@ -11,7 +11,7 @@ package enum Feature: Sendable {
     case endedCredentials
     /// A backup has a MAC. The previous release cannot read it.
     case authenticatedBackups
-    /// A pending key stops waiting for caches when the key that it replaces stops signing.
+    /// A pending key stops waiting for caches when the key that it replaces stops signing. It never replaces a newer key.
     case promptSuccessors
 
     var level: Int64 {

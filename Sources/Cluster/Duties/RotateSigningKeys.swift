@@ -6,10 +6,6 @@ import TrustStore
 /// Rotates key pairs that have reached the rotation period. Symmetric keys are not rotated, because a service that
 /// shares one cannot fetch its successor.
 struct RotateSigningKeys: Duty {
-    /// How long a new key is published before it signs, provided that another key can sign in the meantime. Gateways ignore
-    /// the JWKS's cache header, and do not fetch it again for an unknown key. Envoy keeps it for 10 minutes, and Istio for 20.
-    static let announcementSeconds: Int64 = 2 * 3_600
-
     private var hasLoggedPause = false
 
     mutating func perform(_ round: inout Round) {
@@ -26,7 +22,7 @@ struct RotateSigningKeys: Duty {
             return
         }
         hasLoggedPause = false
-        let delaySeconds: Int64 = min(Self.announcementSeconds, round.state.settings.keyRotationSeconds / 2)
+        let delaySeconds: Int64 = min(round.state.keyAnnouncementSeconds, round.state.settings.keyRotationSeconds / 2)
         for algorithm in due {
             round.send("rotate \(algorithm.rawValue)") { context in
                 let key: NewSigningKey? = await Self.generateKey(algorithm, activateIn: delaySeconds, context.shared)

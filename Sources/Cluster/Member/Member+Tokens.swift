@@ -17,9 +17,6 @@ package enum MintFailure: Error, Sendable {
 }
 
 extension Member {
-    /// For so long a key that replaces another is published before it signs.
-    package static let keyAnnouncementSeconds = RotateSigningKeys.announcementSeconds
-
     /// Why a member that is not current makes no token. A full disk is the reason that its operator can do something about.
     var staleMintFailure: MintFailure { storage.trouble.map { .log(.storageUnavailable($0)) } ?? .memberStale }
 

@@ -119,7 +119,7 @@ extension RevocationPlan {
         let hasReplacement: Bool = state.signingKeys.values.contains {
             $0.kid != key.kid && $0.algorithm == key.algorithm && $0.state == .active
         }
-        guard !hasReplacement else { return nil }
+        guard !hasReplacement, state.routineSuccessors(for: key.algorithm).isEmpty else { return nil }
         let algorithm: String = key.algorithm.rawValue
         return
             "No other \(algorithm) key is active. To issue such tokens again, run `credence key rotate --algorithm \(algorithm)`."

@@ -1,4 +1,5 @@
 import HashTreeCollections
+import Raft
 
 /// Activates a key. The other active keys of its algorithm stop signing. They keep verifying for `retiringSeconds`, or
 /// for the maximum lifetime of their tokens if that is longer.
@@ -32,6 +33,11 @@ package struct ActivateSigningKey: AppliedChange {
         case .pending:
             if let earliest = key.activateAfter, step.now < earliest {
                 throw CommandRefusal(.signingKeyTooEarly, "the key may be activated in \(earliest - step.now) s")
+            }
+            // An older pending key would replace this one later. It becomes active now, and so is replaced below.
+            for var older in step.state.routineSuccessors(for: key.algorithm) where older.version < key.version {
+                older.activate(at: step.now, tokenSecondsMax: step.state.settings.tokenSecondsMax)
+                step.put(older)
             }
             key.activate(at: step.now, tokenSecondsMax: step.state.settings.tokenSecondsMax)
             step.put(key)

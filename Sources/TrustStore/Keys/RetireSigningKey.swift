@@ -1,5 +1,3 @@
-import HashTreeCollections
-
 /// Retires a key after `retiringSeconds`, or immediately if that is 0 or the key is still pending. An existing deadline
 /// can only be moved earlier.
 package struct RetireSigningKey: AppliedChange {
@@ -27,18 +25,11 @@ package struct RetireSigningKey: AppliedChange {
         let key = try step.signingKey(kid)
         let changed = key.retiring(after: retiringSeconds, now: step.now)
         if changed != key { step.put(changed) }
-        if key.state == .active, step.state.supports(.promptSuccessors) { endDelays(of: key.algorithm, in: &step) }
+        // No tokens could be issued during the rest of the successor's delay.
+        if key.state == .active, var successor = step.state.routineSuccessors(for: key.algorithm).last {
+            successor.activateAfter = nil
+            step.put(successor)
+        }
         return step.done(kid)
-    }
-
-    /// No tokens could be issued during the rest of a routine rotation's delay.
-    private func endDelays(of algorithm: SigningKeyAlgorithm, in step: inout Step) {
-        let delayed: [SigningKeyRecord] = step.state.signingKeys.values.filter {
-            $0.algorithm == algorithm && $0.state == .pending && $0.activateAfter != nil
-        }
-        for var key in delayed.sorted(by: { $0.kid < $1.kid }) {
-            key.activateAfter = nil
-            step.put(key)
-        }
     }
 }

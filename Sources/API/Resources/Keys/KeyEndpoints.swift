@@ -164,7 +164,7 @@ struct SigningKeyCreation {
     /// nobody can have a copy of the set that misses it and did without.
     func announcement(of algorithm: SigningKeyAlgorithm) -> Int64? {
         let isReplacement = exchange.state.signingKeys.values.contains { $0.algorithm == algorithm && $0.state == .active && algorithm.hasPublicKey }
-        return isReplacement ? Member.keyAnnouncementSeconds : nil
+        return isReplacement ? exchange.state.keyAnnouncementSeconds : nil
     }
 
     fileprivate func createSigningKey(_ request: Body<NewKeyFields>) async throws -> SigningKeyRecord {
