@@ -98,8 +98,9 @@ struct OAuthTokenTests {
             let used = try assertion(client, served)
             let own = try #require(try await ask(served, byAssertion(used)).json["access_token"]?.stringValue)
             #expect(try await revoke(own, proof: used) == 401)
-            for token in [own, own, "not-a-token"] { #expect(try await revoke(token) == 200) }
+            #expect(try await revoke(own + "%0A") == 200)
             #expect(try await verdict(own, served)["reason"] == "token_revoked")
+            for token in [own, "not-a-token"] { #expect(try await revoke(token) == 200) }
             #expect(try await revoke(try await served.mint("other", ["app"])) == 403)
         }
     }

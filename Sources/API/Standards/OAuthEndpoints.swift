@@ -4,7 +4,9 @@ import EventLoop
 import HTTP
 import HTTPTypes
 import HashTreeCollections
+import Intake
 import JOSE
+import Notation
 import Tokens
 import TrustStore
 
@@ -27,7 +29,8 @@ enum OAuthEndpoints {
             summary: "Authorization endpoint. Always returns an error, because Credence has no browser authorization flow", statuses: [400]), authorize),
         IntrospectionEndpoint.endpoint,
         .postFormWaiting(revocationPath, revocation) { (exchange, form) async throws(Problem) in
-            let token: String = try form.required(\OAuthRevocationRequestFields.token)
+            // With the line end of a file, a valid token would count as an invalid one, and stay in effect.
+            let token: String = PlainText.trimmed(try form.required(\OAuthRevocationRequestFields.token))
             try exchange.limitStrangers()
             let authenticated: Exchange
             do throws(OAuthError) {
@@ -49,7 +52,7 @@ enum OAuthEndpoints {
     /// The client of a `client_assertion` becomes the caller, unless the request has another credential.
     private static func authenticatingAssertion(in form: FormBody, _ exchange: Exchange) async throws(OAuthError) -> Exchange {
         guard !exchange.caller.isTrusted, let text: String = try OAuthTokenRequest.assertion(in: form) else { return exchange }
-        let client: OAuthClient = try await OAuthClientAuthentication(exchange: exchange, path: revocationPath).oauthClient(assertion: text, clientID: nil)
+        let client: OAuthClient = try await OAuthClientAuthentication(exchange: exchange, path: revocationPath).oauthClient(assertion: text, clientID: form.values("client_id").first)
         return exchange.with(caller: exchange.state.certificateEntry(presented: client.id).map { .certificate($0, token: nil) })
     }
 
