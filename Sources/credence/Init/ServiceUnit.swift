@@ -38,12 +38,14 @@ enum ServiceUnit {
         // systemd changes the owner of the contents only if it changes that of the directory, and follows no link.
         let getsOwner: Bool = stateDirectories.contains { $0 == data || (contains($0) && !isServiceUsers($0)) }
         let writable: [String] = stateDirectories + words("ReadWritePaths").map { String($0.trimmingPrefix("-")) }
-        guard !getsOwner, !(isServiceUsers(data) && writable.map(resolved).contains(where: contains)) else { return }
-        let place: String = data == dataDirectory ? data : "\(data), to which \(dataDirectory) leads"
+        let isWritable: Bool = property("ProtectSystem") != "strict" || writable.map(resolved).contains(where: contains)
+        guard !getsOwner, !(isWritable && (runsAsRoot || isServiceUsers(data))) else { return }
         throw .usage(
-            "the service cannot write to \(place), so nothing was changed; use \(MemberService.stateDirectory) as the data "
-                + "directory. To use another disk, mount it there instead of making a symbolic link")
+            "the service cannot write to \(data), so nothing was changed; use \(MemberService.stateDirectory) as the data "
+                + "directory. To use another disk, mount it there, because a symbolic link does not work")
     }
+
+    private static var runsAsRoot: Bool { ["", "root"].contains(property("User")) }
 
     /// An invalid address is left for the member to reject.
     static func checkCanListen(on listen: String, loopbackPort: String?) throws(CommandFailure) {
@@ -56,7 +58,7 @@ enum ServiceUnit {
         // A capability has no effect on the host's network from inside a user namespace.
         let mayBind: Bool =
             words("AmbientCapabilities").contains("cap_net_bind_service") && property("PrivateUsers") == "no"
-        guard !mayBind else { return }
+        guard !mayBind, !runsAsRoot else { return }
         throw .usage(
             "the service cannot listen on the privileged port \(port), so nothing was changed; use a port from \(end), or run "
                 + "`systemctl edit credence` and set PrivateUsers=no, CapabilityBoundingSet=CAP_NET_BIND_SERVICE and "
