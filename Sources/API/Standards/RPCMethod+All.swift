@@ -70,11 +70,11 @@ extension RPCMethod {
             name: "version", isRequired: true,
             schema: [
                 "type": "object",
-                "properties": ["Version": ["type": "string"], "APIVersion": ["type": "integer"], "BlockDelay": ["type": "integer"]],
+                "properties": ["Version": ["type": "string"], "APIVersion": ["type": "integer"], "BlockDelay": ["type": "integer"], "Agent": ["type": "string"]],
             ])
     ) { (request, _) async throws(RPCFailure) in
         // There is no chain here, and so no delay between its blocks.
-        ["Version": .string("credence-\(Build.version)"), "APIVersion": .integer(request.version.number), "BlockDelay": 0]
+        ["Version": .string("credence-\(Build.version)"), "APIVersion": .integer(request.version.number), "BlockDelay": 0, "Agent": "credence"]
     }
 
     private static let discover = RPCMethod(

@@ -282,7 +282,9 @@ struct CertificateWalk {
         case .forbiddenName: "the CA is not allowed to issue certificates for this name; check its nameConstraints"
         case .pathTooLong:
             "the chain has more intermediate CAs than the CA allows; check pathlen in its basicConstraints"
-        case .badSignature, .unsupportedNameConstraint, .other: nil
+        case .unsupportedNameConstraint:
+            "a CA constrains a kind of name that OpenSSL cannot check, such as a UPN; issue the CA without that constraint"
+        case .badSignature, .other: nil
         }
     }
 }
