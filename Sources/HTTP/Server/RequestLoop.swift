@@ -88,9 +88,12 @@ final class RequestLoop {
     /// - Returns: whether there was one.
     private func makeRoom() -> Bool {
         var silent: [(since: MonotonicInstant, id: ObjectIdentifier, end: () -> Void)] = []
+        // A connection in use is silent between its requests, and must outlast the handshakes of a storm. A few handshakes
+        // always have room, or no new client or member would get in.
+        let isStorm: Bool = handshakes.count * Self.handshakeShare > settings.connectionsMax
+        let grace: Duration = isStorm ? settings.timeouts.handshake : .zero
         for (id, connection) in connections where !leaving.contains(id) {
-            // A connection in use is silent between its requests, and must outlast the handshakes of a storm.
-            if let since = connection.silentSince { silent.append((since + settings.timeouts.handshake, id, connection.abort)) }
+            if let since = connection.silentSince { silent.append((since + grace, id, connection.abort)) }
         }
         for (id, handshake) in handshakes where !leaving.contains(id) { silent.append((handshake.beganAt, id, handshake.abort)) }
         silent.sort { $0.since < $1.since }
@@ -102,6 +105,8 @@ final class RequestLoop {
     }
 
     private static let stretchesOfConnections = 64
+    /// Handshakes may take one in this many places from connections in use.
+    private static let handshakeShare: Int = 4
 
     /// Lets the server's other loops listen where this one does.
     func admitSharers(at address: SocketAddress) {
