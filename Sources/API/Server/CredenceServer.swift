@@ -83,6 +83,14 @@ package final class CredenceServer: Sendable {
         }
     }
 
+    /// Throws if a server with these options could not listen now.
+    package static func probe(_ options: ServerOptions) async throws(ServerError) {
+        let loop = try makeLoops(1)[0]
+        defer { loop.shutdown() }
+        var addresses = try await ListenAddresses(options, on: loop)
+        try await addresses.probe(on: loop, withTLS: !Member.startsAsVerifier(options.member))
+    }
+
     /// For `--exit-after-init`: creates or joins a cluster, and stops the member without serving.
     ///
     /// - Parameter onStart: As in `start`.

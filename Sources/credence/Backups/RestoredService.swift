@@ -17,7 +17,7 @@ struct RestoredService {
     /// True if the data directory has no member that could run.
     private let isEmpty: Bool
     private let passphrasePath: String
-    private let encryptedPassphrase: SecretBytes?
+    private let dropInPassphrase: SecretBytes?
     /// Nil unless the unit needs the passphrase file, and that is missing.
     private let newPassphraseLine: [UInt8]?
 
@@ -37,9 +37,9 @@ struct RestoredService {
         text = ConfigurationFile.forbiddingCreation(in: extended) ?? extended
         usesUnitPassphrase = encrypts && !sources.isInFile("keystore-passphrase-file")
         passphrasePath = FilePaths.directory(of: config.path) + "/passphrase"
-        encryptedPassphrase = usesUnitPassphrase ? try ServiceUnit.encryptedPassphrase() : nil
+        dropInPassphrase = usesUnitPassphrase ? try ServiceUnit.passphrase(willStart: true) : nil
         let lacksPassphrase: Bool =
-            usesUnitPassphrase && encryptedPassphrase == nil && !PrivateFile.exists(passphrasePath)
+            usesUnitPassphrase && dropInPassphrase == nil && !PrivateFile.exists(passphrasePath)
         newPassphraseLine = lacksPassphrase ? Passphrase.generated() : nil
         let others: [String] = try sources.values("service-address", []) + sources.values("peer", [])
         serverAddresses = advertise + others.map { AddressText.normalized($0, defaultPort: AddressText.defaultPort) }
@@ -49,7 +49,7 @@ struct RestoredService {
     func passphrase() throws(CommandFailure) -> SecretBytes? {
         if let newPassphraseLine { return SecretBytes(Array(newPassphraseLine.dropLast())) }
         guard usesUnitPassphrase else { return nil }
-        if let encryptedPassphrase { return encryptedPassphrase }
+        if let dropInPassphrase { return dropInPassphrase }
         return try Passphrase.read(passphrasePath)
     }
 

@@ -64,7 +64,7 @@ struct Init: Verb {
         }
         let config = ConfigurationFile(path: FilePaths.absolute(config ?? Self.standardConfig))
         var given = try InitAnswers(self, config.sources())
-        if Self.isForUnit(config.path) { try given.adoptServicePassphrase() }
+        if Self.isForUnit(config.path) { try given.adoptServicePassphrase(willStart: start) }
         var answers = try Terminal.isInteractive ? given.asked() : given.complete()
         if Self.isForUnit(config.path) { try answers.bringPassphrase(to: Self.systemPassphrase) }
         if case .passphraseFile(let path) = answers.keystore, StreamArgument.isInherited(path) {
@@ -163,6 +163,9 @@ struct Init: Verb {
         var server = try settings.serverOptions(withJoin: answers.join, saveToken: FirstStartOptions.value("save-token", saveToken), passphrase: answers.servicePassphrase)
         server.member.requiresOwnJoinToken = true
         if sources.isInFile("cluster-secret-file") { server.peerWaitMax = Self.peerWaitMax }
+        if start {
+            do throws(ServerError) { try await CredenceServer.probe(server) } catch { throw .refused("\(error); nothing was changed") }
+        }
         return try await Serve.initialize(server, logger)
     }
 
@@ -188,7 +191,7 @@ struct Init: Verb {
     }
 
     static let systemConfig = "/etc/credence/credence.yaml"
-    private static let systemPassphrase = "/etc/credence/passphrase"
+    static let systemPassphrase = "/etc/credence/passphrase"
 
     static func isForUnit(_ config: String) -> Bool {
         config == systemConfig && ["/usr/lib/systemd/system/credence.service", "/lib/systemd/system/credence.service", "/etc/systemd/system/credence.service"].contains { PrivateFile.exists($0) }

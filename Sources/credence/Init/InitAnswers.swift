@@ -12,7 +12,7 @@ struct InitAnswers {
         case passphraseFile(String)
         case passphrase(SecretBytes)
         case generated
-        /// From the unit's encrypted credential. It is never written to a file.
+        /// From a drop-in of the unit. It is never written to a file.
         case ofService(SecretBytes)
         case open
     }
@@ -192,15 +192,15 @@ struct InitAnswers {
         if case .ofService(let secret) = keystore { secret } else { nil }
     }
 
-    /// If the unit has an encrypted credential, the service would not get any other passphrase.
-    mutating func adoptServicePassphrase() throws(CommandFailure) {
+    /// If a drop-in names the unit's credential, the service would not get any other passphrase.
+    mutating func adoptServicePassphrase(willStart: Bool) throws(CommandFailure) {
         if case .open = keystore { return }
-        guard !configured.contains("keystore-passphrase-file"), let secret = try ServiceUnit.encryptedPassphrase() else { return }
+        guard !configured.contains("keystore-passphrase-file"), let secret = try ServiceUnit.passphrase(willStart: willStart) else { return }
         var given: SecretBytes = secret
         if case .passphrase(let other) = keystore { given = other }
         if case .passphraseFile(let path) = keystore { given = try Passphrase.read(path) }
         guard given == secret else {
-            throw .usage("the service has another passphrase in LoadCredentialEncrypted, so nothing was changed; pass no passphrase to use that one")
+            throw .usage("the service has another passphrase in its credential, so nothing was changed; pass no passphrase to use that one")
         }
         keystore = .ofService(secret)
     }

@@ -9,17 +9,29 @@ enum ServiceUnit {
     private static let credentialName: String = "credence.passphrase"
     private static let privilegedPortsEndDefault: Int = 1_024
 
-    /// The keystore passphrase of `LoadCredentialEncrypted`. Nil if the unit has no such credential.
-    static func encryptedPassphrase() throws(CommandFailure) -> SecretBytes? {
+    /// The keystore passphrase that a drop-in gives to the service. Nil if the service reads the standard file.
+    ///
+    /// - Parameter willStart: Whether to throw if the service gets its passphrase in an unknown way.
+    static func passphrase(willStart: Bool) throws(CommandFailure) -> SecretBytes? {
         // `systemctl show` does not print credentials. An empty assignment clears the earlier ones.
-        let assignments: [Substring] = text(of: "systemctl cat credence 2>/dev/null").split(separator: "\n").filter {
-            $0.hasPrefix("LoadCredential") && ($0.hasSuffix("=") || $0.contains("=\(credentialName)"))
+        let lines: [Substring] = text(of: "systemctl cat credence 2>/dev/null").split(separator: "\n")
+        let assignments: [(key: String, value: String)] = lines.map { line in
+            let key: Substring = line.prefix { $0 != "=" }
+            return (PlainText.trimmed(String(key)), PlainText.trimmed(String(line.dropFirst(key.count + 1))))
         }
-        let prefix: String = "LoadCredentialEncrypted=\(credentialName)"
-        guard let last: Substring = assignments.last, last.hasPrefix(prefix) else { return nil }
-        let named: String = PlainText.trimmed(String(last.dropFirst(prefix.count + 1)))
-        let file: String = named.isEmpty ? credentialName : named
-        let path: String = file.hasPrefix("/") ? file : "/etc/credstore.encrypted/\(file)"
+        let last = assignments.last {
+            $0.key.hasPrefix("LoadCredential") && ($0.value.isEmpty || $0.value.hasPrefix(credentialName))
+        }
+        guard let last else { return nil }
+        let path = String(last.value.dropFirst(credentialName.count + 1))
+        guard path != Init.systemPassphrase else { return nil }
+        guard path.hasPrefix("/") else {
+            guard willStart else { return nil }
+            throw .usage(
+                "the service's credential \(credentialName) has no absolute path, so nothing was changed; give it one in "
+                    + "LoadCredential or LoadCredentialEncrypted, or omit --start")
+        }
+        guard last.key == "LoadCredentialEncrypted" else { return try Passphrase.read(path) }
         let command: String = "systemd-creds decrypt --name=\(credentialName) \(ShellWord.quoted(path)) -"
         guard let line: [UInt8] = ShellCommand.output(of: command).map({ PlainText.line($0) }), !line.isEmpty else {
             throw .refused(
