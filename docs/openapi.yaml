@@ -3385,7 +3385,7 @@ paths:
                   type:
                     - integer
                     - "null"
-                  description: "Minimum delay in seconds before the key starts signing. Default: 120 when replacing a key pair, so that JWKS caches can refresh; otherwise 0."
+                  description: "Minimum delay in seconds before the key starts signing. Default: 7200 when replacing a key pair, so that JWKS caches can refresh; otherwise 0."
               additionalProperties: false
               required:
                 - algorithm
@@ -16119,6 +16119,9 @@ components:
           items:
             "$ref": "#/components/schemas/AuditGap"
           description: "The entries that this member lacks. Absent if it has all of them."
+        mac:
+          type: string
+          description: "Authenticates an export that ends with this chain hash. Absent on a verifier."
       description: "The extent of a member's audit log."
     AuditHeadResponse:
       type: object
@@ -16487,6 +16490,7 @@ components:
         - grant_types_supported
         - token_endpoint_auth_methods_supported
         - token_endpoint_auth_signing_alg_values_supported
+        - revocation_endpoint_auth_signing_alg_values_supported
         - tls_client_certificate_bound_access_tokens
         - id_token_signing_alg_values_supported
       properties:
@@ -16531,6 +16535,10 @@ components:
           items:
             type: string
         token_endpoint_auth_signing_alg_values_supported:
+          type: array
+          items:
+            type: string
+        revocation_endpoint_auth_signing_alg_values_supported:
           type: array
           items:
             type: string
@@ -20854,6 +20862,10 @@ components:
           items:
             "$ref": "#/components/schemas/SerialMatch"
           description: "If nothing matches: what the text would mean as a serial number."
+        unrevoked_count:
+          type: integer
+          format: int64
+          description: "The number of secrets that may still work: unknown ones and private keys in the input, and admin credentials that a leaked one issued. The warnings name them."
       description: "The plan or the result of revoking what a text identifies."
     RevokeResultResponse:
       type: object
