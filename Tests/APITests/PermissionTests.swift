@@ -134,7 +134,10 @@ struct PermissionTests {
     private static func isAsExpected(_ kind: KindOfCaller, _ operation: Operation, _ served: ServedMember) async throws
         -> Bool
     {
-        let (body, fields) = operation.body
+        var body = operation.body.text
+        let fields = operation.body.fields
+        // Any client may revoke a token that is invalid.
+        if operation.path == "/oauth2/revoke" { body = "token=" + (try await served.mint("somebody-else", ["app"])) }
         let answer = try await served.send(
             operation.method, operation.target, body: body, token: kind.token,
             fields: fields + [harmless] + [kind.secret].compactMap(\.self), over: kind.channel)

@@ -96,7 +96,7 @@ extension ClusterTests {
                 try await cluster.kill(member)
                 try await shell.run("\(restore) --until $(cat until)")
                 try await cluster.start(member)
-                try await shell.run("credence revoke --kind owner --unseen later")
+                try await shell.run("credence cluster declare-gone --all; credence revoke --kind owner --unseen later")
                 try await cluster.kill(member)
                 let second = try await shell.attempt(restore)
                 #expect(
