@@ -4,8 +4,8 @@
 
 It prints three times in milliseconds: the slowest request on an open connection, the slowest health check on a new
 connection, and the time until the server has responded to every handshake. The health checks come from another address,
-as a kubelet's do, and continue throughout the storm. The clients of the storm send only their first message, with an
-X25519 key, so that they use almost no CPU time.
+as a kubelet's do, and continue throughout the storm. The clients of the storm send only their first message, with a
+P-256 key, so that they use almost no CPU time.
 """
 
 import contextlib
@@ -22,7 +22,7 @@ TIMEOUT_SECONDS = 60
 CONTEXT = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 CONTEXT.check_hostname = False
 CONTEXT.verify_mode = ssl.CERT_NONE
-CONTEXT.set_ecdh_curve("X25519")
+CONTEXT.set_ecdh_curve("prime256v1")
 PROBE_SOURCE = ("127.0.0.2", 0)
 
 
