@@ -84,7 +84,7 @@ struct MemberChoiceTests {
                 "config": [:], "auth": isTrusted ? "trusted" : "untrusted", "cluster": knowsCaller ? cluster : .null,
             ]
             let probed = response(age == 0 ? 200 : 503, ["Credence-Age": "\(age)"], ["metadata": server])
-            return MemberHealth(probed, hasCredential: true, expectsOriginal: true)
+            return MemberHealth(probed, hasCredential: true, expecting: KnownCluster(name: "c", isTestCopy: false))
         }
 
         private static func response(_ status: Int, _ headers: [String: String], _ body: JSON = [:]) -> ClientResponse {
@@ -102,7 +102,7 @@ struct MemberChoiceTests {
         "a change goes to these members, in this order", .timeLimit(.minutes(5)),
         arguments: [
             ([.down, .healthy], [1]), ([.frozen, .healthy], [1]), ([.testCopy, .down, .healthy], [2]),
-            ([.testCopy, .down], [0]), ([.down, .down], []),
+            ([.testCopy, .down], []), ([.down, .down], []),
             ([.lagging(age: 9_000), .frozen], [0]), ([.rejecting, .frozen], [0]),
             ([.losingResponse, .down, .healthy], [0, 2]), ([.freezingLater, .healthy], [0, 1]),
             ([.failing(.outcomeUnknown), .failing(.shuttingDown)], [0, 1]), ([.failing(.removing), .healthy], [0]),

@@ -19,6 +19,8 @@ extension APIHandler {
     }
 
     func authorise(_ exchange: Exchange, _ endpoint: Endpoint) throws(Problem) {
+        // A joining member learns only from its state that it belongs to a test copy.
+        try exchange.conditions.requireCluster(of: member)
         do throws(Problem) {
             try require(endpoint.access, orRole: endpoint.document.role, of: exchange)
         } catch {

@@ -110,8 +110,9 @@ extension APIHandler {
             throw Problem(.forbidden, "not authorized: cross-site requests are not allowed")
         }
         let query = head.queryRange == nil ? .none : try QueryParameters(head)
-        return Call(
-            request: request, route: route, query: query, conditions: try Conditions(head, query), label: label)
+        let conditions = try Conditions(head, query)
+        try conditions.requireCluster(of: member)
+        return Call(request: request, route: route, query: query, conditions: conditions, label: label)
     }
 
     private func segments(_ head: HTTPHead) throws(Problem) -> [String] {

@@ -13,6 +13,8 @@ struct Conditions: Sendable, Equatable {
     var isLinearizable = false
     /// `Credence-Timeout`: also how long a write waits for a leader.
     var timeout = Conditions.timeoutDefault
+    /// `Credence-Cluster`: only a member of this cluster may serve the request.
+    var cluster: String?
 
     static let timeoutDefault: Duration = .seconds(5)
     static let timeoutMax: Duration = .seconds(60)
@@ -21,7 +23,7 @@ struct Conditions: Sendable, Equatable {
     private init() {}
 
     init(_ head: HTTPHead, _ query: QueryParameters) throws(Problem) {
-        for name in [HTTPField.Name.credenceMinIndex, .credenceTimeout] where head.count(of: name) > 1 {
+        for name in [HTTPField.Name.credenceMinIndex, .credenceTimeout, .credenceCluster] where head.count(of: name) > 1 {
             throw .badRequest("header \(name.rawName) is given more than once")
         }
         if let text = head.value(of: .credenceMinIndex) {
@@ -33,6 +35,7 @@ struct Conditions: Sendable, Equatable {
         if let text = head.value(of: .credenceTimeout) {
             timeout = try Self.parseTimeout(text)
         }
+        cluster = head.value(of: .credenceCluster)
         switch try query.value("consistency") {
         case nil, "local": break
         case "linearizable": isLinearizable = head.method == .get || head.method == .head
@@ -49,6 +52,11 @@ struct Conditions: Sendable, Equatable {
         return timeout
     }
 
+    func requireCluster(of member: Member) throws(Problem) {
+        guard let cluster, cluster != member.clusterIdentity else { return }
+        throw Problem(.misdirectedRequest, "this member belongs to another cluster or to a test copy, so nothing was changed").with(.otherCluster)
+    }
+
     /// Whether `view` already is what was asked for.
     func areMet(by view: MemberView) -> Bool {
         !isLinearizable && (minIndex.map { view.index >= $0 } ?? true)
@@ -57,6 +65,7 @@ struct Conditions: Sendable, Equatable {
 
 extension HTTPField.Name {
     static let credenceMinIndex = Self("Credence-Min-Index")!
+    static let credenceCluster = Self(ClusterSummaryFields.headerName)!
     static let credenceTimeout = Self("Credence-Timeout")!
     static let credenceScope = Self("Credence-Scope")!
     static let credenceAudience = Self("Credence-Audience")!

@@ -55,6 +55,7 @@ struct OperationHeaders {
         if path == ForwardAuth.envoyPath { headers += [.scope, .audience, .claims, .from] }
         if path == ForwardAuth.envoyProjectPath { headers += [.project, .scope, .audience, .claims, .from] }
         if path == CertificateAuth.envoyPath { headers += [.clientCert, .project] }
+        if endpoint.isUnderAPI || endpoint.isOAuth { headers.append(.cluster) }
         if takesConditions { headers += [.minIndex, .timeout, .requestID] }
         return headers
     }
@@ -93,6 +94,8 @@ extension OperationHeaders.Header {
     fileprivate static let minIndex = Self(
         name: "Credence-Min-Index", schema: .integer,
         summary: "The Credence-Index of an earlier response. The member waits until it has applied that index.")
+    fileprivate static let cluster = Self(
+        name: "Credence-Cluster", summary: "The cluster.id of GET /1.0. A member of another cluster responds with 421.")
     fileprivate static let timeout = Self(
         name: "Credence-Timeout",
         summary: "How long to wait for a leader or an index, such as 5s or 250ms. The maximum is 60s.")

@@ -18,6 +18,8 @@ package struct ErrorCode: RawRepresentable, Equatable, Sendable {
     package static let certificateRevoked = ErrorCode(rawValue: "certificate_revoked")
     package static let enrollmentTokenUnknown = ErrorCode(rawValue: "add_token_unknown")
     package static let enrollmentTokenExpired = ErrorCode(rawValue: "add_token_expired")
+    /// The member does not belong to the cluster that the request names.
+    package static let otherCluster = ErrorCode(rawValue: "other_cluster")
     /// An earlier request with this `Idempotency-Key` has succeeded, and its secret cannot be returned again.
     package static let requestReused = ErrorCode(rawValue: "request_reused")
 

@@ -33,6 +33,12 @@ package struct ClusterSummaryFields: Fields {
         "addresses", .strings,
         "The addresses of the members, voters first. Present for a caller with the read scope, a role or a certificate."
     )
+    package let id = OptionalField(
+        "id", .string, "The value for the header Credence-Cluster. A restore keeps it, and a test copy has another one."
+    )
+
+    /// The request header that names the expected cluster.
+    package static let headerName: String = "Credence-Cluster"
 
     package init() {}
 }

@@ -21,6 +21,12 @@ extension SharedMemberState {
 }
 
 extension Member {
+    /// What tells this cluster from all others. A restore or a recovery keeps it, unless it creates a test copy.
+    package var clusterIdentity: String {
+        guard shared.isTestCopy else { return clusterID }
+        return "\(clusterID)-\(view.state.cluster?.testCopyID ?? "copy")"
+    }
+
     package func isSameCopy(as testCopyID: String?) -> Bool { shared.isSameCopy(as: testCopyID) }
 
     /// Moves the mark of an earlier version into the state, where every member of the copy has it.

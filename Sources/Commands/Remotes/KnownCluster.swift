@@ -7,7 +7,8 @@ import JOSE
 struct KnownCluster: Equatable {
     static let addressesMax: Int = 16
 
-    /// These three are nil until a member has accepted the user's credential.
+    /// These four are nil until a member has accepted the user's credential. Members of 0.8.0 report no ID.
+    var id: String?
     var name: String?
     var issuer: String?
     var isTestCopy: Bool?
@@ -16,17 +17,23 @@ struct KnownCluster: Equatable {
     /// Whether the remote was added for the whole cluster. Otherwise, it may mean one member or a load balancer.
     var allowsFailover: Bool = false
 
+    /// A member checks the ID itself. Without one, the name decides, because it is derived from the ID.
+    func differs(from cluster: Body<ClusterSummaryFields>) -> Bool {
+        let hasOtherName: Bool = name.map { $0 != cluster.name } ?? false
+        return hasOtherName || isTestCopy.map { $0 != cluster.testCopy } ?? false
+    }
+
     /// Keeps the previous addresses if the caller may not see the current ones.
     static func updating(_ previous: KnownCluster?, with cluster: Body<ClusterSummaryFields>) -> KnownCluster {
         let addresses: [String] = cluster.addresses ?? previous?.addresses ?? []
         return KnownCluster(
-            name: cluster.name, issuer: cluster.issuer, isTestCopy: cluster.testCopy,
+            id: cluster.id ?? previous?.id, name: cluster.name, issuer: cluster.issuer, isTestCopy: cluster.testCopy,
             addresses: Array(addresses.prefix(addressesMax)), allowsFailover: previous?.allowsFailover ?? false)
     }
 }
 
 /// Each remote has a file of its own, which is replaced in one step. Concurrent commands therefore need no lock, and
-/// cannot undo a change of `remotes.json`. The file is a cache, so no command fails because of it.
+/// cannot undo a change of `remotes.json`. If the file is lost, the next command learns its content again.
 extension RemoteStore {
     func path(of name: String, extension suffix: String) -> String {
         "\(directory)/remote-\(PercentEncoding.encode(name)).\(suffix)"
@@ -42,7 +49,8 @@ extension RemoteStore {
                 try reader.strings("saved_addresses") == entry.addresses
             else { return nil }
             return KnownCluster(
-                name: try reader.optionalString("name"), issuer: try reader.optionalString("issuer"),
+                id: try reader.optionalString("id"), name: try reader.optionalString("name"),
+                issuer: try reader.optionalString("issuer"),
                 isTestCopy: try reader.optionalBool("test_copy"),
                 addresses: Array(try reader.strings("addresses").prefix(KnownCluster.addressesMax)),
                 allowsFailover: try reader.bool("failover"))
@@ -62,6 +70,7 @@ extension RemoteStore {
             "fingerprint": .string(entry.fingerprint), "saved_addresses": .strings(entry.addresses),
             "addresses": .strings(known.addresses), "failover": .bool(known.allowsFailover),
         ]
+        object["id"] = known.id.map(JSON.string)
         object["name"] = known.name.map(JSON.string)
         object["issuer"] = known.issuer.map(JSON.string)
         object["test_copy"] = known.isTestCopy.map(JSON.bool)

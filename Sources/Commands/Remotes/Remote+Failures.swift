@@ -31,6 +31,15 @@ extension Remote {
             Table.printable("cannot reach a member at \(name): \(reasons.joined(separator: "; ")). \(advice)"))
     }
 
+    func failure(otherClusterAt address: String, _ cluster: Cluster) -> CommandFailure {
+        var failure: CommandFailure = .unreachable(
+            Table.printable(
+                "no member of the remote \(name) responds, and \(address) now leads to another cluster or to a test copy, so "
+                    + "no request was sent. To use that cluster instead, \(Self.adviceToAddAgain(cluster.entry))"))
+        failure.code = .otherCluster
+        return failure
+    }
+
     /// Nil unless the remote knows a member that it may not use.
     private static func adviceToFailOver(_ cluster: Cluster) -> String? {
         let entry: RemoteStore.Entry = cluster.entry

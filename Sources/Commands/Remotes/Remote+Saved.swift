@@ -40,6 +40,7 @@ extension Remote {
         pinned.trustedCertificates = []
         pinned.usesSystemAuthorities = false
         let key: [String] = [store.directory, entry.name, entry.fingerprint, identity?.chain.first?.fingerprint ?? ""]
+        clusterID = saved.known?.id
         cluster = Cluster(
             entry: entry, known: saved.known,
             learned: saved.learnedAddresses.compactMap { try? pinned.member(at: $0, as: identity) },

@@ -86,7 +86,8 @@ extension Remote {
     private static let probeTimeoutMax: Duration = .seconds(10)
 
     private func search(in cluster: Cluster, bearer: String?, timeout: Duration, _ client: HTTPClient) -> MemberSearch {
-        let request = MemberHealth.probe(authorization: bearer, hasChoice: members.count + cluster.learned.count > 1)
+        let request = MemberHealth.probe(
+            authorization: bearer, clusterID: clusterID, hasChoice: members.count + cluster.learned.count > 1)
         return MemberSearch(
             probe: { member, timeout in
                 await member.reach { (endpoint) async throws(HTTPClientError) in
@@ -94,7 +95,7 @@ extension Remote {
                 }.map {
                     MemberHealth(
                         $0, hasCredential: bearer != nil || cluster.hasCertificate,
-                        expectsOriginal: cluster.known?.isTestCopy == false)
+                        expecting: cluster.known)
                 }
             }, timeout: min(timeout, Self.probeTimeoutMax))
     }
@@ -103,14 +104,8 @@ extension Remote {
         throws(CommandFailure)
     {
         try Self.requireSupport(of: request, by: found.health.server)
-        let address: String = found.member.address
-        let isTestCopy: Bool = found.health.standing == .testCopy
-        if !isTestCopy, let summary = found.health.cluster { RemoteStore().learn(summary, about: cluster.entry) }
-        if isTestCopy, address != cluster.session.address {
-            Terminal.error(
-                "WARNING: no member of the remote \(name) responds, so this command uses the test copy at \(address)")
-        }
-        if request.method != .get { announceChange(to: found.health.cluster, at: address) }
+        if let summary = found.health.cluster { RemoteStore().learn(summary, about: cluster.entry) }
+        if request.method != .get { announceChange(to: found.health.cluster, at: found.member.address) }
     }
 
     /// The result of the last attempt. Throws if there was none, or if that result would hide an uncertain change.
@@ -118,6 +113,7 @@ extension Remote {
         throws(CommandFailure) -> MemberResult
     {
         guard let last: Failover.Attempt = failover.attempts.last else {
+            if let address: String = failover.otherClusterAddress { throw failure(otherClusterAt: address, cluster) }
             throw failure(ofAll: failover.failures, in: cluster, timeout)
         }
         let isSuccess: Bool = (try? last.result.get())?.status.kind == .successful

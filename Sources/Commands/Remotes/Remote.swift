@@ -21,6 +21,8 @@ package struct Remote: Sendable {
     var members: [MemberEndpoint]
     /// Nil if the members are tried in their order, and only until one accepts a connection.
     var cluster: Cluster?
+    /// The cluster that a saved remote belongs to. Each member checks it.
+    var clusterID: String?
     package var token: String?
     /// Who has signed in; nil when there is another credential.
     var login: SignedIn?
@@ -130,6 +132,7 @@ package struct Remote: Sendable {
         var request = request
         // A member of 0.8.0 takes the value "credence" for an older CLI, and then imports keys differently.
         request.fields[.userAgent] = "credence-cli"
+        request.fields[.cluster] = clusterID
         if let bearer { request.fields[.authorization] = "Bearer \(bearer)" }
         return request
     }

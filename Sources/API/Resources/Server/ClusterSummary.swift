@@ -15,6 +15,7 @@ enum ClusterSummary {
         let usesAPI: Bool =
             caller.holds(.read) || caller.isRestricted || !caller.roles(in: exchange.view.tokens).isEmpty
         return Body {
+            $0.id = exchange.member.clusterIdentity
             $0.name = cluster.name
             $0.issuer = cluster.issuer
             $0.testCopy = exchange.member.isTestCopy

@@ -24,6 +24,8 @@ struct Failover {
     private(set) var attempts: [Attempt] = []
     /// The errors of the addresses that did not respond to a probe.
     private(set) var failures: [String: HTTPClientError] = [:]
+    /// Set if only members of another cluster responded.
+    private(set) var otherClusterAddress: String?
 
     mutating func send(_ request: ClientRequest, to members: [MemberEndpoint], by exchange: @escaping Exchange)
         async throws(CommandFailure)
@@ -33,8 +35,10 @@ struct Failover {
         var step: RetryRule.Step = .tryAnyMember
         var needsKey: Bool = false
         while let found: MemberSearch.Found = await next(among: remaining, for: step) {
-            // The original may have applied the request, so a copy must not report a result for it.
-            guard attempts.isEmpty || found.health.standing != .testCopy else { return }
+            guard found.health.standing != .otherCluster else {
+                otherClusterAddress = found.member.address
+                return
+            }
             remaining.removeAll { $0.address == found.member.address }
             let canHaveKey: Bool = found.health.honorsIdempotencyKey && RetryRule.takesIdempotencyKey(request)
             needsKey = needsKey || canHaveKey && !remaining.isEmpty

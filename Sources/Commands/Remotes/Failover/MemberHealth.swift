@@ -14,8 +14,8 @@ struct MemberHealth: Sendable {
         case rejecting
         /// The member has reached no leader, as in a partition. The age is that of its state.
         case lagging(ageMilliseconds: Int)
-        /// A test copy has the cluster's CA and credentials, but its changes do not reach the cluster.
-        case testCopy
+        /// The member gets no request. A test copy, or a cluster with the same server certificate, can have an old address.
+        case otherCluster
     }
 
     /// Long enough for an election.
@@ -31,24 +31,30 @@ struct MemberHealth: Sendable {
     var honorsIdempotencyKey: Bool { cluster != nil }
 
     /// - Parameter hasChoice: False for a remote with one member, which must not wait for a leader to be chosen.
-    static func probe(authorization: String?, hasChoice: Bool) -> ClientRequest {
+    static func probe(authorization: String?, clusterID: String?, hasChoice: Bool) -> ClientRequest {
         var fields: HTTPFields = [:]
+        fields[.cluster] = clusterID
         fields[.authorization] = authorization
         if let name = HTTPField.Name("Credence-Timeout") { fields[name] = leaderWait }
         return ClientRequest(method: .get, target: hasChoice ? "/1.0?consistency=linearizable" : "/1.0", fields: fields)
     }
 
-    /// - Parameter expectsOriginal: True if the remote is known not to be a test copy.
-    init(_ response: ClientResponse, hasCredential: Bool, expectsOriginal: Bool) {
+    init(_ response: ClientResponse, hasCredential: Bool, expecting known: KnownCluster?) {
         server = response.server
-        if response.status != .ok || server == nil {
+        let isUnexpected: Bool = server?.cluster.flatMap { known?.differs(from: $0) } ?? false
+        if isUnexpected || Remote.code(of: response) == .otherCluster {
+            standing = .otherCluster
+        } else if response.status != .ok || server == nil {
             standing = .lagging(ageMilliseconds: response.number(in: "Credence-Age") ?? .max)
-        } else if expectsOriginal, server?.cluster?.testCopy == true {
-            standing = .testCopy
         } else {
             standing = server?.auth == "trusted" || !hasCredential ? .healthy : .rejecting
         }
     }
+}
+
+extension HTTPField.Name {
+    // swift-format-ignore: NeverForceUnwrap
+    static let cluster: HTTPField.Name = HTTPField.Name(ClusterSummaryFields.headerName)!
 }
 
 extension ClientResponse {

@@ -50,8 +50,8 @@ struct MemberSearch: Sendable {
                     pendingCount -= 1
                     let found = Found(member: member, health: health)
                     if health.standing == .healthy { return found }
-                    // A test copy is no reason to stop waiting for the cluster.
-                    if health.standing != .testCopy {
+                    // Another cluster is no reason to stop waiting for the right one.
+                    if health.standing != .otherCluster {
                         group.addTask { await Self.event(.graceEnded, after: Self.grace) }
                     }
                     if best.map({ health.standing < $0.health.standing }) ?? true { best = found }

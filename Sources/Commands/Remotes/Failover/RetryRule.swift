@@ -33,6 +33,7 @@ enum RetryRule {
         switch result {
         case .failure(.invalidRequest): .finish
         case .failure(let error): error.isBeforeRequest || isRepeatable ? .tryAnyMember : .finish
+        case .success(let response) where Remote.code(of: response) == .otherCluster: .tryAnyMember
         case .success(let response): isRepeatable && isFaultOfMember(response) ? .tryHealthyMember : .finish
         }
     }

@@ -1,0 +1,48 @@
+import Testing
+
+extension ClusterTests {
+    @Suite("A remote belongs to one cluster")
+    struct RemoteIdentityTests {
+        @Test(
+            "it follows a restore at the same address, and not a test copy", arguments: [true, false], [true, false])
+        func sameAddress(isTestCopy: Bool, knowsID: Bool) async throws {
+            try await withCluster(["m1"]) { cluster in
+                let member = await cluster[0]
+                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
+                try await shell.run(
+                    """
+                    credence trust add laptop --admin | credence remote add prod -
+                    credence snapshot save backup --key-in-clear
+                    """)
+                // Version 0.8.0 saved no ID.
+                if !knowsID {
+                    try await shell.run("jq 'del(.id)' config/remote-prod.json > old; cp old config/remote-prod.json")
+                }
+                try await cluster.kill(member)
+                let options = member.restoreArguments + cluster.keystoreArguments + (isTestCopy ? ["--test-copy"] : [])
+                try await shell.run(
+                    "rm -r \(member.data); credence snapshot restore backup \(options.joined(separator: " "))")
+                try await cluster.start(member)
+
+                let change = try await shell.attempt("credence role create probe --allow audit --remote prod")
+                #expect(change.exitCode == (isTestCopy ? 3 : 0), "\(change.transcript)")
+                #expect(try await shell.run("credence role list --format csv").contains("probe") == !isTestCopy)
+            }
+        }
+
+        @Test("a member rejects a change that names another cluster")
+        func header() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
+                let statuses = try await shell.run(
+                    """
+                    api() { curl -s --unix-socket \(await cluster[0].socket) "${@:2}" http://member/1.0$1; }
+                    for id in other "$(api '' | jq -r .metadata.cluster.id)"; do
+                        api /roles -H "Credence-Cluster: $id" --json '{"name":"probe","allow":["audit"]}' -o /dev/null -w '%{http_code} '
+                    done
+                    """)
+                #expect(statuses.hasPrefix("421 201"))
+            }
+        }
+    }
+}
