@@ -22,7 +22,7 @@ extension Member {
     /// Returns the state of an entry on each member, without waiting. This member's view must contain the entry.
     package func effectsByNow(of index: LogIndex) async -> [MemberEffect] {
         await driver.refreshReports()
-        return await driver.ask { $0.effectsByNow(of: index, at: $1) }
+        return await driver.ask { $0.effectsByNow(of: index, at: $1) } + effectsInLaterCopy
     }
 
     /// Sets the source of the token counters that this member reports to its peers.

@@ -238,7 +238,7 @@ package final class Member: Sendable {
     /// Waits until what this member's view contains since `index` holds on every member, and says why
     /// for each. Takes `max_staleness` or `limit` at most.
     package func untilEverywhere(_ index: LogIndex, limit: Duration? = nil) async throws(ProposeError) -> [MemberEffect] {
-        try await driver.waitEverywhere(index, limit: limit)
+        try await driver.waitEverywhere(index, limit: limit) + effectsInLaterCopy
     }
 
     /// Returns the new leader's name. Takes little more than an election timeout at most.

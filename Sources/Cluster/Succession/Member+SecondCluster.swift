@@ -1,6 +1,7 @@
 import EventLoop
 import HashTreeCollections
 import Logging
+import MemberCore
 import Raft
 import Synchronization
 package import TrustStore
@@ -22,6 +23,9 @@ extension Member {
         else { return nil }
         return contact.member
     }
+
+    /// The copy may have replaced this cluster, and no revocation reaches it.
+    var effectsInLaterCopy: [MemberEffect] { laterCopy.map { [.inSecondCluster($0.name)] } ?? [] }
 
     var acceptsTokens: Bool { shared.lifecycle.isRunning && freshness(of: view).vouches }
 
@@ -48,9 +52,9 @@ extension Member {
         return response
     }
 
-    /// Returns true if the other member prevents the confirmation of this cluster's revocations.
+    /// Returns true if the other member is recorded in the state.
     ///
-    /// A later copy causes only a warning, so that restoring a backup elsewhere cannot disturb the original.
+    /// A later copy is only remembered for a few minutes, so that the original needs no repair once that copy has stopped.
     @discardableResult
     func noteSecondCluster(_ other: SecondClusterMember, history: RebuildHistory) async -> Bool {
         let state: TrustState = view.state

@@ -14,6 +14,11 @@ package struct MemberEffect: Equatable, Sendable {
         case waiting
     }
 
+    /// For a member of a second cluster. It may have the name of a member here.
+    package static func inSecondCluster(_ name: String) -> MemberEffect {
+        MemberEffect(member: "\(name) (second cluster)", standing: .unknown)
+    }
+
     /// Whether the change is known to be in effect on the member.
     package var isCertain: Bool { standing == .applied || standing == .stale }
 

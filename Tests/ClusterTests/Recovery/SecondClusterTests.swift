@@ -99,7 +99,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("a restore beside the running original fails its own checks, and the original only warns")
+        @Test("a restore beside the running original fails its own checks, and the original confirms no revocation")
         func besideOriginal() async throws {
             try await withCluster(["m1"]) { cluster in
                 let original = await cluster[0]
@@ -109,7 +109,7 @@ extension ClusterTests {
                 try await expectConflict(on: copy, with: original)
                 try await awaitDoctor(of: original, "copy of this cluster was running on r1")
                 #expect(try await original.operate("doctor").exitCode == 0)
-                #expect(try await isConfirmed(on: original))
+                #expect(try await !isConfirmed(on: original))
 
                 // A member that reports that it was superseded needs no declaration.
                 try await cluster.kill(original)
