@@ -56,10 +56,15 @@ struct MembershipQuery: Sendable {
 
     /// True only if a member of the token's cluster confirms it. A test copy answers only its own verifiers.
     func hasForgotten(_ member: MemberID, testCopyID: String?) async -> Bool {
-        guard let trust: AuthorityEndorsements = await endorsements() else { return false }
+        await isMember(member, testCopyID: testCopyID) == false
+    }
+
+    /// Nil unless a member of the token's cluster responds.
+    func isMember(_ member: MemberID, testCopyID: String? = nil) async -> Bool? {
+        guard let trust: AuthorityEndorsements = await endorsements() else { return nil }
         let copy: String = testCopyID.map { "&test_copy=\($0)" } ?? ""
         let metadata: JSON? = await get("?member=\(member)\(copy)", trusting: trust.accepts)
-        return metadata?["is_member"] == .bool(false)
+        return metadata?["is_member"]?.boolValue
     }
 
     /// Returns the `metadata` of the response, or nil after any failure.

@@ -61,10 +61,7 @@ struct MemberStart {
             throw .joinUnfinished(path: options.dataDirectory)
         case (.ready, let text?):
             let token = try JoinToken(text: text)
-            guard let file, RepeatedJoin.isForOwnCluster(token, file: file, directory: directory) else {
-                throw .alreadyMember(cluster: file?.clusterID ?? "", path: options.dataDirectory)
-            }
-            try await ignore(token, of: file)
+            if let file { try await checkRepeatedJoin(with: token, of: file) }
         case (.ready, nil): break
         case (.restoring, _), (.recovering, _), (.wiping, _):
             throw .unfinished(path: options.dataDirectory, command: file?.phase.command ?? "")
@@ -78,6 +75,21 @@ struct MemberStart {
         guard options.mayCreateSecondCluster else { throw .clusterRunning(address: running.address) }
         logger.warning(
             "a cluster is already running, and this member creates a separate one because create-cluster is true", metadata: ["address": "\(running.address)"])
+    }
+
+    /// A member that has never started has no state that could tell the token's cluster from its own. `init` reports that the
+    /// machine has joined, so it asks that cluster. `serve` must start even if no other member is running.
+    private func checkRepeatedJoin(with token: JoinToken, of file: MemberFile) async throws(StartError) {
+        var isMember: Bool?
+        for address in token.addresses where options.requiresOwnJoinToken && isMember == nil {
+            isMember = await MembershipQuery(token: token, address: address, loop: loop).isMember(file.memberID)
+        }
+        let trustsName: Bool = isMember ?? !options.requiresOwnJoinToken
+        guard RepeatedJoin.isForOwnCluster(token, file: file, directory: directory, trustsName: trustsName) else {
+            throw .alreadyMember(cluster: file.clusterID ?? "", path: options.dataDirectory)
+        }
+        guard isMember != false else { throw .otherMember(name: file.name, path: options.dataDirectory, tokenName: token.serverName) }
+        try await ignore(token, of: file)
     }
 
     /// Throws if the token shows that the directory is a copy, because a second running copy of a voter can halt the cluster.
