@@ -21,6 +21,7 @@ enum DeploymentFindings {
         }
         findings.append(member.unannouncedAddresses.map(newAddress))
         findings.append(member.copyAddress.map(runningCopy))
+        findings.append(member.peersInOtherClusters.unlessEmpty.map(otherClusters))
         // A server certificate that an operator supplied is not checked here.
         if let cluster, !cluster.isServerCertificateOperators, let der = cluster.serverCertificate.first,
             let certificate = try? Certificate(der: der)
@@ -45,6 +46,16 @@ enum DeploymentFindings {
                 + "a second cluster if they lose their data",
             advice: "list every voter in --peer on all members, or set --create-cluster false",
             alarm: "the-peer-list-is-incomplete")
+    }
+
+    private static func otherClusters(at addresses: [String]) -> Finding {
+        Finding(
+            check: StateCheck.peerList, outcome: .failure,
+            detail:
+                "another cluster responds at the peers \(addresses.joined(separator: ", ")), and shares no credentials with this one",
+            advice: "if these machines should be one cluster, keep one, and wipe the others and join them with tokens; "
+                + "otherwise, remove these addresses from the option peer",
+            alarm: "another-cluster-responds-at-a-peer")
     }
 
     private static func runningCopy(at address: String) -> Finding {

@@ -48,6 +48,7 @@ final class SharedMemberState: Sendable {
     let isDiskTroubleShared: Atomic<Bool> = Atomic(false)
     /// The address at which a copy of this member responded when this run started.
     let copyAddress: Mutex<String?> = Mutex(nil)
+    let peersInOtherClusters: Mutex<[String]> = Mutex([])
     /// True once another member has connected to this one in this run.
     let hasBeenDialed: Atomic<Bool> = Atomic(false)
     /// This has a lock because request loops read it for readiness checks.

@@ -15,6 +15,17 @@ extension Member {
     /// The address at which `reportAddressConflicts` has found a copy of this member.
     package var copyAddress: String? { shared.copyAddress.withLock { $0 } }
 
+    /// The addresses in the option `peer` at which a member of another cluster responded most recently.
+    package var peersInOtherClusters: [String] { shared.peersInOtherClusters.withLock { $0 } }
+
+    /// Members that were created before any of them was running could not find each other then.
+    func probePeers(except own: [String], on loop: EventLoop, timeout: Duration) async {
+        let addresses: [String] = listedPeers.filter { !own.contains($0) && !shared.advertisedAddresses.contains($0) }
+        let others: [String] = await AddressProbe(loop: loop, timeout: timeout).responders(at: addresses)
+            .filter { $0.member.map { $0.clusterID != clusterID } ?? false }.map(\.address)
+        shared.peersInOtherClusters.withLock { $0 = others }
+    }
+
     /// Warns if no member connects to this one at its first start. Call this once it listens. Returns when the task is
     /// canceled, or when the result is known.
     ///

@@ -90,7 +90,9 @@ package actor SuccessorSearch {
         }
         let addresses: Set<String> = await sweepAddresses(peers)
         sweeps += 1
+        async let probe: Void = member.probePeers(except: peers.reachable, on: query.loop, timeout: timeout)
         let found: [String: SuccessorResponse] = await examine(addresses, timeout: timeout)
+        await probe
         isSuccessorReachable = !found.isEmpty
         await follower?.follow(found, among: addresses, timeout: timeout)
         await follower?.reportExport(to: peers.reachable, onlyIfChanged: false, timeout: timeout)
