@@ -60,6 +60,9 @@ extension ClusterTests {
             try Files.write("short\n", to: "\(folder)/secret")
             let mistakes: [(environment: [String: String?], message: String)] = [
                 (["CREDENCE_JOIN": " "], "CREDENCE_JOIN is empty"),
+                (["CREDENCE_JOIN": ""], "CREDENCE_JOIN is empty"),
+                (["CREDENCE_CLUSTER_SECRET_FILE": ""], "CREDENCE_CLUSTER_SECRET_FILE is empty"),
+                (["CREDENCE_JOIN_TOKEN": "x"], "is not an option"),
                 (["CREDENCE_CLUSTER_SECRET_FILE": "\(folder)/secret"], "needs --peer"),
                 (
                     ["CREDENCE_CLUSTER_SECRET_FILE": "\(folder)/secret", "CREDENCE_PEER": member.address],

@@ -66,6 +66,9 @@ extension ConnectionChoice {
     static var variables: [ConnectionSetting: String] {
         var settings: [ConnectionSetting: String] = [:]
         for variable in ConnectionSetting.variables { settings[variable] = Terminal.environment(variable.rawValue) }
+        for variable in ConnectionSetting.destinationVariables where Terminal.isSetButEmpty(variable.rawValue) {
+            settings[variable] = ""
+        }
         return settings
     }
 }

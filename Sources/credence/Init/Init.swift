@@ -73,6 +73,9 @@ struct Init: Verb {
         if start, answers.join == nil, Self.isInputJoinToken {
             throw .usage("standard input has a join token, but without --join this command would create a new cluster; add --join -")
         }
+        if answers.isJoinAnswerEmpty, answers.join == nil, createCluster == nil, !DataDirectory.holdsMember(answers.data) {
+            throw .usage("join is empty in --preseed, so no cluster was created; to create one on this member, pass --create-cluster true")
+        }
         let authority: AuthorityOutput?
         let service = start ? MemberService(configPath: config.path, dataDirectory: answers.data) : nil
         let text: String
@@ -117,7 +120,6 @@ struct Init: Verb {
             if isPassphraseNew, let passphraseFile, !PrivateFile.exists(answers.data + "/keystore.json") { try? PrivateFile.remove(passphraseFile) }
             throw error
         }
-        if result == .created, answers.isJoinAnswerEmpty { Terminal.error("WARNING: join is empty in --preseed, so this member has created a new cluster") }
         if case .generated = answers.keystore, let passphraseFile { Terminal.error("The keystore passphrase is in \(passphraseFile). Keep a copy elsewhere.") }
         // An interrupted run may have joined without writing the configuration.
         let isRepetition = result == .unchanged && config.contains(exactly: text)
@@ -163,6 +165,7 @@ struct Init: Verb {
         var server = try settings.serverOptions(withJoin: answers.join, saveToken: FirstStartOptions.value("save-token", saveToken), passphrase: answers.servicePassphrase)
         server.member.requiresOwnJoinToken = true
         if sources.isInFile("cluster-secret-file") { server.peerWaitMax = Self.peerWaitMax }
+        try Serve.checkCreationIsMeant(server)
         if start {
             do throws(ServerError) { try await CredenceServer.probe(server) } catch { throw .refused("\(error); nothing was changed") }
         }

@@ -7,7 +7,7 @@ import Intake
 enum FirstStartOptions {
     /// The flag, or else its environment variable.
     ///
-    /// A variable with only white space is an error. An empty one counts as unset, and `warnings` reports it.
+    /// A variable with only white space is an error. An empty one counts as unset, but prevents a new cluster.
     static func value(
         _ name: String, _ flag: String?, environment: (String) -> String? = Terminal.environment
     ) throws(CommandFailure) -> String? {
@@ -18,19 +18,19 @@ enum FirstStartOptions {
         return text
     }
 
-    /// The warnings for a member that has just created a cluster without a cluster secret.
+    /// Throws if the environment suggests that a member which is about to create a cluster should have joined one.
     ///
-    /// An empty variable often comes from a template whose value is missing. It is no error, because a template for all
-    /// members leaves the join token empty for the first one.
-    static func warningsAfterCreation() -> [String] {
-        let remedy =
-            "so this member has created a new cluster; if it should have joined one, stop it, delete its data directory, and"
-        var warnings: [String] = ["join", "cluster-secret-file"].map(OptionSources.variable)
-            .filter(Terminal.isSetButEmpty).map { "\($0) is empty, \(remedy) set the variable" }
-        if Terminal.environment("CREDENCE_JOIN_TOKEN") != nil {
-            warnings.append("CREDENCE_JOIN_TOKEN is not an option, \(remedy) set CREDENCE_JOIN")
+    /// An empty variable often comes from a template whose value is missing.
+    static func checkCreationIsMeant() throws(CommandFailure) {
+        let advice: String = "so no cluster was created; to create one on this member, set create-cluster to true"
+        if let empty = ["join", "cluster-secret-file", "data"].map(OptionSources.variable).first(
+            where: Terminal.isSetButEmpty)
+        {
+            throw .usage("\(empty) is empty, \(advice)")
         }
-        return warnings
+        guard Terminal.environment("CREDENCE_JOIN_TOKEN") == nil else {
+            throw .usage("CREDENCE_JOIN_TOKEN is not an option, unlike CREDENCE_JOIN, \(advice)")
+        }
     }
 
     static func clusterSecret(file: String?, peers: [String]) throws(CommandFailure) -> ClusterSecret? {

@@ -89,6 +89,7 @@ struct Serve: Verb {
         let logLevel = SharedLogLevel(settings.logLevel)
         let logger = settings.logger(logLevel, to: try ErrorLines.start(settings.logFormat))
         let options = try settings.serverOptions(join: join, saveToken: saveToken)
+        try Self.checkCreationIsMeant(options)
         if exitAfterInit {
             _ = try await Self.initialize(options, logger)
             return
@@ -124,6 +125,14 @@ struct Serve: Verb {
         }
         // A failure status, so that a supervisor starts it again or an operator looks.
         if case .halted(let reason) = end { throw CommandFailure.refused(reason) }
+    }
+
+    static func checkCreationIsMeant(_ options: ServerOptions) throws(CommandFailure) {
+        let member = options.member
+        let isEmpty: Bool = !DataDirectory.holdsMember(member.dataDirectory)
+        let createsByDefault: Bool = member.mayCreateCluster && !member.mayCreateSecondCluster
+        guard isEmpty, createsByDefault, member.joinToken == nil, options.clusterSecret == nil else { return }
+        try FirstStartOptions.checkCreationIsMeant()
     }
 
     /// What a start did with the data directory.
@@ -172,9 +181,6 @@ struct Serve: Verb {
 
     /// Standard output carries nothing but the first admin token, and that only on a terminal.
     private static func announce(_ started: StartedMember, _ options: ServerOptions, _ logger: Logger) {
-        if started.isFounder, options.clusterSecret == nil {
-            for warning in FirstStartOptions.warningsAfterCreation() { logger.warning("\(warning)") }
-        }
         if let token = started.adminToken {
             // Not by way of the log's thread: it comes before the token.
             let notice = "The admin token of the new cluster follows. It is shown only once. Anyone who has it is a cluster administrator."

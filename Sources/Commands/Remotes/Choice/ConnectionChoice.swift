@@ -24,7 +24,7 @@ struct ConnectionChoice {
     private(set) var ignored: [IgnoredSetting] = []
 
     init(_ settings: [ConnectionSetting: String], _ files: ConnectionFiles) throws(CommandFailure) {
-        self.settings = settings
+        self.settings = settings.filter { $0.key.isFlag || !$0.value.isEmpty }
         let (source, destination) = try Self.select(settings, files)
         self.source = source
         self.destination = destination
@@ -38,6 +38,12 @@ struct ConnectionChoice {
         if let name = settings[.remoteFlag] { return (.remoteFlag, .remote(try files.remote(name))) }
         if let address = settings[.addressFlag] { return (.addressFlag, .address(address)) }
         if let path = settings[.dataFlag] { return (.dataFlag, .socket(in: files.occupiedDirectory(path))) }
+        // The next setting would otherwise select a cluster that the script did not mean.
+        if let variable = ConnectionSetting.destinationVariables.first(where: { settings[$0] != nil }),
+            settings[variable] == ""
+        {
+            throw .usage("\(variable.rawValue) is empty, so no cluster was selected; give it a value, or unset it")
+        }
         if let address = settings[.addressVariable] { return (.addressVariable, .address(address)) }
         if let name = settings[.remoteVariable] { return (.remoteVariable, .remote(try files.remote(name))) }
         if let text = settings[.apiInfoVariable] { return (.apiInfoVariable, try entries(text, of: .apiInfoVariable)) }

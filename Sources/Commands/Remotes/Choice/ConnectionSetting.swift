@@ -28,6 +28,11 @@ enum ConnectionSetting: String, CaseIterable {
         .tokenVariable,
     ]
 
+    /// In the order of their precedence. `FULLNODE_API_INFO` belongs to another program, so it may be empty.
+    static let destinationVariables: [ConnectionSetting] = [
+        .addressVariable, .remoteVariable, .apiInfoVariable, .dataVariable,
+    ]
+
     var isFlag: Bool { rawValue.hasPrefix("--") }
 
     /// The flag that selects the same destination when it gets this setting's value.
