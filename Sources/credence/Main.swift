@@ -54,6 +54,7 @@ enum Invocation {
         }
         guard let verb = command as? any Verb else { return runBuiltIn(command) }
         do throws(CommandFailure) {
+            try UnclearDestination.check(verb, arguments: arguments)
             try await verb.perform()
             EmptyResult.show(after: verb)
             return Terminal.statusOfOutput

@@ -30,6 +30,23 @@ extension ClusterTests {
             }
         }
 
+        @Test(
+            "an unclear destination is refused",
+            arguments: [
+                "credence cluster add staging:m4", "credence subject suspend staging:bob",
+                "credence cluster add m4 --remote other --remote staging", "CREDENCE_ADDRESS= credence cluster add m4",
+                "unset CREDENCE_ADDRESS; credence remote switch staging; CREDENCE_REMOTE= credence cluster add m4",
+            ])
+        func unclear(command: String) async throws {
+            try await withCluster(["m1"]) { cluster in
+                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
+                try await shell.run("credence trust add laptop --admin | credence remote add staging -")
+                let refused = try await shell.attempt(command)
+                #expect(refused.exitCode == 2, "\(refused.transcript)")
+                try await shell.run("credence subject suspend staging:bob --remote staging")
+            }
+        }
+
         @Test("a member rejects a change that names another cluster")
         func header() async throws {
             try await withCluster(["m1"]) { cluster in

@@ -11,8 +11,18 @@ package enum EmptyResult {
 
 extension Verb {
     /// Nil for a command without connection options. `Verb` does not expose them, so reflection finds them.
-    var outputFormat: OutputFormat? {
-        Mirror(reflecting: self).children.lazy.compactMap { Self.options(in: $0.value) }.first?.format
+    var connectionOptions: ConnectionOptions? {
+        Mirror(reflecting: self).children.lazy.compactMap { Self.options(in: $0.value) }.first
+    }
+
+    var outputFormat: OutputFormat? { connectionOptions?.format }
+
+    /// Unlike `connectionOptions`, this needs no parsed command.
+    static var hasConnectionOptions: Bool {
+        Mirror(reflecting: Self()).children.contains {
+            $0.value is OptionGroup<ConnectionOptions> || $0.value is OptionGroup<RevocationOptions>
+                || $0.value is OptionGroup<SubjectCommand.Request>
+        }
     }
 
     private static func options(in property: Any) -> ConnectionOptions? {
