@@ -27,6 +27,7 @@ enum Main {
 /// From arguments to an exit status.
 enum Invocation {
     static func run(_ arguments: [String]) async -> ExitStatus {
+        SuggestedCommands.use(root: Credence.self)
         let arguments = Spelling.canonical(arguments)
         if let text = HelpLayout.topic(arguments) {
             Terminal.out(text)

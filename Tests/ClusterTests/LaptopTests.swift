@@ -196,7 +196,7 @@ extension ClusterTests {
                     credence trust explain till.crt --remote staging
                     """)
                 #expect(
-                    explained.output.contains(/`credence revoke undo \d+ --remote staging`/), "\(explained.transcript)")
+                    explained.output.contains(/`credence revoke undo --remote staging \d+`/), "\(explained.transcript)")
 
                 let advice = try await laptop.attempt(
                     """

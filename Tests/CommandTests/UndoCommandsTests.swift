@@ -1,17 +1,22 @@
 import Testing
 
 @testable import Commands
+@testable import credence
 
 @Suite("The printed commands for an undo")
 struct UndoCommandsTests {
     @Test(
-        "only the revoke commands in a message get the option",
+        "each command in a message that connects to a member gets the option",
         arguments: [
-            "run `credence revoke undo 7@`, or `credence init`",
-            "run `credence revoke - < 'a`b'@`", "a token named credence revoke x",
+            "run `credence revoke undo@ 7`, or `credence init`", "run `credence revoke@ - < 'a`b'`",
+            "run credence cluster update-certificate@ --reset; then run credence doctor@.",
+            "run `credence cluster remove@ m1 && credence cluster rotate-secrets@`",
+            "run `credence trust add NAME` on a member", "run `credence login --remote b`", "the user credence cannot",
+            "run `sudo -u credence credence member wipe`", "run `credence subject resume@ bob`",
         ])
     func commandsInMessage(template: String) {
-        let completed = SuggestedCommands.adding("--remote a", toCommandsIn: template.replacing("@", with: ""))
+        let message = template.replacing("@", with: "")
+        let completed = SuggestedCommands.adding("--remote a", toCommandsIn: message, of: Credence.self)
         #expect(completed == template.replacing("@", with: " --remote a"))
     }
 

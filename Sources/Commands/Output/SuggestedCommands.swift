@@ -1,11 +1,19 @@
+package import ArgumentParser
 import JOSE
 import Synchronization
 
 /// Keeps the commands that a command suggests in the cluster that it used. Revocation IDs, names and fingerprints are
 /// often the same in two clusters, so a suggestion could otherwise succeed in the wrong one.
-enum SuggestedCommands {
+package enum SuggestedCommands {
     private static let program: String = "credence "
     private static let option: Mutex<String?> = Mutex(nil)
+    private static let root: Mutex<(any ParsableCommand.Type)?> = Mutex(nil)
+    /// A command with one of these has its destination.
+    private static let destinations: [String] = [
+        " --remote ", " --address ", " --data ", " --config ", " --from-directory ",
+    ]
+
+    package static func use(root command: any ParsableCommand.Type) { root.withLock { $0 = command } }
 
     /// - Parameter text: The result of `ConnectionChoice.optionToRepeat`.
     static func use(option text: String?) { option.withLock { $0 = text } }
@@ -14,10 +22,10 @@ enum SuggestedCommands {
         Table.printable(option.withLock { $0 }.map { adding($0, to: command) } ?? command)
     }
 
-    /// Completes the commands in a message, which may come from a member. Only `revoke` is completed, because other
-    /// commands may be meant for another machine.
+    /// Completes the commands in a message, which may come from a member.
     static func completed(in message: String) -> String {
-        option.withLock { $0 }.map { adding(Table.printable($0), toCommandsIn: message) } ?? message
+        guard let option: String = option.withLock({ $0 }), let root = root.withLock({ $0 }) else { return message }
+        return adding(Table.printable(option), toCommandsIn: message, of: root)
     }
 
     /// For a finding of the doctor or a problem of a CA, before a table wraps it.
@@ -29,9 +37,34 @@ enum SuggestedCommands {
         return .object(object)
     }
 
-    static func adding(_ option: String, toCommandsIn message: String) -> String {
-        // A quoted operand may contain a backquote.
-        message.replacing(/`(credence revoke (?:'[^']*'|[^`'])*)`/) { "`\(adding(option, to: String($0.1)))`" }
+    /// Puts the option directly after the name of each command that connects to a member.
+    package static func adding(_ option: String, toCommandsIn message: String, of root: any ParsableCommand.Type)
+        -> String
+    {
+        var pieces: [Substring] = message.split(separator: program, omittingEmptySubsequences: false)
+        for (position, piece) in pieces.enumerated().dropFirst() {
+            let command: Substring = piece.prefix { !"`;\n".contains($0) }
+            // As in "run `credence trust add NAME` on a member", where the remote does not exist.
+            let isForOtherMachine: Bool =
+                piece.dropFirst(command.count).hasPrefix("` on ") || command.contains(" on a member")
+            guard !isForOtherMachine, !destinations.contains(where: command.contains),
+                let end: String.Index = endOfName(in: command, below: root)
+            else { continue }
+            pieces[position] = piece[..<end] + " \(option)" + piece[end...]
+        }
+        return pieces.joined(separator: program)
+    }
+
+    /// Nil unless the text begins with the name of a command that connects to a member.
+    private static func endOfName(in text: Substring, below parent: any ParsableCommand.Type) -> String.Index? {
+        let word: Substring = text.prefix { $0.isLetter || $0 == "-" }
+        guard let command = parent.configuration.subcommands.first(where: { $0._commandName == word }) else {
+            return nil
+        }
+        let rest: Substring = text[word.endIndex...]
+        if rest.hasPrefix(" "), let end: String.Index = endOfName(in: rest.dropFirst(), below: command) { return end }
+        let verb = (command.configuration.defaultSubcommand ?? command) as? any Verb.Type
+        return verb?.hasConnectionOptions == true ? word.endIndex : nil
     }
 
     static func adding(_ option: String, to command: String) -> String {
