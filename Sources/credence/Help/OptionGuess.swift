@@ -26,7 +26,7 @@ enum OptionGuess {
             ["serve", "snapshot restore", "member rekey"], ["--no-passphrase"],
             "To store the keystore without a passphrase, pass --encrypt-keystore false."
         ),
-        (["serve"], ["--join-token", "--token"], "To join a cluster, pass --join TOKEN."),
+        (["serve", "init"], ["--join-token", "--token"], "To join a cluster, pass --join TOKEN."),
         (
             ["token list"], ["--limit"],
             "To shorten the list, filter it with --subject, --name or --status, or pipe it to `head`."
