@@ -118,8 +118,11 @@ enum LaterAuditExport {
 extension ExportSpan {
     /// False for the log of another cluster or a test copy, and for one whose changes are older than the backup.
     fileprivate func mayFollow(_ backup: Backup) -> Bool {
+        if continues(LogPoint(index: backup.index, chain: backup.chain)) { return true }
+        // The backup of a stale member is older than its file.
+        let isOlder: Bool = backup.isCurrent && changedAt ?? .max < backup.madeAt
         let isTestCopy: Bool = events.contains { if case .testCopy = $0.significance { true } else { false } }
-        return !isTestCopy && clusterID ?? backup.clusterID == backup.clusterID && changedAt ?? .max >= backup.madeAt
+        return !isTestCopy && clusterID ?? backup.clusterID == backup.clusterID && !isOlder
     }
 }
 

@@ -104,6 +104,25 @@ extension ClusterTests {
             }
         }
 
+        @Test("a later backup of a member that lags does not hide the export of a wipe")
+        func laggingBackup() async throws {
+            try await withCluster { cluster in
+                let members = await cluster.members
+                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
+                try await cluster.kill(members[2])
+                try await shell.run("credence revoke --kind owner --unseen later; sleep 2")
+                for member in members.prefix(2) { try await cluster.kill(member) }
+                try await cluster.launch(members[2])
+                _ = try await eventually("the member saves a backup") {
+                    try? await shell.run("credence snapshot save b/ --key-in-clear --data \(members[2].data)")
+                }
+                let options = (members[0].restoreArguments + cluster.keystoreArguments).joined(separator: " ")
+                let restore = try await shell.attempt(
+                    "credence member wipe --data \(members[0].data) --yes; credence snapshot restore b \(options)")
+                #expect(restore.errorOutput.contains("has later changes"), "\(restore.transcript)")
+            }
+        }
+
         @Test("a wipe leaves an export although the state is damaged")
         func damagedWipe() async throws {
             try await withCluster(["m1"]) { cluster in
