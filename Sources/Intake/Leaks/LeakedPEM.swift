@@ -33,9 +33,9 @@ struct LeakedPEM {
         for (start, end) in zip(starts, starts.dropFirst() + [text.endIndex]) {
             read(block: text[start..<end].dropFirst(Self.beginMarker.utf8.count).prefix(Self.bodyBytesMax))
         }
-        if !text.positions(of: "kty").isEmpty, Self.withinBraces.runs(in: text).contains(where: Self.isPrivateJWK) {
-            hasPrivateJWK = true
-        }
+        guard !text.positions(of: "kty").isEmpty else { return }
+        let objects: [ArraySlice<UInt8>] = Self.withinBraces.runs(in: text) + text.split(separator: UInt8(ascii: "\n"))
+        if objects.contains(where: Self.isPrivateJWK) { hasPrivateJWK = true }
     }
 
     /// The member `d` of a JWK is its private part (RFC 7518, section 6). Python prints it with single quotes.
@@ -53,7 +53,10 @@ struct LeakedPEM {
         guard digits.first == UInt8(ascii: "M"), digits.count > Self.privatePartLengthMin,
             let block: PEM.Block = PrivateKey.block(ofDER: EmbeddedBase64.decode(digits))
         else { return }
-        _ = add(digits, label: block.label, isKey: true)
+        // An encoded digest has the same structure as an encrypted key.
+        guard !add(digits, label: block.label, isKey: true), !PrivateKey.isEncrypted(block) else { return }
+        hasKeyMarker = true
+        unreadBodies.append(digits)
     }
 
     var publicKeys: [String] { Set(keys.map { PEM.encode(label: "PUBLIC KEY", $0.spki) }).sorted() }
