@@ -1,3 +1,4 @@
+import API
 import Cluster
 import Commands
 import Crypto
@@ -56,6 +57,20 @@ struct RestoredService {
     /// A service without a member keeps restarting, and could open the directory during the restore.
     func stopIfEmpty() throws(CommandFailure) {
         if isEmpty { try service.stop() }
+    }
+
+    /// A directory with a member is refused later, with better advice.
+    func checkCanListen(on listen: String) async throws(CommandFailure) {
+        guard isEmpty else { return }
+        let member = MemberOptions(
+            dataDirectory: service.dataDirectory, name: "", advertise: [], joinToken: nil, saveToken: nil)
+        let options = ServerOptions(
+            member: member, listen: listen, loopbackPort: nil, requestLoops: 1, ownUserID: Terminal.userID)
+        do throws(ServerError) {
+            try await CredenceServer.probe(options)
+        } catch {
+            throw .refused("\(error); nothing was restored")
+        }
     }
 
     /// Runs after the confirmation and before the member is written, so that the service can start any member that exists.

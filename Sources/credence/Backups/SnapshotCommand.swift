@@ -209,6 +209,7 @@ extension SnapshotCommand {
             var settled = try settled(by: sources)
             let service = try service(in: directory, advertise: settled.advertise, encrypts: settled.encrypts(), sources)
             try service?.stopIfEmpty()
+            try await service?.checkCanListen(on: AddressText.listening(sources.value("listen", listen.given) ?? ListenOption.standard))
             var notes: [String] = []
             try BorrowedDirectory.using(directory) { () throws(CommandFailure) in
                 try Passphrase.checkOneReadsStandardInput(file, settled.keystorePassphraseFile, snapshotPassphraseFile)

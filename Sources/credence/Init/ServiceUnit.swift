@@ -23,15 +23,19 @@ enum ServiceUnit {
             $0.key.hasPrefix("LoadCredential") && ($0.value.isEmpty || $0.value.hasPrefix(credentialName))
         }
         guard let last else { return nil }
-        let path = String(last.value.dropFirst(credentialName.count + 1))
+        let isEncrypted: Bool = last.key == "LoadCredentialEncrypted" && !last.value.isEmpty
+        var path = String(last.value.dropFirst(credentialName.count + 1))
+        if isEncrypted, !path.contains("/") {
+            path = "/etc/credstore.encrypted/\(path.isEmpty ? credentialName : path)"
+        }
         guard path != Init.systemPassphrase else { return nil }
         guard path.hasPrefix("/") else {
-            guard willStart else { return nil }
+            guard willStart || isEncrypted else { return nil }
             throw .usage(
                 "the service's credential \(credentialName) has no absolute path, so nothing was changed; give it one in "
-                    + "LoadCredential or LoadCredentialEncrypted, or omit --start")
+                    + "LoadCredential or LoadCredentialEncrypted")
         }
-        guard last.key == "LoadCredentialEncrypted" else { return try Passphrase.read(path) }
+        guard isEncrypted else { return try Passphrase.read(path) }
         let command: String = "systemd-creds decrypt --name=\(credentialName) \(ShellWord.quoted(path)) -"
         guard let line: [UInt8] = ShellCommand.output(of: command).map({ PlainText.line($0) }), !line.isEmpty else {
             throw .refused(
@@ -68,9 +72,9 @@ enum ServiceUnit {
         let end: Int = setting.flatMap { Int(PlainText.trimmed($0)) } ?? privilegedPortsEndDefault
         guard let port: Int = ports.compactMap(\.self).first(where: { $0 > 0 && $0 < end }) else { return }
         // A capability has no effect on the host's network from inside a user namespace.
-        let mayBind: Bool =
-            words("AmbientCapabilities").contains("cap_net_bind_service") && property("PrivateUsers") == "no"
-        guard !mayBind, !runsAsRoot else { return }
+        let capabilities: [String] = words(runsAsRoot ? "CapabilityBoundingSet" : "AmbientCapabilities")
+        let mayBind: Bool = capabilities.contains("cap_net_bind_service") && property("PrivateUsers") == "no"
+        guard !mayBind else { return }
         throw .usage(
             "the service cannot listen on the privileged port \(port), so nothing was changed; use a port from \(end), or run "
                 + "`systemctl edit credence` and set PrivateUsers=no, CapabilityBoundingSet=CAP_NET_BIND_SERVICE and "
