@@ -55,6 +55,7 @@ enum Invocation {
         }
         guard let verb = command as? any Verb else { return runBuiltIn(command) }
         do throws(CommandFailure) {
+            try RepeatedOption.check(arguments)
             try UnclearDestination.check(verb, arguments: arguments)
             try await verb.perform()
             EmptyResult.show(after: verb)

@@ -33,7 +33,10 @@ extension ClusterTests {
         @Test(
             "an unclear destination is refused",
             arguments: [
-                "credence cluster add staging:m4", "credence subject suspend staging:bob",
+                "credence cluster add staging:m4", "credence token list --subject a --subject b",
+                "credence audit verify --file ca.crt --remote staging",
+                "unset CREDENCE_ADDRESS; credence remote switch staging; credence cluster add staging:m4",
+                "credence subject suspend staging:bob",
                 "credence cluster add m4 --remote other --remote staging", "CREDENCE_ADDRESS= credence cluster add m4",
                 "unset CREDENCE_ADDRESS; credence remote switch staging; CREDENCE_REMOTE= credence cluster add m4",
             ])

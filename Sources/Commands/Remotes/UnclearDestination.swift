@@ -2,42 +2,25 @@ import ArgumentParser
 
 /// Finds the command lines that name one cluster, and would reach another.
 package enum UnclearDestination {
-    private static let flags: [ConnectionSetting] = [.remoteFlag, .addressFlag, .dataFlag]
-
-    package static func check(_ verb: any Verb, arguments: [String]) throws(CommandFailure) {
-        let options: ArraySlice<String> = arguments.prefix { $0 != "--" }
-        // The parser would keep only the last value.
-        for flag in flags where values(of: flag.rawValue, in: options).count > 1 {
-            throw .usage("\(flag.rawValue) is given with different values; pass only one")
-        }
-        let hasFlag: Bool = flags.contains { !values(of: $0.rawValue, in: options).isEmpty }
-        guard !hasFlag, arguments.contains(where: { $0.contains(":") }), let connection = verb.connectionOptions else {
-            return
-        }
-        try checkPrefixes(of: verb.operands, connection)
-    }
-
-    private static func values(of flag: String, in options: ArraySlice<String>) -> Set<Substring> {
-        let separate: [Substring] = zip(options, options.dropFirst()).filter { $0.0 == flag }.map { $0.1[...] }
-        let joined: [Substring] = options.filter { $0.hasPrefix(flag + "=") }.map { $0.dropFirst(flag.count + 1) }
-        return Set(separate + joined)
-    }
-
     /// Incus selects a remote with `REMOTE:NAME`. Here that can also be the subject of an issuer, so the user must choose.
-    private static func checkPrefixes(of operands: [String], _ connection: ConnectionOptions) throws(CommandFailure) {
-        let remotes: [String] = (try? RemoteStore().entries().map(\.name)) ?? []
+    package static func check(_ verb: any Verb, arguments: [String]) throws(CommandFailure) {
+        guard arguments.contains(where: { $0.contains(":") }), let connection = verb.connectionOptions,
+            !connection.namesDestination
+        else { return }
+        let saved: [String] = (try? RemoteStore().entries().map(\.name)) ?? []
+        let remotes: [String] = saved.isEmpty ? [] : saved + ["local"]
+        let operands: [String] = verb.operands
         guard let named: String = remotes.first(where: { name in operands.contains { $0.hasPrefix(name + ":") } })
-        else {
-            return
-        }
-        let destination: Destination = try connection.choice(usesToken: false).destination
-        guard destination.entry?.name != named else { return }
+        else { return }
         throw .usage(
             Table.printable(
-                "an argument begins with the name of the remote \(named), but the command would use \(destination.description); "
-                    + "pass --remote \(named) and omit \"\(named):\", or select the cluster with --remote, --address or --data"
-            ))
+                "an argument begins with \"\(named):\", which does not select a remote; pass --remote, --address or --data, "
+                    + "and keep the prefix only if it is part of the name"))
     }
+}
+
+extension ConnectionOptions {
+    package var namesDestination: Bool { remoteName != nil || address != nil || data != nil }
 }
 
 extension Verb {

@@ -49,6 +49,10 @@ extension AuditCommand {
         }
 
         func perform() async throws(CommandFailure) {
+            guard !connection.namesDestination || (config == nil && fromDirectory == nil) else {
+                throw .usage(
+                    "--config and --from-directory read a stopped member's files; omit --remote, --address and --data")
+            }
             guard let config else {
                 guard let file else { throw .usage("pass an output file or a backup directory") }
                 return try await export(to: file)

@@ -18,6 +18,7 @@ extension AuditCommand {
 
         func perform() async throws(CommandFailure) {
             guard let file else { return show(try await Self.checkRemote(try connection.remote().withoutFailover)) }
+            guard !connection.namesDestination else { throw .usage("--file is not compared with a member; omit --remote, --address and --data") }
             do throws(AuditFault) {
                 var check = AuditCheck()
                 try Self.check(file, into: &check)

@@ -12,12 +12,7 @@ struct UnknownOption {
     /// Nil if the command has all the options.
     init?(_ arguments: [String], root: CommandDescription = .root) {
         var rest: ArraySlice<String> = arguments.prefix { $0 != "--" }
-        var command: CommandDescription = root
-        while let word: String = rest.first, let next: CommandDescription = command.subcommand(named: word) {
-            command = next
-            rest.removeFirst()
-        }
-        command = command.defaultSubcommand.flatMap(command.subcommand) ?? command
+        let command: CommandDescription = root.subcommand(consuming: &rest)
         while let word: String = rest.popFirst() {
             let isOption: Bool = word.hasPrefix("-") && word.dropFirst().first?.isNumber == false
             guard isOption else { continue }
