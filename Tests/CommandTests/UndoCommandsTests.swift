@@ -12,6 +12,7 @@ struct UndoCommandsTests {
             "run credence cluster update-certificate@ --reset; then run credence doctor@.",
             "run `credence cluster remove@ m1 && credence cluster rotate-secrets@`",
             "run `credence trust add NAME` on a member", "run `credence login --remote b`", "the user credence cannot",
+            "run credence doctor on that member",
             "run `sudo -u credence credence member wipe`", "run `credence subject resume@ bob`",
         ])
     func commandsInMessage(template: String) {

@@ -47,7 +47,7 @@ enum RecoveryFindings {
             detail: "a restored or recovered copy of this cluster was running on \([member].listed) "
                 + "in the last few minutes, and revocations do not reach it",
             advice: "if it replaces this cluster, stop every member here; otherwise stop it, and use --test-copy "
-                + "to test a backup",
+                + "to test a backup; revocations are confirmed again three minutes after it has stopped",
             alarm: "two-clusters-are-running")
     }
 
@@ -109,7 +109,8 @@ enum RecoveryFindings {
             check: StateCheck.previousMember, outcome: isRunning ? .failure : .warning,
             detail: "the verifier \(name) cannot follow, because the cluster CA that it trusts was replaced"
                 + (isRunning ? "; it is running, and may accept tokens that are revoked here" : ""),
-            advice: "keep its changes with credence audit export FILE; then stop it, run credence member wipe on it, "
+            advice:
+                "run credence audit export FILE on it to keep its changes; then stop it, run credence member wipe on it, "
                 + "and start it with a new join token; if it must not return, run credence cluster remove \(ShellWord.quoted(name))",
             alarm: "a-verifier-has-not-followed")
     }

@@ -45,8 +45,10 @@ package enum SuggestedCommands {
         for (position, piece) in pieces.enumerated().dropFirst() {
             let command: Substring = piece.prefix { !"`;\n".contains($0) }
             // As in "run `credence trust add NAME` on a member", where the remote does not exist.
-            let isForOtherMachine: Bool =
-                piece.dropFirst(command.count).hasPrefix("` on ") || command.contains(" on a member")
+            let rest: Substring = piece.dropFirst(command.count)
+            let isForOtherMachine: Bool = [" on ", " there"].contains {
+                command.contains($0) || rest.hasPrefix("`" + $0)
+            }
             guard !isForOtherMachine, !destinations.contains(where: command.contains),
                 let end: String.Index = endOfName(in: command, below: root)
             else { continue }

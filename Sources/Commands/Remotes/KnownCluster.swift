@@ -18,9 +18,10 @@ struct KnownCluster: Equatable {
     var allowsFailover: Bool = false
 
     /// A member checks the ID itself. Without one, the name decides, because it is derived from the ID.
+    /// Only `remote add` binds a remote to a test copy.
     func differs(from cluster: Body<ClusterSummaryFields>) -> Bool {
         let hasOtherName: Bool = name.map { $0 != cluster.name } ?? false
-        return hasOtherName || isTestCopy.map { $0 != cluster.testCopy } ?? false
+        return hasOtherName || cluster.testCopy != (isTestCopy ?? false)
     }
 
     /// Keeps the previous addresses if the caller may not see the current ones.

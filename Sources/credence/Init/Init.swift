@@ -73,7 +73,8 @@ struct Init: Verb {
         if start, answers.join == nil, Self.isInputJoinToken {
             throw .usage("standard input has a join token, but without --join this command would create a new cluster; add --join -")
         }
-        if answers.isJoinAnswerEmpty, answers.join == nil, createCluster == nil, !DataDirectory.holdsMember(answers.data) {
+        let creation = try ClusterCreation(config.sources().value(ClusterCreation.option, createCluster))
+        if answers.isJoinAnswerEmpty, answers.join == nil, creation != .always, !DataDirectory.holdsMember(answers.data) {
             throw .usage("join is empty in --preseed, so no cluster was created; to create one on this member, pass --create-cluster true")
         }
         let authority: AuthorityOutput?

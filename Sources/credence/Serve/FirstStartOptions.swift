@@ -21,9 +21,11 @@ enum FirstStartOptions {
     /// Throws if the environment suggests that a member which is about to create a cluster should have joined one.
     ///
     /// An empty variable often comes from a template whose value is missing.
-    static func checkCreationIsMeant() throws(CommandFailure) {
+    static func checkCreationIsMeant(in directory: String) throws(CommandFailure) {
+        let options: [String] =
+            ["join", "cluster-secret-file"] + (directory == DataDirectory.choose(nil) ? ["data"] : [])
         let advice: String = "so no cluster was created; to create one on this member, set create-cluster to true"
-        if let empty = ["join", "cluster-secret-file", "data"].map(OptionSources.variable).first(
+        if let empty = options.map(OptionSources.variable).first(
             where: Terminal.isSetButEmpty)
         {
             throw .usage("\(empty) is empty, \(advice)")

@@ -132,7 +132,7 @@ struct Serve: Verb {
         let isEmpty: Bool = !DataDirectory.holdsMember(member.dataDirectory)
         let createsByDefault: Bool = member.mayCreateCluster && !member.mayCreateSecondCluster
         guard isEmpty, createsByDefault, member.joinToken == nil, options.clusterSecret == nil else { return }
-        try FirstStartOptions.checkCreationIsMeant()
+        try FirstStartOptions.checkCreationIsMeant(in: member.dataDirectory)
     }
 
     /// What a start did with the data directory.

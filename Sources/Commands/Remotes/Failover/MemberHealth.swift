@@ -41,7 +41,7 @@ struct MemberHealth: Sendable {
 
     init(_ response: ClientResponse, hasCredential: Bool, expecting known: KnownCluster?) {
         server = response.server
-        let isUnexpected: Bool = server?.cluster.flatMap { known?.differs(from: $0) } ?? false
+        let isUnexpected: Bool = server?.cluster.map((known ?? KnownCluster()).differs) ?? false
         if isUnexpected || Remote.code(of: response) == .otherCluster {
             standing = .otherCluster
         } else if response.status != .ok || server == nil {
