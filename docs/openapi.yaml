@@ -126,6 +126,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -191,6 +193,8 @@ paths:
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -290,6 +294,8 @@ paths:
         -
           "$ref": "#/components/parameters/If-Match"
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -387,6 +393,8 @@ paths:
             type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -672,6 +680,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -771,6 +781,8 @@ paths:
             x-extensible-enum:
               - local
               - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -874,6 +886,8 @@ paths:
         -
           "$ref": "#/components/parameters/If-Match"
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -973,6 +987,8 @@ paths:
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -1168,6 +1184,8 @@ paths:
           schema:
             type: boolean
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -1293,6 +1311,8 @@ paths:
       x-credence-role: "tokens or revoke"
       parameters:
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -1408,6 +1428,8 @@ paths:
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -1541,6 +1563,8 @@ paths:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -1656,6 +1680,8 @@ paths:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -1747,6 +1773,8 @@ paths:
             type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -1879,6 +1907,8 @@ paths:
             type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -2031,6 +2061,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -2093,6 +2125,8 @@ paths:
             type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -2290,6 +2324,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -2351,6 +2387,8 @@ paths:
             type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -2514,6 +2552,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -2582,6 +2622,8 @@ paths:
             type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -2684,6 +2726,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -2739,6 +2783,8 @@ paths:
             type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -2929,6 +2975,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -2992,6 +3040,8 @@ paths:
             x-extensible-enum:
               - local
               - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -3057,6 +3107,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -3115,6 +3167,8 @@ paths:
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -3226,6 +3280,8 @@ paths:
         -
           "$ref": "#/components/parameters/Last-Event-ID"
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -3310,6 +3366,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -3366,6 +3424,8 @@ paths:
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -3471,6 +3531,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -3551,6 +3613,8 @@ paths:
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -3638,6 +3702,8 @@ paths:
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -3741,6 +3807,8 @@ paths:
             type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -3886,6 +3954,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -3937,6 +4007,8 @@ paths:
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -4069,6 +4141,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -4132,6 +4206,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -4184,6 +4260,8 @@ paths:
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -4278,6 +4356,8 @@ paths:
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -4375,6 +4455,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -4425,6 +4507,8 @@ paths:
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -4506,6 +4590,8 @@ paths:
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -4604,6 +4690,8 @@ paths:
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -4768,6 +4856,8 @@ paths:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -4879,6 +4969,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -4950,6 +5042,8 @@ paths:
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -5097,6 +5191,8 @@ paths:
         -
           "$ref": "#/components/parameters/If-Match"
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -5239,6 +5335,8 @@ paths:
         -
           "$ref": "#/components/parameters/If-Match"
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -5350,6 +5448,8 @@ paths:
         -
           "$ref": "#/components/parameters/If-Match"
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -5428,6 +5528,8 @@ paths:
             type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -5524,6 +5626,8 @@ paths:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -5591,6 +5695,8 @@ paths:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -5657,6 +5763,8 @@ paths:
             type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -5757,6 +5865,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -5811,6 +5921,8 @@ paths:
             type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -5880,6 +5992,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -5934,6 +6048,8 @@ paths:
             type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -6028,6 +6144,8 @@ paths:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -6102,6 +6220,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -6161,6 +6281,8 @@ paths:
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -6345,6 +6467,8 @@ paths:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -6473,6 +6597,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -6536,6 +6662,8 @@ paths:
             x-extensible-enum:
               - local
               - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -6606,6 +6734,8 @@ paths:
             type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -6722,6 +6852,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -6781,6 +6913,8 @@ paths:
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -6934,6 +7068,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -7005,6 +7141,8 @@ paths:
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -7152,6 +7290,8 @@ paths:
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -7301,6 +7441,8 @@ paths:
         -
           "$ref": "#/components/parameters/If-Match"
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -7376,6 +7518,8 @@ paths:
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -7494,6 +7638,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -7562,6 +7708,8 @@ paths:
             x-extensible-enum:
               - local
               - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -7648,6 +7796,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -7717,6 +7867,8 @@ paths:
             type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -7878,6 +8030,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -7958,6 +8112,8 @@ paths:
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -8124,6 +8280,8 @@ paths:
         -
           "$ref": "#/components/parameters/If-Match"
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -8238,6 +8396,8 @@ paths:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -8351,6 +8511,8 @@ paths:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -8451,6 +8613,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -8534,6 +8698,8 @@ paths:
             type: string
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -8638,6 +8804,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -8694,6 +8862,8 @@ paths:
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -8852,6 +9022,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -8923,6 +9095,8 @@ paths:
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -9090,6 +9264,8 @@ paths:
         -
           "$ref": "#/components/parameters/If-Match"
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -9172,6 +9348,8 @@ paths:
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -9300,6 +9478,8 @@ paths:
           schema:
             type: string
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -9421,6 +9601,8 @@ paths:
         -
           "$ref": "#/components/parameters/If-Match"
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -9511,6 +9693,8 @@ paths:
             x-extensible-enum:
               - local
               - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -9664,6 +9848,8 @@ paths:
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -9873,6 +10059,8 @@ paths:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -9973,6 +10161,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -10067,6 +10257,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -10123,6 +10315,8 @@ paths:
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -10253,6 +10447,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -10324,6 +10520,8 @@ paths:
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -10466,6 +10664,8 @@ paths:
         -
           "$ref": "#/components/parameters/If-Match"
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -10552,6 +10752,8 @@ paths:
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -10671,6 +10873,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -10727,6 +10931,8 @@ paths:
       parameters:
         -
           "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -10867,6 +11073,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -10938,6 +11146,8 @@ paths:
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -11086,6 +11296,8 @@ paths:
         -
           "$ref": "#/components/parameters/If-Match"
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -11168,6 +11380,8 @@ paths:
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -13999,6 +14213,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -14043,6 +14259,8 @@ paths:
             type: string
             x-extensible-enum:
               - bounded
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -14141,6 +14359,8 @@ paths:
       x-credence-role: revoke
       parameters:
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -14223,6 +14443,8 @@ paths:
       security: []
       x-credence-needs: "client-certificate or client-secret"
       parameters:
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -14805,6 +15027,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -14861,6 +15085,8 @@ paths:
             x-extensible-enum:
               - local
               - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -14969,6 +15195,8 @@ paths:
               - local
               - linearizable
         -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
           "$ref": "#/components/parameters/Credence-Timeout"
@@ -15038,6 +15266,8 @@ paths:
             x-extensible-enum:
               - local
               - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
         -
@@ -15566,6 +15796,12 @@ components:
       name: Credence-Claims
       in: header
       description: "Names of the claims to return in X-Auth-Claims, separated by spaces."
+      schema:
+        type: string
+    Credence-Cluster:
+      name: Credence-Cluster
+      in: header
+      description: "The cluster.id of GET /1.0. A member of another cluster responds with 421."
       schema:
         type: string
     Credence-From:
@@ -17156,6 +17392,9 @@ components:
           items:
             type: string
           description: "The addresses of the members, voters first. Present for a caller with the read scope, a role or a certificate."
+        id:
+          type: string
+          description: "The value for the header Credence-Cluster. A restore keeps it, and a test copy has another one."
       description: "What a client needs to recognize the cluster and to reach its members."
     ClusterTime:
       type: object
