@@ -39,7 +39,7 @@ struct LeakedTextTests {
                 LeakedText((lines + noise).shuffled(using: &random).joined(separator: "\n")).candidates) == [])
     }
 
-    @Test("a JWK is a private key only if its own object or line has the private part")
+    @Test("a JWK is a private key only if its own object has the private part")
     func privateJWK() {
         let value = String(repeating: "A", count: 43)
         for text in [#"{"kty":"EC","ext":{},"d":"\#(value)"}"#, "{'d': '\(value)', 'kty': 'EC'}"] {

@@ -11,7 +11,6 @@ struct LeakedPEM {
     private static let bodyBytesMax: Int = 64 << 10
     /// A text counts as part of a key if it shares this many consecutive characters with the key's base64.
     private static let fragmentLength: Int = 12
-    private static let withinBraces = ByteClass { !"{}".utf8.contains($0) }
     /// 256 bits in base64.
     private static let privatePartLengthMin: Int = 43
 
@@ -33,9 +32,23 @@ struct LeakedPEM {
         for (start, end) in zip(starts, starts.dropFirst() + [text.endIndex]) {
             read(block: text[start..<end].dropFirst(Self.beginMarker.utf8.count).prefix(Self.bodyBytesMax))
         }
-        guard !text.positions(of: "kty").isEmpty else { return }
-        let objects: [ArraySlice<UInt8>] = Self.withinBraces.runs(in: text) + text.split(separator: UInt8(ascii: "\n"))
-        if objects.contains(where: Self.isPrivateJWK) { hasPrivateJWK = true }
+        if !text.positions(of: "kty").isEmpty, Self.objects(in: text).contains(where: Self.isPrivateJWK) {
+            hasPrivateJWK = true
+        }
+    }
+
+    /// The text between each pair of braces, without that of the pairs inside it.
+    private static func objects(in text: ArraySlice<UInt8>) -> [ArraySlice<UInt8>] {
+        var closed: [ArraySlice<UInt8>] = []
+        var open: [ArraySlice<UInt8>] = [[]]
+        for byte in text {
+            switch byte {
+            case UInt8(ascii: "{"): open.append([])
+            case UInt8(ascii: "}") where open.count > 1: closed.append(open.removeLast())
+            default: open[open.count - 1].append(byte)
+            }
+        }
+        return closed + open
     }
 
     /// The member `d` of a JWK is its private part (RFC 7518, section 6). Python prints it with single quotes.
