@@ -188,7 +188,9 @@ extension ClusterTests {
                 let ambiguous = try await laptop.attempt("credence revoke ann --remote staging")
                 #expect(ambiguous.errorOutput.contains("credence revoke --kind owner ann --remote staging"))
                 let unknown = try await laptop.attempt("credence revoke nobody --remote staging")
-                #expect(unknown.errorOutput.contains("--unseen SUBJECT --remote staging`"), "\(unknown.transcript)")
+                #expect(
+                    unknown.errorOutput.contains("`credence revoke --remote staging --kind owner --unseen"),
+                    "\(unknown.transcript)")
 
                 let explained = try await laptop.attempt(
                     """

@@ -33,7 +33,7 @@ extension ClusterTests {
         @Test(
             "an unclear destination is refused",
             arguments: [
-                "credence cluster add staging:m4", "credence token list --subject a --subject b",
+                "credence cluster add staging:m4", "credence token list --data a --data=b",
                 "credence audit verify --file ca.crt --remote staging",
                 "unset CREDENCE_ADDRESS; credence remote switch staging; credence cluster add staging:m4",
                 "credence subject suspend staging:bob",
@@ -46,7 +46,8 @@ extension ClusterTests {
                 try await shell.run("credence trust add laptop --admin | credence remote add staging -")
                 let refused = try await shell.attempt(command)
                 #expect(refused.exitCode == 2, "\(refused.transcript)")
-                try await shell.run("credence subject suspend staging:bob --remote staging")
+                try await shell.run("credence subject suspend staging:bob --unseen --remote staging")
+                try await shell.run("credence token list --subject a --subject b 2>&1 | grep 'only the last'")
             }
         }
 

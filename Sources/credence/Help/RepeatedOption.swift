@@ -1,7 +1,11 @@
 import Commands
 
-/// Refuses different values for an option that takes only one. The parser would keep the last.
+/// Reports different values for an option that takes only one. The parser keeps the last, and wrappers rely on that to
+/// override their defaults.
 enum RepeatedOption {
+    /// These choose a cluster or a whole input, so a wrong guess is not acceptable.
+    private static let decisive: Set<String> = ["remote", "address", "data", "join", "file"]
+
     static func check(_ arguments: [String]) throws(CommandFailure) {
         var rest: ArraySlice<String> = arguments.prefix { $0 != "--" }
         // Describing the commands is slow, and few command lines repeat an option.
@@ -17,9 +21,10 @@ enum RepeatedOption {
             else { continue }
             let value: String = name == word ? rest.popFirst() ?? "" : String(word.dropFirst(name.count + 1))
             let earlier: String = values.updateValue(value, forKey: option.name) ?? value
-            guard option.isRepeating || earlier == value else {
-                throw .usage("\(Table.printable(name)) is given with different values, but takes only one")
-            }
+            guard !option.isRepeating, earlier != value else { continue }
+            let fact: String = "\(Table.printable(name)) is given with different values"
+            guard !decisive.contains(option.name) else { throw .usage("\(fact), but takes only one") }
+            Terminal.error("WARNING: \(fact), and only the last one applies")
         }
     }
 }

@@ -230,15 +230,18 @@ extension ClusterTests {
         }
 
         @Test(
-            "a variable that would have prevented a new cluster is named",
+            "a variable that suggests a join prevents a new cluster, unless that is requested",
             arguments: [
                 ("CREDENCE_JOIN", ""), ("CREDENCE_CLUSTER_SECRET_FILE", ""), ("CREDENCE_JOIN_TOKEN", "x"),
             ])
         func variable(name: String, value: String) async throws {
             try await withEmptySite { cluster in
                 let member = try await spare("m1", in: cluster)
-                let created = try await initialize(member, environment: [name: value])
-                #expect(created.exitCode == 0 && created.errorOutput.contains("\(name) is"), "\(created.transcript)")
+                let refused = try await initialize(member, environment: [name: value])
+                #expect(refused.exitCode == 2 && refused.errorOutput.contains("\(name) is"), "\(refused.transcript)")
+                let created = try await initialize(
+                    member, environment: [name: value, "CREDENCE_CREATE_CLUSTER": "true"])
+                #expect(created.exitCode == 0, "\(created.transcript)")
                 let repeated = try await initialize(member, environment: [name: value])
                 #expect(repeated.exitCode == 0 && !repeated.errorOutput.contains(name), "\(repeated.transcript)")
             }

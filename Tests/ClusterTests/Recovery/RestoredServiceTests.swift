@@ -9,9 +9,10 @@ extension ClusterTests {
             unset CREDENCE_KEYSTORE_PASSPHRASE
             credence snapshot save backup --key-in-clear
             mkdir etc; printf 'data: restored\nname: m5\nadvertise: ["127.0.0.1:1"]\n' > etc/credence.yaml
+            echo "listen: 127.0.0.1:$port" >> etc/credence.yaml
             cat > bin/systemctl <<'END'
             #!/bin/sh
-            case "$1" in show) echo "$PWD/etc/credence.yaml" ;; stop) eval "${ON_STOP-}" ;; *) exit 1 ;; esac
+            case "$*" in *ExecStart*) echo "$PWD/etc/credence.yaml" ;; stop*) eval "${ON_STOP-}" ;; *) exit 1 ;; esac
             END
             chmod +x bin/systemctl
             restore() {
@@ -24,7 +25,9 @@ extension ClusterTests {
 
         private func run(_ script: String) async throws {
             try await withCluster(["m1"]) { cluster in
-                try await ClusterShell(cluster, directory: "\(cluster.directory)/shell").run(Self.setup + script)
+                let port = try await FreePorts.take()
+                try await ClusterShell(cluster, directory: "\(cluster.directory)/shell").run(
+                    "port=\(port)\n" + Self.setup + script)
             }
         }
 
