@@ -206,7 +206,7 @@ extension ClusterTests {
                     on staging authority add office.crt --admin; on staging revoke office.crt --yes
                     credence authority show office --remote staging; credence doctor --remote staging
                     """)
-                #expect(advice.output.ranges(of: /undo \d+ --remote staging`/).count == 2, "\(advice.transcript)")
+                #expect(advice.output.ranges(of: /undo --remote staging \d+`/).count == 2, "\(advice.transcript)")
 
                 func onTerminal(_ command: String) async throws -> String {
                     try await laptop.attempt("script -qec 'credence \(command)' /dev/null").output
