@@ -12,7 +12,7 @@ extension Remote {
         var remote: Remote = self
         remote.token = token
         remote.login = nil
-        remote.fallbacks = []
+        remote.members.removeAll { $0.credential != .ofRemote }
         return remote
     }
 

@@ -48,7 +48,7 @@ extension Remote {
         let client = HTTPClient(loop: loop)
         let exchange: Failover.Exchange = { request, member in
             await member.reach { (endpoint) async throws(HTTPClientError) in
-                try await transfer(client, request, endpoint)
+                try await transfer(client, member.authorized(request), endpoint)
             }
         }
         let result: MemberResult
@@ -61,26 +61,15 @@ extension Remote {
             try await failover.send(request, to: members + cluster.learned, by: exchange)
             result = try self.result(of: failover, isChange: request.method != .get, in: cluster, timeout)
         } else {
-            result = await firstReachable(request, by: exchange)
+            result = await exchange(request, members[0])
         }
         switch result {
         case .success(let response):
             try await forgetLogin(request, refusedBy: response)
             return response
         case .failure(let error):
-            guard case .unreachable = error, var next: Remote = fallbacks.first else { throw failure(error, timeout) }
-            next.fallbacks = Array(fallbacks.dropFirst())
-            return try await next.deliver(unauthorized, timeout: timeout, isStream: isStream, by: transfer)
+            throw failure(error, timeout)
         }
-    }
-
-    private func firstReachable(_ request: ClientRequest, by exchange: Failover.Exchange) async -> MemberResult {
-        var result: MemberResult = .failure(.timedOut)
-        for member in members {
-            result = await exchange(request, member)
-            guard case .failure(.unreachable) = result else { break }
-        }
-        return result
     }
 
     private static let probeTimeoutMax: Duration = .seconds(10)
@@ -91,7 +80,7 @@ extension Remote {
         return MemberSearch(
             probe: { member, timeout in
                 await member.reach { (endpoint) async throws(HTTPClientError) in
-                    try await client.send(request, to: endpoint, timeout: timeout)
+                    try await client.send(member.authorized(request), to: endpoint, timeout: timeout)
                 }.map {
                     MemberHealth(
                         $0, hasCredential: bearer != nil || cluster.hasCertificate,
@@ -104,7 +93,7 @@ extension Remote {
         throws(CommandFailure)
     {
         try Self.requireSupport(of: request, by: found.health.server)
-        if let summary = found.health.cluster { RemoteStore().learn(summary, about: cluster.entry) }
+        if let summary = found.health.cluster, let entry = cluster.entry { RemoteStore().learn(summary, about: entry) }
         if request.method != .get { announceChange(to: found.health.cluster, at: found.member.address) }
     }
 
@@ -113,7 +102,9 @@ extension Remote {
         throws(CommandFailure) -> MemberResult
     {
         guard let last: Failover.Attempt = failover.attempts.last else {
-            if let address: String = failover.otherClusterAddress { throw failure(otherClusterAt: address, cluster) }
+            if let address: String = failover.otherClusterAddress, let entry = cluster.entry {
+                throw failure(otherClusterAt: address, of: entry)
+            }
             throw failure(ofAll: failover.failures, in: cluster, timeout)
         }
         let isSuccess: Bool = (try? last.result.get())?.status.kind == .successful

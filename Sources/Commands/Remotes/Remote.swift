@@ -16,18 +16,16 @@ package struct Remote: Sendable {
     }
 
     /// For messages.
-    package let name: String
+    package var name: String
     /// The given or saved addresses. There is at least one.
     var members: [MemberEndpoint]
-    /// Nil if the members are tried in their order, and only until one accepts a connection.
+    /// Nil if every request goes to the first address.
     var cluster: Cluster?
     /// The cluster that a saved remote belongs to. Each member checks it.
     var clusterID: String?
     package var token: String?
     /// Who has signed in; nil when there is another credential.
     var login: SignedIn?
-    /// Further entries of `CREDENCE_API_INFO`, each with its own token. They are tried when no endpoint is reachable.
-    var fallbacks: [Remote] = []
     /// Neither a fingerprint nor a CA file was given.
     let usesSystemAuthorities: Bool
 
