@@ -2,6 +2,7 @@ package import EventLoop
 import HashTreeCollections
 import Intake
 import Logging
+import Probing
 import Raft
 import Synchronization
 import TrustStore

@@ -2,6 +2,7 @@ import Crypto
 import EventLoop
 import Intake
 import Logging
+import Probing
 import Raft
 import Storage
 import Synchronization
@@ -103,7 +104,7 @@ struct MemberStart {
         let problem = StartError.otherMember(name: file.name, path: options.dataDirectory, tokenName: token.serverName)
         if options.requiresOwnJoinToken, !RepeatedJoin.hasJoinedWithSharedToken(file, directory: directory) { throw problem }
         let addresses = RepeatedJoin.addressesOfOriginal(token, file: file, directory: directory)
-        if await AddressProbe(loop: loop, timeout: Self.probeTimeout).finds(file.memberID, at: addresses) { throw problem }
+        if await AddressProbe(loop: loop, timeout: Self.probeTimeout).finds(file.memberID.description, at: addresses) { throw problem }
         logger.warning("ignoring the join token: \(problem)")
     }
 

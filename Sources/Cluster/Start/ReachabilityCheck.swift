@@ -2,6 +2,7 @@ import Crypto
 import EventLoop
 import Intake
 import Logging
+import Probing
 import Raft
 import TLS
 

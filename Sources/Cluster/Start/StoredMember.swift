@@ -1,6 +1,7 @@
 package import EventLoop
 import Intake
 import JOSE
+import Probing
 import Raft
 
 /// What `member.json` says about a member that has created or joined a cluster. It is read without the directory's lock.
@@ -33,7 +34,8 @@ package struct StoredMember: Sendable {
 
     /// Whether this member is running at the address.
     package func responds(at address: String, on loop: EventLoop) async -> Bool {
-        await AddressProbe(loop: loop, timeout: MemberStart.probeTimeout).finds(file.memberID, at: [address])
+        await AddressProbe(loop: loop, timeout: MemberStart.probeTimeout).finds(
+            file.memberID.description, at: [address])
     }
 
     /// Throws if the token is for a member with another name. The start reports a malformed token.

@@ -1,11 +1,11 @@
 import Bodies
-import Crypto
 import EventLoop
 import HTTP
 import HTTPTypes
 import Health
 import Intake
 import JOSE
+import Probing
 import TLS
 
 /// Connects to each member at its own address, and checks who responds there.
@@ -86,29 +86,17 @@ struct MemberQueries: Sendable {
         case stranger
     }
 
-    /// Any certificate is accepted, because the request has no credential. The handshake shows the member certificate.
     private func responder(at target: Target) async throws(CommandFailure) -> Responder {
-        let shown = ShownCertificate()
-        let verification = PeerVerification.custom { chain in
-            shown.note(chain)
-            return true
-        }
-        let endpoint: HTTPEndpoint = try RemoteEndpoint.of(
-            target.address, nil, verification, offering: MemberContact.clusterCAProtocols)
         let loop: EventLoop = try Remote.makeLoop()
         defer { loop.shutdown() }
-        do throws(HTTPClientError) {
-            let request = ClientRequest(method: .get, target: "/healthz")
-            _ = try await HTTPClient(loop: loop).send(request, to: endpoint, timeout: Self.timeout)
-        } catch {
-            switch error {
-            case .unreachable(let reason): throw .unreachable("\(reason)")
-            case .tls(let reason): throw .unreachable("the TLS handshake with \(target.address) failed: \(reason)")
-            default: throw .unreachable("no member responds at \(target.address)")
-            }
+        switch await AddressProbe(loop: loop, timeout: Self.timeout).response(at: target.address) {
+        case .member(let uri): return targets.first { $0.id == uri.memberID }.map { .member($0.name) } ?? .stranger
+        case .memberBehindProxy, .otherServer: return .stranger
+        case .failure(.unreachable(let reason)): throw .unreachable("\(reason)")
+        case .failure(.tls(let reason)):
+            throw .unreachable("the TLS handshake with \(target.address) failed: \(reason)")
+        case .failure: throw .unreachable("no member responds at \(target.address)")
         }
-        guard let leaf: Certificate = shown.chain.first, let uri = MemberURI(in: leaf) else { return .stranger }
-        return targets.first { $0.id == uri.memberID }.map { .member($0.name) } ?? .stranger
     }
 
     private func remote(_ target: Target, token: String?) throws(CommandFailure) -> Remote {

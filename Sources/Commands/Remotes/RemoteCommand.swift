@@ -6,6 +6,7 @@ import HTTP
 import Intake
 import JOSE
 import Notation
+import Probing
 import TLS
 
 struct RemoteCommand: Noun {

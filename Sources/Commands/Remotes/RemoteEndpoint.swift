@@ -1,7 +1,5 @@
-import Crypto
 import EventLoop
 import HTTP
-import Synchronization
 import TLS
 
 /// Where a member is reached over TLS, and by what it is recognised.
@@ -20,13 +18,4 @@ enum RemoteEndpoint {
             throw .refused("cannot set up TLS: \(error)")
         }
     }
-}
-
-/// What a server showed in a handshake, which runs on the client's loop.
-final class ShownCertificate: Sendable {
-    private let value = Mutex<[Certificate]>([])
-
-    var chain: [Certificate] { value.withLock { $0 } }
-
-    func note(_ chain: [Certificate]) { value.withLock { $0 = chain } }
 }
