@@ -14,4 +14,9 @@ static inline long clinux_statx(int directory, const char *name, int flags, stru
     return syscall(__NR_statx, directory, name, flags, STATX_BASIC_STATS, result);
 }
 
+static inline long clinux_tee(int input, int output, unsigned long length) {
+    extern long syscall(long number, ...);
+    return syscall(__NR_tee, input, output, length, 0);
+}
+
 #endif

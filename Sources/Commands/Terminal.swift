@@ -56,8 +56,14 @@ package enum Terminal {
     package static func error(_ text: String) { errorLine(errorRoute.withLock({ $0.format })(text, false) ?? text) }
 
     /// Reports why the command failed.
-    package static func failure(_ message: String) {
+    package static func failure(_ text: String) {
+        let message = printableLines(text)
         errorLine(errorRoute.withLock({ $0.format })(message, true) ?? "\(errorStyle.paint("Error:", .red)) \(message)")
+    }
+
+    /// Many messages repeat an argument or a line of a file.
+    package static func printableLines(_ text: String) -> String {
+        text.split(separator: "\n", omittingEmptySubsequences: false).map { Table.printable(String($0)) }.joined(separator: "\n")
     }
 
     private static func errorLine(_ message: String) {
@@ -172,15 +178,6 @@ package enum Terminal {
         var size = winsize()
         guard isOutputTerminal, unsafe ioctl(STDOUT_FILENO, UInt(TIOCGWINSZ), &size) == 0, size.ws_col > 0 else { return nil }
         return Int(size.ws_col)
-    }
-
-    /// The beginning of standard input if it is a regular file. It is not consumed.
-    package static func peekAtInputFile(bytesMax: Int) -> [UInt8]? {
-        var information = stat()
-        guard unsafe fstat(STDIN_FILENO, &information) == 0, information.st_mode & S_IFMT == S_IFREG else { return nil }
-        var bytes = [UInt8](repeating: 0, count: bytesMax)
-        let count = unsafe pread(STDIN_FILENO, &bytes, bytesMax, 0)
-        return count < 0 ? nil : Array(bytes.prefix(count))
     }
 
     package static var isInputTerminal: Bool { isatty(STDIN_FILENO) == 1 }

@@ -80,7 +80,7 @@ enum Invocation {
 
     /// Help goes to standard output and is a success; everything else that does not parse is usage.
     private static func report(parsing error: any Error) -> ExitStatus {
-        let message = HelpLayout.arranged(Credence.fullMessage(for: error))
+        let message = HelpLayout.arranged(Terminal.printableLines(Credence.fullMessage(for: error)))
         if Credence.exitCode(for: error) == .success {
             Terminal.out(message)
             return .done

@@ -58,5 +58,6 @@ struct LayerRule: Sendable, CustomTestStringConvertible {
         "Commands/Terminal.swift", "credence/InheritedState.swift", "Commands/Arguments/StreamArgument.swift", "Notation/WordScan.swift",
         "Commands/Renewal/StagedFile.swift", "Commands/Renewal/RenewalLock.swift", "Commands/ShellCommand.swift",
         "Commands/Renewal/FileLocation.swift", "Commands/Renewal/FileAccess.swift", "Commands/ProgramOutput.swift",
+        "Commands/Arguments/InputPreview.swift",
     ]
 }

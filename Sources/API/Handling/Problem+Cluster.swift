@@ -17,8 +17,8 @@ extension Problem {
             self = .unavailable(.clockUnsure, "the cluster cannot determine the time to timestamp this change, so nothing was changed; run credence doctor to find the wrong clock")
         case .outcomeUnknown(let storageTrouble):
             self = .unavailable(
-                .outcomeUnknown, "the leader did not respond in time, so the change may or may not have been applied; repeat the request "
-                    + "with the same Idempotency-Key to get the result"
+                .outcomeUnknown, "the leader did not respond in time, so the change may or may not have been applied; check before you repeat it, "
+                    + "unless you call the API and send the same Idempotency-Key"
                     + (storageTrouble.map { "; this member cannot write to its disk: \($0)" } ?? ""))
         case .refused(let refusal):
             self.init(refusal)

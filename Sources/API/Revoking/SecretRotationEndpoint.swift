@@ -30,7 +30,7 @@ enum SecretRotationEndpoint {
     private static let alreadyRotated = Problem(
         CommandRefusal(
             .requestReused,
-            "the secrets were already replaced for this Idempotency-Key, and the admin token cannot be shown again; create one through a member's Unix socket, or retry with a new Idempotency-Key"
+            "an earlier attempt of this request replaced the secrets, and the admin token cannot be shown again; create one through a member's Unix socket"
         ))
 
     private static func respond(to request: Body<SecretRotationRequestFields>, _ exchange: Exchange)

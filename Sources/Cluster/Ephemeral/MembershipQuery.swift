@@ -67,6 +67,16 @@ struct MembershipQuery: Sendable {
         return metadata?["is_member"]?.boolValue
     }
 
+    /// The response of the first address in the token that has one.
+    static func isMember(_ member: MemberID, ofClusterOf token: JoinToken, on loop: EventLoop) async -> Bool? {
+        for address in token.addresses {
+            if let isMember = await MembershipQuery(token: token, address: address, loop: loop).isMember(member) {
+                return isMember
+            }
+        }
+        return nil
+    }
+
     /// Returns the `metadata` of the response, or nil after any failure.
     private func get(_ query: String, trusting accepts: @escaping @Sendable ([Certificate]) -> Bool) async -> JSON? {
         guard let target = try? HostPort(parsing: address),

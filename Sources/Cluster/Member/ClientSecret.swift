@@ -14,6 +14,6 @@ enum ClientSecret {
     /// The response to a retried request whose secret is no longer known. API keys use it too.
     static let isGone = CommandRefusal(
         .requestReused,
-        "a secret was already generated for this Idempotency-Key, or has been rotated since, and cannot be shown again; retry with a new Idempotency-Key"
+        "an earlier attempt of this request generated a secret, which cannot be shown again; rotate the secret to get a new one"
     )
 }

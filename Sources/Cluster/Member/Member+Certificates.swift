@@ -105,7 +105,7 @@ extension Member {
             throw .refused(
                 CommandRefusal(
                     .requestReused,
-                    "an enrollment token was already created for this Idempotency-Key; look it up (credence trust list-tokens), or retry with a new Idempotency-Key"))
+                    "an earlier attempt of this request created the enrollment token; look it up with `credence trust list-tokens`, or create a new one"))
         }
         return AddTokenGrant(record: token, secret: secret, createdAt: now)
     }

@@ -44,7 +44,7 @@ extension Member {
             throw .refused(
                 CommandRefusal(
                     .requestReused,
-                    "a secret was already generated for this Idempotency-Key, and cannot be shown again; rotate the secret of the client \(committed.result.id)"
+                    "an earlier attempt of this request generated a secret, which cannot be shown again; rotate the secret of the client \(committed.result.id)"
                 ))
         }
         return grant

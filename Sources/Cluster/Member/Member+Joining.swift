@@ -40,7 +40,7 @@ extension Member {
             throw .refused(
                 CommandRefusal(
                     .requestReused,
-                    "a join token was already created for this Idempotency-Key; look it up (credence cluster list-tokens), or retry with a new Idempotency-Key"))
+                    "an earlier attempt of this request created the join token; look it up with `credence cluster list-tokens`, or create a new one"))
         }
         return JoinTokenGrant(id: committed.result.id, createdAt: now, token: token, admission: admission)
     }

@@ -81,10 +81,7 @@ struct MemberStart {
     /// A member that has never started has no state that could tell the token's cluster from its own. `init` reports that the
     /// machine has joined, so it asks that cluster. `serve` must start even if no other member is running.
     private func checkRepeatedJoin(with token: JoinToken, of file: MemberFile) async throws(StartError) {
-        var isMember: Bool?
-        for address in token.addresses where options.requiresOwnJoinToken && isMember == nil {
-            isMember = await MembershipQuery(token: token, address: address, loop: loop).isMember(file.memberID)
-        }
+        let isMember: Bool? = options.requiresOwnJoinToken ? await MembershipQuery.isMember(file.memberID, ofClusterOf: token, on: loop) : nil
         let trustsName: Bool = isMember ?? !options.requiresOwnJoinToken
         guard RepeatedJoin.isForOwnCluster(token, file: file, directory: directory, trustsName: trustsName) else {
             throw .alreadyMember(cluster: file.clusterID ?? "", path: options.dataDirectory)

@@ -38,6 +38,14 @@ package struct StoredMember: Sendable {
             file.memberID.description, at: [address])
     }
 
+    /// Whether the token has this member's name, and the token's cluster confirms that this member belongs to it.
+    package func hasJoined(with text: String, on loop: EventLoop) async -> Bool {
+        guard hasJoined, let token = try? JoinToken(text: text), RepeatedJoin.hasOwnName(token, file: file) else {
+            return false
+        }
+        return await MembershipQuery.isMember(file.memberID, ofClusterOf: token, on: loop) == true
+    }
+
     /// Throws if the token is for a member with another name. The start reports a malformed token.
     package func checkName(inJoinToken text: String) throws(StartError) {
         guard let token = try? JoinToken(text: text), !RepeatedJoin.hasOwnName(token, file: file) else { return }

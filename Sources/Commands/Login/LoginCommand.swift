@@ -40,6 +40,11 @@ struct LoginCommand: Verb {
     @OptionGroup var connection: ConnectionOptions
 
     func perform() async throws(CommandFailure) {
+        if let name, Redaction.applied(to: name) != name {
+            throw .usage(
+                "login uses an identity provider, and takes no token; to save a token for a cluster, run "
+                    + "`credence remote add NAME ADDRESS --token -`")
+        }
         let cluster = try connection.anonymous()
         let remote = cluster.remote
         let provider = try await provider(at: remote)

@@ -10,6 +10,7 @@ extension ConnectionOptions {
 
     /// - Parameter usesToken: False if the command sends no credential, and so must not read one from standard input.
     func choice(usesToken: Bool) throws(CommandFailure) -> ConnectionChoice {
+        guard clientKey == nil || clientCertificate != nil else { throw .usage("--key requires --cert") }
         var settings: [ConnectionSetting: String] = ConnectionChoice.variables
         settings[.remoteFlag] = remoteName
         settings[.addressFlag] = address

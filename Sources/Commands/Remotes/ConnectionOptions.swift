@@ -50,7 +50,7 @@ extension ConnectionOptions {
         let token = credential.source == .savedToken ? credential.token : try Self.bearer(credential.token)
         var remote: Remote
         if let entry = choice.destination.entry {
-            let identity = credential.source == .savedCertificate && clientKey == nil ? try RemoteStore().identity(for: entry.name) : try identity()
+            let identity = credential.source == .savedCertificate ? try RemoteStore().identity(for: entry.name) : try identity()
             remote = try Remote(following: entry, as: identity, token: token)
         } else {
             remote = try self.remote(at: choice.destination.name, token: token)
@@ -89,11 +89,8 @@ extension ConnectionOptions {
     }
 
     private func identity() throws(CommandFailure) -> TLSIdentity? {
-        switch (clientCertificate, clientKey) {
-        case (nil, nil): nil
-        case (let certificate?, let key): try asUsage { () throws(CommandFailure) in try ClientIdentity.read(certificate: certificate, key: key ?? certificate) }
-        case (nil, _?): throw .usage("--key requires --cert")
-        }
+        guard let clientCertificate else { return nil }
+        return try asUsage { () throws(CommandFailure) in try ClientIdentity.read(certificate: clientCertificate, key: clientKey ?? clientCertificate) }
     }
 
     /// An option that does not do is usage, whatever is wrong with its file.

@@ -115,7 +115,9 @@ extension ClusterCommand {
             }
             let names: [String] = Self.voters(in: examination.status)
             if let text = connection.format.text(of: ["voters": .strings(names)]) { return Terminal.out(text) }
-            let result: String = voters == nil ? "no check fails; the voters are" : "clients can use each voter:"
+            let result: String =
+                voters == nil
+                ? "no check fails; the voters are" : "each voter is ready, and reachable from this machine:"
             Terminal.error("\(result) \(Table.printable(names.joined(separator: ", ")))")
         }
     }

@@ -70,23 +70,28 @@ struct Init: Verb {
         if case .passphraseFile(let path) = answers.keystore, StreamArgument.isInherited(path) {
             throw .usage("--keystore-passphrase-file \(path) cannot be read again at the next start; pass a file or a named pipe")
         }
-        if start, answers.join == nil, Self.isInputJoinToken {
+        if answers.join == nil, Self.isInputJoinToken {
             throw .usage("standard input has a join token, but without --join this command would create a new cluster; add --join -")
         }
-        let creation = try ClusterCreation(config.sources().value(ClusterCreation.option, createCluster))
-        if answers.isJoinAnswerEmpty, answers.join == nil, creation != .always, !DataDirectory.holdsMember(answers.data) {
-            throw .usage("join is empty in --preseed, so no cluster was created; to create one on this member, pass --create-cluster true")
+        let creation = try ClusterCreation(config.sources().value(ClusterCreation.option, answers.createCluster))
+        if answers.expectsJoin, answers.join == nil, creation != .always, !DataDirectory.holdsMember(answers.data) {
+            throw .usage("--preseed has no join token, so no cluster was created; to create one on this member, set create-cluster: true")
         }
         let authority: AuthorityOutput?
         let service = start ? MemberService(configPath: config.path, dataDirectory: answers.data) : nil
+        let options = written(answers.options(passphraseFile: answers.passphraseFile(beside: config.path)), config.path)
+            .filter { !answers.configured.contains($0.name) }
+        if let service, (try? config.adding(options)).map(config.contains(exactly:)) == true, await service.isRunning(asSetUpWith: answers.join) {
+            if let saveCa { try AuthorityOutput(path: saveCa, dataDirectory: answers.data).write(from: answers.data, joinToken: nil, isNewMember: false) }
+            return Terminal.error("The member is already set up with these options, and is ready. Nothing was changed.")
+        }
         let text: String
         do throws(CommandFailure) {
             try service?.check()
             if start { try ServiceUnit.checkCanListen(on: answers.listenAddress, loopbackPort: answers.listenLoopback) }
             authority = try saveCa.map { (path) throws(CommandFailure) in try AuthorityOutput(path: path, dataDirectory: answers.data) }
             // What the file says otherwise is found before anything is made.
-            let options = written(answers.options(passphraseFile: answers.passphraseFile(beside: config.path)), config.path)
-            text = try config.adding(options.filter { !answers.configured.contains($0.name) })
+            text = try config.adding(options)
             try service?.releaseDirectory()
             try Offline.checkOwner(of: answers.data, "init")
         } catch {
@@ -101,9 +106,9 @@ struct Init: Verb {
         if result == .created { await service?.warnIfNotFound(at: answers.firstAddress) }
     }
 
-    /// A script on standard input may mention a token, so the file must have nothing else.
+    /// A script on standard input may mention a token, so the input must have nothing else.
     private static var isInputJoinToken: Bool {
-        guard let bytes = Terminal.peekAtInputFile(bytesMax: JoinToken.textBytesMax) else { return false }
+        guard let bytes = InputPreview.bytes(atMost: JoinToken.textBytesMax) else { return false }
         let text = PlainText.trimmed(PlainText.of(bytes))
         return !text.contains(where: \.isWhitespace) && (try? JoinToken(text: text)) != nil
     }
@@ -151,7 +156,7 @@ struct Init: Verb {
             let values = ConfigurationFile.listOptions.contains(name) ? value.split(separator: ",").map(String.init) : [value]
             arguments += values.flatMap { ["--\(name)", $0] }
         }
-        if let createCluster { arguments += ["--create-cluster", createCluster] }
+        if let createCluster = answers.createCluster { arguments += ["--create-cluster", createCluster] }
         let flags: Serve
         do {
             flags = try Serve.parse(arguments)
@@ -180,7 +185,7 @@ struct Init: Verb {
         let sources = try config.sources()
         let creation = try ClusterCreation(sources.value(ClusterCreation.option, nil))
         if creation == .never { ignored.insert(ClusterCreation.option) }
-        let needsNoPeers = answers.join != nil || createCluster != nil || StoredMember(in: answers.data) != nil
+        let needsNoPeers = answers.join != nil || answers.createCluster != nil || StoredMember(in: answers.data) != nil
         if needsNoPeers || creation == .always { ignored.insert("cluster-secret-file") }
         if !needsNoPeers, creation == .always, sources.isInFile("cluster-secret-file") {
             Terminal.error("WARNING: this member creates a cluster without waiting for its peers, because create-cluster is true; do not run init on the other members")

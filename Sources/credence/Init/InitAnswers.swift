@@ -26,8 +26,10 @@ struct InitAnswers {
     var keystore: Keystore?
     let peers: [String]
     let serviceAddresses: [String]
-    /// True if the file of answers has `join` without a value.
-    let isJoinAnswerEmpty: Bool
+    /// True if the file of answers has `join` without a value, or forbids a new cluster.
+    let expectsJoin: Bool
+    /// Either "true" or nil.
+    let createCluster: String?
     /// The options whose values come from the configuration, and which are therefore not written to it.
     private(set) var configured: Set<String> = []
     /// The passphrase file that the configuration or the environment names, for a generated passphrase.
@@ -36,7 +38,7 @@ struct InitAnswers {
     private var isJoinDecided: Bool
 
     private static let names: Set = ["join", "address", "listen", "listen-loopback", "name", "data", "passphrase", "passphrase-file", "no-passphrase", "advertise", "keystore-passphrase-file", "encrypt-keystore",
-        "generate-passphrase", "peer", "service-address"]
+        "generate-passphrase", "peer", "service-address", ClusterCreation.option]
     static let port: UInt16 = 8443
 
     /// - Parameter sources: The existing configuration, and the environment.
@@ -55,7 +57,10 @@ struct InitAnswers {
         }
         join = try FirstStartOptions.value("join", answer("join", flags.join)).map { (text) throws(CommandFailure) in try TokenArgument.read(text) }
         isJoinDecided = join != nil || flags.preseed != nil
-        isJoinAnswerEmpty = preseed["join"] == .null
+        let creationAnswer: JSON? = preseed[ClusterCreation.option]
+        let creation = try ClusterCreation(creationAnswer?.boolValue.map(String.init) ?? creationAnswer?.stringValue)
+        expectsJoin = preseed["join"] == .null || creation == .never
+        createCluster = flags.createCluster ?? (creation == .always ? "true" : nil)
         address = try value("advertise", answer("advertise", flags.address) ?? preseed["address"]?.stringValue)
         listen = try value("listen", answer("listen", flags.listen))
         listenLoopback = try value("listen-loopback", answer("listen-loopback", flags.listenLoopback) ?? preseed["listen-loopback"]?.integerValue.map { String($0) })

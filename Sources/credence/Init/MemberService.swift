@@ -31,6 +31,17 @@ struct MemberService {
         if isRunning { throw .refused("the service credence is running with another data directory; stop it first") }
     }
 
+    /// Whether an earlier run of the same command has set up this member, which is now ready.
+    func isRunning(asSetUpWith joinToken: String?) async -> Bool {
+        guard isRunning, (try? checkUnit()) != nil, let member = StoredMember(in: dataDirectory),
+            await reasonForNotReady() == nil
+        else { return false }
+        guard let joinToken else { return !member.hasJoined }
+        guard let loop = try? Remote.makeLoop() else { return false }
+        defer { loop.shutdown() }
+        return await member.hasJoined(with: joinToken, on: loop)
+    }
+
     /// Checks that the service will run a new member, before anything is changed.
     func check() throws(CommandFailure) {
         try checkUnit()
@@ -42,9 +53,9 @@ struct MemberService {
         // The member may be one of two voters, or have the only copy of the keys.
         throw .refused(
             "this machine already has the member \(member.name), which \(origin), so nothing was changed. "
+                + "To correct its address or another option, edit \(configPath) and run `systemctl restart credence`. "
                 + "If its cluster was restored or recovered without it, stop the service and run `sudo -u credence credence member wipe --config \(configPath)`. "
-                + "To correct its address or another option, "
-                + "edit \(configPath) and run `systemctl restart credence`. Only if \(member.name) has been removed with "
+                + "Only if \(member.name) has been removed with "
                 + "`credence cluster remove`, or has created a cluster by mistake, stop the service, delete \(dataDirectory), and run this command again"
         )
     }

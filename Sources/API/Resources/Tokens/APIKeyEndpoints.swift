@@ -54,7 +54,7 @@ enum APIKeyEndpoints {
         var problem = Problem(
             CommandRefusal(
                 .requestReused,
-                "a secret was already generated for this Idempotency-Key, and cannot be shown again; rotate the key \(id) to get a new one"
+                "an earlier attempt of this request generated a secret, which cannot be shown again; rotate the key \(id) to get a new one"
             ))
         problem.metadata = ["id": .string(id)]
         problem.fields[.location] = "/1.0/tokens/\(id)"

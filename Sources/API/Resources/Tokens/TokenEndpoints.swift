@@ -162,8 +162,7 @@ private struct TokenIssuance {
         // leave here: it would be in nobody's list.
         if request.name != nil, exchange.member.view.tokens.state.namedTokens[token.id] == nil {
             throw Problem.conflict(
-                "a token was already issued for this Idempotency-Key and cannot be shown again; find it at "
-                    + "/1.0/tokens, delete it, and retry with a new Idempotency-Key"
+                "an earlier attempt of this request issued the token, which cannot be shown again; revoke it by its name, and create a new one"
             ).with(.requestReused)
         }
         var result = Body<IssuedTokenFields> { ($0.token, $0.id, $0.keyID, $0.expiresAt) = (token.token, token.id, token.keyID, token.expiresAt) }
