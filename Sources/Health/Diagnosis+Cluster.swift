@@ -57,7 +57,7 @@ extension Diagnosis {
                 alarm: "a-member-left-the-log")
         }
         if let reason = status["out_of_service"]?.stringValue {
-            return failure(reason, advice: "run credence member heal on this member", alarm: "out-of-service")
+            return failure(reason, advice: "run credence member heal on this member's machine", alarm: "out-of-service")
         }
         if let reason = status["storage_trouble"]?.stringValue {
             return failure(

@@ -27,7 +27,7 @@ struct Doctor: Verb {
         let shown = findings.filter { !brief || $0.outcome != .good }
         if shown.isEmpty, connection.format == .table { return Terminal.out("all \(findings.count) checks passed") }
         var rows = shown.map(\.json)
-        rows = rows.map(SuggestedCommands.completingAdvice)
+        rows = rows.map { SuggestedCommands.completed(in: $0) }
         connection.format.show(
             .array(rows),
             columns: [.init("CHECK", "check"), .init("OUTCOME", "outcome"), .init("DETAIL", "detail"), .init("WHAT TO DO", "advice")])

@@ -8,6 +8,7 @@ package enum SuggestedCommands {
     private static let program: String = "credence "
     private static let option: Mutex<String?> = Mutex(nil)
     private static let root: Mutex<(any ParsableCommand.Type)?> = Mutex(nil)
+    private static let adviceFields: Set<String> = ["advice", "command", "message", "warnings"]
     /// A command with one of these has its destination.
     private static let destinations: [String] = [
         " --remote ", " --address ", " --data ", " --config ", " --from-directory ",
@@ -28,13 +29,18 @@ package enum SuggestedCommands {
         return adding(Table.printable(option), toCommandsIn: message, of: root)
     }
 
-    /// For a finding of the doctor or a problem of a CA, before a table wraps it.
-    static func completingAdvice(in finding: JSON) -> JSON {
-        guard var object: JSONObject = finding.objectValue, let advice: String = object["advice"]?.stringValue else {
-            return finding
+    /// Completes the commands in those fields of a response that have advice.
+    static func completed(in response: JSON, isAdvice: Bool = false) -> JSON {
+        switch response {
+        case .string(let text) where isAdvice: return .string(completed(in: text))
+        case .array(let elements): return .array(elements.map { completed(in: $0, isAdvice: isAdvice) })
+        case .object(var object):
+            for field in object.members {
+                object[field.name] = completed(in: field.value, isAdvice: adviceFields.contains(field.name))
+            }
+            return .object(object)
+        default: return response
         }
-        object["advice"] = .string(completed(in: advice))
-        return .object(object)
     }
 
     /// Puts the option directly after the name of each command that connects to a member.

@@ -186,7 +186,7 @@ extension RemoteCommand {
             try await store.locked { () throws(CommandFailure) in try store.remove(name) }
             Terminal.error("removed the remote \(name)" + (wasDefault ? "; there is no default remote now" : ""))
             guard let fingerprint = own?.chain.first?.fingerprint else { return }
-            Terminal.error("NOTE: its own client key was deleted. To remove its certificate from the cluster, run `credence trust remove \(fingerprint.prefix(12))` there.")
+            Terminal.error("NOTE: its own client key was deleted. To remove its certificate from the cluster, run `credence trust remove \(fingerprint.prefix(12))` on one of its members.")
         }
     }
 }

@@ -96,7 +96,7 @@ extension AuthorityCommand {
             let remote = try connection.remote()
             var authority = try await remote.get(try await AuthorityArgument.target(fingerprint, remote))
             if connection.format == .table, var object = authority.objectValue, let problems = object["problems"]?.arrayValue {
-                object["problems"] = .array(problems.map(SuggestedCommands.completingAdvice))
+                object["problems"] = .array(problems.map { SuggestedCommands.completed(in: $0) })
                 authority = .object(object)
             }
             CertificateText.show(authority, connection.format)

@@ -270,7 +270,7 @@ struct RevokeCredentialCommand: Verb {
     }
 
     private func finish(_ response: Plan, _ conclusion: String?) {
-        if let text = connection.format.text(of: response.json) { Terminal.out(text) }
+        if let text = connection.format.text(of: SuggestedCommands.completed(in: response.json)) { Terminal.out(text) }
         let warnings: [String]? = response.warnings?.map(SuggestedCommands.completed)
         show(PlanText.remainder(response.remainder, warnings: warnings) + [conclusion].compactMap(\.self))
     }

@@ -169,6 +169,7 @@ struct Init: Verb {
         Terminal.endOnSignalsAsFirstProcess()
         let logger = settings.logger(SharedLogLevel(settings.logLevel), to: try ErrorLines.start(settings.logFormat))
         var server = try settings.serverOptions(withJoin: answers.join, saveToken: FirstStartOptions.value("save-token", saveToken), passphrase: answers.servicePassphrase)
+        guard (try? HostPort(parsing: server.listen)) != nil else { throw .usage("--listen \(server.listen): use HOST:PORT; nothing was changed") }
         server.member.requiresOwnJoinToken = true
         if sources.isInFile("cluster-secret-file") { server.peerWaitMax = Self.peerWaitMax }
         try Serve.checkCreationIsMeant(server)
