@@ -51,6 +51,52 @@ extension ClusterTests {
             }
         }
 
+        @Test("a command for one member names the first address of a remote, and uses no other")
+        func oneMember() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
+                let unused = "127.0.0.1:\(try await FreePorts.take())"
+                try await shell.run(
+                    """
+                    credence trust add laptop --admin | credence remote add prod -
+                    jq '(.. | objects | select(has("addresses")) | .addresses) |= ["\(unused)"] + .' config/remotes.json > edited
+                    cp edited config/remotes.json
+                    credence role list --remote prod
+                    """)
+                for command in ["member ready", "member heal", "audit verify"] {
+                    let failed = try await shell.attempt("credence \(command) --remote prod")
+                    #expect(failed.exitCode == 3 && failed.errorOutput.contains(unused), "\(failed.transcript)")
+                }
+            }
+        }
+
+        @Test(
+            "a misplaced join token or an unclear preseed creates no cluster",
+            arguments: [
+                ("{ sleep 0.2; cat token; } | $init", "add --join -"), ("$init < token", "add --join -"),
+                ("echo 'create-cluster: false' | $init --preseed -", "has no join token"),
+                ("echo 'join:' | $init --preseed -", "create-cluster: true"),
+                ("credence login \"$(cat token)\"", "remote add"),
+                ("$init --listen $'\\e[2J'", "\u{FFFD}[2J"), ("$init $'\\e[2J'", "\u{FFFD}[2J"),
+            ])
+        func misplacedToken(command: String, message: String) async throws {
+            try await withCluster(["m1"]) { cluster in
+                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
+                let start =
+                    "init='credence init --data data --config c.yaml --no-passphrase --advertise 127.0.0.1:\(try await FreePorts.take())'"
+                let refused = try await shell.attempt("\(start); credence cluster add m2 > token; \(command)")
+                #expect(refused.exitCode == 2 && refused.errorOutput.contains(message), "\(refused.transcript)")
+                // The input of a script is left for its next command.
+                let rest = try await shell.run(
+                    """
+                    \(start); test ! -e data/member.json
+                    printf 'join:\\ncreate-cluster: true\\n' > preseed
+                    echo rest | { $init --preseed preseed; cat; }
+                    """)
+                #expect(rest == "rest")
+            }
+        }
+
         @Test("a member rejects a change that names another cluster")
         func header() async throws {
             try await withCluster(["m1"]) { cluster in

@@ -39,7 +39,10 @@ struct DocumentedCommand {
             let message = Credence.message(for: error)
             guard isMention, message.hasPrefix("Missing ") else { return message }
             // The parser reports a missing argument before it looks for unknown options.
-            let known = command.helpMessage(includeHidden: true).matches(of: /--[a-z0-9\-]+/).map(\.output)
+            let help = [command, command.configuration.defaultSubcommand].compactMap {
+                $0?.helpMessage(includeHidden: true)
+            }
+            let known = help.joined().matches(of: /--[a-z0-9\-]+/).map(\.output)
             return words.first { $0.hasPrefix("--") && !known.contains($0.prefix { $0 != "=" }) }.map {
                 "there is no option '\($0)'"
             }
