@@ -117,6 +117,23 @@ struct KeyMoveTests {
         }
     }
 
+    @Test("a key that awaits its current secret does not take an older one")
+    func awaitedSecret() async throws {
+        try await KeyKit.withTwo { source, target in
+            let first = try await source.create()
+            let second = try await source.rotate(first, overlap: 0)
+            let old = try await source.export()[0]
+            let third = try await source.rotate(first, overlap: 0)
+            try await target.importLines(source.export())
+            let fourth = try await source.rotate(first, overlap: Self.hour)
+            let lines = try await source.export()
+            try await target.importLines([lines[1]])
+            #expect(try await target.refusesLine(old))
+            try await target.importLines([lines[0]])
+            #expect(try await target.working([first, second, third, fourth]) == [false, false, true, true])
+        }
+    }
+
     @Test("an ended secret does not outlast the current line, in whichever order the lines arrive", arguments: 0..<3)
     func endedSecret(order: Int) async throws {
         try await KeyKit.withTwo { source, target in

@@ -216,7 +216,8 @@ struct ImportPlan: Sendable {
         let key: ImportAPIKeys.Key = entry.key
         let found: NamedTokenRecord? = state.apiKey(withHash: key.hash) ?? state.namedTokens[key.id]
         guard let record: NamedTokenRecord = found, record.apiKey != nil else { return count(key, as: .alreadyStored) }
-        let secret = ImportedSecret(of: key, comparedWith: record, in: state)
+        let namesOverlaps: Bool = entry.json["overlaps"]?.arrayValue != nil
+        let secret = ImportedSecret(of: key, namesOverlaps: namesOverlaps, comparedWith: record, in: state)
         guard secret != .outdated else {
             differences.noteOutdatedSecret(of: record)
             return count(key, as: .revoked)
@@ -235,8 +236,7 @@ struct ImportPlan: Sendable {
         if rotates {
             var rotation = ImportKeyRotations.Rotation(of: record, to: key)
             rotation.endsOtherOverlaps =
-                completesStoredKey(key) && entry.json["overlaps"]?.arrayValue != nil
-                && state.supports(.endedCredentials)
+                completesStoredKey(key) && namesOverlaps && state.supports(.endedCredentials)
             rotations.append(rotation)
         }
         if rotates, completesStoredKey(key) {
