@@ -41,7 +41,7 @@ final class MixUpJudge {
             directories[cluster] = path(cluster.rawValue)
             try await start(cluster, on: machine)
             if plan.startsWithSharedCertificate { try await setCertificate(of: cluster, isShared: true) }
-            let token = try await administer(cluster, "trust", "add", "laptop", "--admin").line
+            let token = try await enrollmentToken(of: cluster)
             let added = try await onLaptop("remote", "add", cluster.rawValue, token)
             guard added.exitCode == 0 else { throw TestFailure("remote add: \(added.transcript)") }
         }
@@ -130,6 +130,13 @@ final class MixUpJudge {
             return
         }
         try await administer(cluster, "cluster", "update-certificate", path("shared.crt"), path("shared.key"))
+    }
+
+    /// The judge also runs against the previous release, in which a certificate is an administrator by default.
+    private func enrollmentToken(of cluster: Cluster) async throws -> String {
+        let hasOption = try await Command.run(Binary.path, ["trust", "add", "--help"]).output.contains("--admin")
+        guard hasOption else { return try await administer(cluster, "trust", "add", "laptop").line }
+        return try await administer(cluster, "trust", "add", "laptop", "--admin").line
     }
 
     private func saveBackup() async throws {
