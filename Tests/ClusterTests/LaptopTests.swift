@@ -186,7 +186,7 @@ extension ClusterTests {
                 try await laptop.run(String(undo))
                 try await laptop.run("on staging token create --subject other --name ann")
                 let ambiguous = try await laptop.attempt("credence revoke ann --remote staging")
-                #expect(ambiguous.errorOutput.contains("credence revoke --kind owner ann --remote staging"))
+                #expect(ambiguous.errorOutput.contains("credence revoke --remote staging --kind owner ann"))
                 let unknown = try await laptop.attempt("credence revoke nobody --remote staging")
                 #expect(
                     unknown.errorOutput.contains("`credence revoke --remote staging --kind owner --unseen"),

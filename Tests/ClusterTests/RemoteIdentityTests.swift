@@ -51,7 +51,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("a command for one member names the first address of a remote, and uses no other")
+        @Test("a command for one member says if it uses another address than the first")
         func oneMember() async throws {
             try await withCluster(["m1"]) { cluster in
                 let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
@@ -63,10 +63,29 @@ extension ClusterTests {
                     cp edited config/remotes.json
                     credence role list --remote prod
                     """)
-                for command in ["member ready", "member heal", "audit verify"] {
-                    let failed = try await shell.attempt("credence \(command) --remote prod")
-                    #expect(failed.exitCode == 3 && failed.errorOutput.contains(unused), "\(failed.transcript)")
+                for command in ["member ready", "audit verify"] {
+                    let run = try await shell.attempt("credence \(command) --remote prod")
+                    let note = "NOTE: \(unused) is not available, so this command uses \(await cluster[0].address)\n"
+                    #expect(run.exitCode == 0 && run.errorOutput.ranges(of: note).count == 1, "\(run.transcript)")
                 }
+            }
+        }
+
+        @Test("CREDENCE_API_INFO goes on to no other entry after a rejection, and its advice names the address")
+        func apiInfo() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
+                let address = await cluster[0].address
+                let entry = "\(await cluster.adminToken):https://\(address)"
+                let output = try await shell.run(
+                    """
+                    credence token create --api-key --subject 'Jenkins on AWS' --audience api > key
+                    credence trust add laptop --admin | credence remote add prod -
+                    unset CREDENCE_ADDRESS; credence remote switch prod
+                    if CREDENCE_API_INFO=wrong:https://localhost:\(await cluster[0].port),\(entry) credence role list --ca ca.crt; then exit 9; fi
+                    CREDENCE_API_INFO=\(entry) credence revoke --kind owner 'Jenkins on AWS' --dry-run --ca ca.crt -o json
+                    """)
+                #expect(output.contains("credence revoke --address \(address) --ca ca.crt --kind owner"), "\(output)")
             }
         }
 
@@ -76,6 +95,10 @@ extension ClusterTests {
                 ("{ sleep 0.2; cat token; } | $init", "add --join -"), ("$init < token", "add --join -"),
                 ("echo 'create-cluster: false' | $init --preseed -", "has no join token"),
                 ("echo 'join:' | $init --preseed -", "create-cluster: true"),
+                ("echo 'create-cluster:' | $init --preseed -", "has no join token"),
+                ("echo 'create-cluster: false' | CREDENCE_CREATE_CLUSTER=true $init --preseed -", "has no join token"),
+                ("$init --join - --create-cluster true < token", "either joins"),
+                ("credence remote add a 127.0.0.1:$port --token - < token", "is a join token"),
                 ("credence login \"$(cat token)\"", "remote add"),
                 ("$init --listen $'\\e[2J'", "\u{FFFD}[2J"), ("$init $'\\e[2J'", "\u{FFFD}[2J"),
             ])
@@ -83,7 +106,7 @@ extension ClusterTests {
             try await withCluster(["m1"]) { cluster in
                 let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
                 let start =
-                    "init='credence init --data data --config c.yaml --no-passphrase --advertise 127.0.0.1:\(try await FreePorts.take())'"
+                    "port=\(try await FreePorts.take()); init=\"credence init --data data --config c.yaml --no-passphrase --advertise 127.0.0.1:$port\""
                 let refused = try await shell.attempt("\(start); credence cluster add m2 > token; \(command)")
                 #expect(refused.exitCode == 2 && refused.errorOutput.contains(message), "\(refused.transcript)")
                 // The input of a script is left for its next command.

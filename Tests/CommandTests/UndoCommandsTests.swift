@@ -12,20 +12,14 @@ struct UndoCommandsTests {
             "run credence cluster update-certificate@ --reset; then run credence doctor@.",
             "run `credence cluster remove@ m1 && credence cluster rotate-secrets@`",
             "run `credence trust add NAME` on a member", "run `credence login --remote b`", "the user credence cannot",
-            "run credence doctor on that member",
+            "run `credence doctor` there", "credence revoke@ --kind owner 'Jenkins on AWS'", "credence revoke@ -- -x",
+            "run `credence revoke@ 'a'\\''` on --remote b'`",
             "run `sudo -u credence credence member wipe`", "run `credence subject resume@ bob`",
         ])
     func commandsInMessage(template: String) {
         let message = template.replacing("@", with: "")
         let completed = SuggestedCommands.adding("--remote a", toCommandsIn: message, of: Credence.self)
         #expect(completed == template.replacing("@", with: " --remote a"))
-    }
-
-    @Test("the option for the cluster never becomes an operand")
-    func optionForCluster() {
-        #expect(SuggestedCommands.adding("--remote a", to: "credence revoke x") == "credence revoke x --remote a")
-        #expect(
-            SuggestedCommands.adding("--remote a", to: "credence revoke -- -x") == "credence --remote a revoke -- -x")
     }
 
     @Test("the descendants and the owner have separate lines")

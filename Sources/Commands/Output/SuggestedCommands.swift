@@ -9,6 +9,8 @@ package enum SuggestedCommands {
     private static let option: Mutex<String?> = Mutex(nil)
     private static let root: Mutex<(any ParsableCommand.Type)?> = Mutex(nil)
     private static let adviceFields: Set<String> = ["advice", "command", "message", "warnings"]
+    /// These follow a command for a machine that lacks the remote, as in "run `credence trust add NAME` on a member".
+    private static let otherMachine: [String] = ["` on ", "` there"]
     /// A command with one of these has its destination.
     private static let destinations: [String] = [
         " --remote ", " --address ", " --data ", " --config ", " --from-directory ",
@@ -20,7 +22,7 @@ package enum SuggestedCommands {
     static func use(option text: String?) { option.withLock { $0 = text } }
 
     static func printable(_ command: String) -> String {
-        Table.printable(option.withLock { $0 }.map { adding($0, to: command) } ?? command)
+        completed(in: Table.printable(command))
     }
 
     /// Completes the commands in a message, which may come from a member.
@@ -49,18 +51,23 @@ package enum SuggestedCommands {
     {
         var pieces: [Substring] = message.split(separator: program, omittingEmptySubsequences: false)
         for (position, piece) in pieces.enumerated().dropFirst() {
-            let command: Substring = piece.prefix { !"`;\n".contains($0) }
-            // As in "run `credence trust add NAME` on a member", where the remote does not exist.
-            let rest: Substring = piece.dropFirst(command.count)
-            let isForOtherMachine: Bool = [" on ", " there"].contains {
-                command.contains($0) || rest.hasPrefix("`" + $0)
-            }
+            let text: String = withoutQuotedArguments(piece)
+            let isInBackticks: Bool = pieces[position - 1].last == "`"
+            let command: Substring = text.prefix { !"`;\n".contains($0) }
+            let isForOtherMachine: Bool =
+                isInBackticks && otherMachine.contains(where: text.dropFirst(command.count).hasPrefix)
             guard !isForOtherMachine, !destinations.contains(where: command.contains),
-                let end: String.Index = endOfName(in: command, below: root)
+                let end: String.Index = endOfName(in: piece, below: root)
             else { continue }
             pieces[position] = piece[..<end] + " \(option)" + piece[end...]
         }
         return pieces.joined(separator: program)
+    }
+
+    /// A name that a user has chosen must not decide whether a command gets the option.
+    private static func withoutQuotedArguments(_ text: Substring) -> String {
+        let parts: [Substring] = text.replacing("\\'", with: "").split(separator: "'", omittingEmptySubsequences: false)
+        return stride(from: 0, to: parts.count, by: 2).map { parts[$0] }.joined()
     }
 
     /// Nil unless the text begins with the name of a command that connects to a member.
@@ -73,11 +80,5 @@ package enum SuggestedCommands {
         if rest.hasPrefix(" "), let end: String.Index = endOfName(in: rest.dropFirst(), below: command) { return end }
         let verb = (command.configuration.defaultSubcommand ?? command) as? any Verb.Type
         return verb?.hasConnectionOptions == true ? word.endIndex : nil
-    }
-
-    static func adding(_ option: String, to command: String) -> String {
-        guard command.hasPrefix(program) else { return command }
-        let mayEndOptions: Bool = command.contains(" -- ")
-        return mayEndOptions ? "\(program)\(option) \(command.dropFirst(program.count))" : "\(command) \(option)"
     }
 }

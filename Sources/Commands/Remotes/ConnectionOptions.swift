@@ -55,14 +55,13 @@ extension ConnectionOptions {
         } else {
             remote = try self.remote(at: choice.destination.name, token: token)
         }
-        if case .apiInfo(_, let others) = choice.destination, !others.isEmpty {
+        if case .apiInfo(_, let others) = choice.destination {
             let isSameForAll = credential.source == .tokenFlag || credential.source == .tokenVariable
-            let members = try others.map { (info) throws(CommandFailure) in
+            remote.members += try others.map { (info) throws(CommandFailure) in
                 MemberEndpoint(
                     address: info.address.authority, preferred: try endpoint(info.address.authority),
                     credential: isSameForAll ? .ofRemote : .own(token: try Self.bearer(info.token)))
             }
-            remote.add(members, hasCertificate: clientCertificate != nil)
         }
         remote.login = credential.signIn
         remote.origin = Remote.Origin(entry: choice.destination.entry, destination: choice.source, credential: credential.source)

@@ -24,27 +24,25 @@ extension Remote {
         let reasons: [String] = (members + cluster.learned).compactMap { member in
             errors[member.address].map { Self.brief($0, at: member.address) }
         }
-        var advice: String = "Check that the cluster is running"
-        if let entry: RemoteStore.Entry = cluster.entry {
-            advice =
-                Self.adviceToFailOver(entry, in: cluster)
-                ?? "\(advice). If all its members have moved, \(Self.adviceToAddAgain(entry))"
-        }
+        let advice: String =
+            Self.adviceToFailOver(cluster)
+            ?? "Check that the cluster is running. If all its members have moved, \(Self.adviceToAddAgain(cluster.entry))"
         return .unreachable(
             Table.printable("cannot reach a member at \(name): \(reasons.joined(separator: "; ")). \(advice)"))
     }
 
-    func failure(otherClusterAt address: String, of entry: RemoteStore.Entry) -> CommandFailure {
+    func failure(otherClusterAt address: String, _ cluster: Cluster) -> CommandFailure {
         var failure: CommandFailure = .unreachable(
             Table.printable(
                 "no member of the remote \(name) responds, and \(address) now leads to another cluster or to a test copy, so "
-                    + "no request was sent. To use that cluster instead, \(Self.adviceToAddAgain(entry))"))
+                    + "no request was sent. To use that cluster instead, \(Self.adviceToAddAgain(cluster.entry))"))
         failure.code = .otherCluster
         return failure
     }
 
     /// Nil unless the remote knows a member that it may not use.
-    private static func adviceToFailOver(_ entry: RemoteStore.Entry, in cluster: Cluster) -> String? {
+    private static func adviceToFailOver(_ cluster: Cluster) -> String? {
+        let entry: RemoteStore.Entry = cluster.entry
         let others: [String] = cluster.known?.addresses.filter { !entry.addresses.contains($0) } ?? []
         guard cluster.learned.isEmpty, let other: String = others.first else { return nil }
         var words: [String] = [entry.name, other, "--failover", "--force"]

@@ -6,18 +6,16 @@ import Intake
 import TLS
 
 extension Remote {
-    /// What a connection needs to choose among several members by their health.
+    /// A saved remote that chooses among its members by their health.
     struct Cluster: Sendable {
-        /// Both are nil for the members in `CREDENCE_API_INFO`.
-        let entry: RemoteStore.Entry?
+        let entry: RemoteStore.Entry
         let known: KnownCluster?
         /// The members that are not among the saved addresses.
         let learned: [MemberEndpoint]
         let hasCertificate: Bool
-        let session: MemberSession
     }
 
-    /// Connects to the first saved address of a remote.
+    /// Connects to the saved addresses of a remote, in their order.
     init(_ entry: RemoteStore.Entry, named name: String, as identity: TLSIdentity?, token: String?)
         throws(CommandFailure)
     {
@@ -43,30 +41,22 @@ extension Remote {
         let key: [String] = [store.directory, entry.name, entry.fingerprint, identity?.chain.first?.fingerprint ?? ""]
         clusterID = saved.known?.id
         cluster = Cluster(
-            entry: entry, known: saved.known ?? KnownCluster(),
+            entry: entry, known: saved.known,
             learned: saved.learnedAddresses.compactMap { try? pinned.member(at: $0, as: identity) },
-            hasCertificate: identity != nil, session: .shared(key.joined(separator: "\n")))
+            hasCertificate: identity != nil)
+        session = .shared(key.joined(separator: "\n"))
     }
 
-    /// Lets the connection use further members, which the user has named.
-    mutating func add(_ others: [MemberEndpoint], hasCertificate: Bool) {
-        members += others
-        let session: MemberSession = .shared(members.map(\.address).joined(separator: ","))
-        cluster = Cluster(entry: nil, known: nil, learned: [], hasCertificate: hasCertificate, session: session)
-    }
-
-    /// For a command that concerns the member itself. It uses only the first address, however unhealthy that member is.
-    package func firstMember() -> Remote {
+    /// For a command that concerns the member itself. It uses the first saved address that accepts a connection,
+    /// however unhealthy that member is.
+    package var withoutFailover: Remote {
         var remote: Remote = self
         remote.cluster = nil
-        guard members.count > 1 else { return remote }
-        remote.name = members[0].address
-        Terminal.error("NOTE: this command concerns only the member at \(Table.printable(remote.name))")
         return remote
     }
 
     /// The address that got the last request.
-    var address: String { cluster?.session.address ?? name }
+    var address: String { session.address ?? name }
 }
 
 extension RemoteStore.Entry {

@@ -51,19 +51,12 @@ extension Remote {
                 try await transfer(client, member.authorized(request), endpoint)
             }
         }
-        let result: MemberResult
-        if let cluster {
-            let bearer: String? = token != nil || login != nil ? request.fields[.authorization] : nil
-            var failover = Failover(
-                search: search(in: cluster, bearer: bearer, timeout: timeout, client), session: cluster.session,
-                isStream: isStream,
-                willUse: { (found) throws(CommandFailure) in try willUse(found, in: cluster, for: request) })
-            try await failover.send(request, to: members + cluster.learned, by: exchange)
-            result = try self.result(of: failover, isChange: request.method != .get, in: cluster, timeout)
-        } else {
-            result = await exchange(request, members[0])
-        }
-        switch result {
+        let bearer: String? = token != nil || login != nil ? request.fields[.authorization] : nil
+        var failover = Failover(
+            search: cluster.map { search(in: $0, bearer: bearer, timeout: timeout, client) }, session: session,
+            isStream: isStream, willUse: { (found) throws(CommandFailure) in try willUse(found, for: request) })
+        try await failover.send(request, to: members + (cluster?.learned ?? []), by: exchange)
+        switch try result(of: failover, isChange: request.method != .get, timeout) {
         case .success(let response):
             try await forgetLogin(request, refusedBy: response)
             return response
@@ -80,7 +73,7 @@ extension Remote {
         return MemberSearch(
             probe: { member, timeout in
                 await member.reach { (endpoint) async throws(HTTPClientError) in
-                    try await client.send(member.authorized(request), to: endpoint, timeout: timeout)
+                    try await client.send(request, to: endpoint, timeout: timeout)
                 }.map {
                     MemberHealth(
                         $0, hasCredential: bearer != nil || cluster.hasCertificate,
@@ -89,22 +82,25 @@ extension Remote {
             }, timeout: min(timeout, Self.probeTimeoutMax))
     }
 
-    private func willUse(_ found: MemberSearch.Found, in cluster: Cluster, for request: ClientRequest)
-        throws(CommandFailure)
-    {
+    private func willUse(_ found: MemberSearch.Found, for request: ClientRequest) throws(CommandFailure) {
+        guard let cluster else {
+            let previous: String = session.address ?? members[0].address
+            guard previous != found.member.address else { return }
+            return Terminal.error(
+                Table.printable("NOTE: \(previous) is not available, so this command uses \(found.member.address)"))
+        }
         try Self.requireSupport(of: request, by: found.health.server)
-        if let summary = found.health.cluster, let entry = cluster.entry { RemoteStore().learn(summary, about: entry) }
+        if let summary = found.health.cluster { RemoteStore().learn(summary, about: cluster.entry) }
         if request.method != .get { announceChange(to: found.health.cluster, at: found.member.address) }
     }
 
     /// The result of the last attempt. Throws if there was none, or if that result would hide an uncertain change.
-    private func result(of failover: Failover, isChange: Bool, in cluster: Cluster, _ timeout: Duration)
-        throws(CommandFailure) -> MemberResult
+    private func result(of failover: Failover, isChange: Bool, _ timeout: Duration) throws(CommandFailure)
+        -> MemberResult
     {
         guard let last: Failover.Attempt = failover.attempts.last else {
-            if let address: String = failover.otherClusterAddress, let entry = cluster.entry {
-                throw failure(otherClusterAt: address, of: entry)
-            }
+            guard let cluster else { return .failure(.timedOut) }
+            if let address: String = failover.otherClusterAddress { throw failure(otherClusterAt: address, cluster) }
             throw failure(ofAll: failover.failures, in: cluster, timeout)
         }
         let isSuccess: Bool = (try? last.result.get())?.status.kind == .successful

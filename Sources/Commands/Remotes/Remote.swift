@@ -16,11 +16,12 @@ package struct Remote: Sendable {
     }
 
     /// For messages.
-    package var name: String
+    package let name: String
     /// The given or saved addresses. There is at least one.
     var members: [MemberEndpoint]
-    /// Nil if every request goes to the first address.
+    /// Nil if the members are tried in their order, and only until one accepts a connection.
     var cluster: Cluster?
+    var session: MemberSession = MemberSession()
     /// The cluster that a saved remote belongs to. Each member checks it.
     var clusterID: String?
     package var token: String?
@@ -146,6 +147,7 @@ package struct Remote: Sendable {
     }
 
     package func describe(_ error: HTTPClientError, _ timeout: Duration) -> String {
+        let name: String = origin?.entry == nil ? address : name
         if error.isServerUntrusted, let entry = origin?.entry {
             return "the server certificate of \(name) does not match the expected one, so no request was sent; if the cluster has a new CA or has moved, \(Self.adviceToAddAgain(entry))"
         }

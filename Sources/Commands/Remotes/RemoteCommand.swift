@@ -59,11 +59,11 @@ extension RemoteCommand {
                 guard token == nil else { throw .usage("--token can be used only with an address, not with an enrollment token") }
                 return try await add(by: grant, at: nil, to: store)
             }
-            guard PastedToken.object(sent: text)?.object["server_name"] == nil else {
+            let credential = try token.map { (text) throws(CommandFailure) in try TokenArgument.read(text) }
+            guard [text, credential ?? ""].allSatisfy({ PastedToken.object(sent: $0)?.object["server_name"] == nil }) else {
                 throw .usage("this is a join token, which adds a member with `credence init --join`; for a remote, run `credence trust add NAME` on a member")
             }
             let address = ConnectionOptions.hostPort(text)
-            let credential = try token.map { (text) throws(CommandFailure) in try TokenArgument.read(text) }
             if let grant = credential.flatMap({ AddTokenText($0) }) {
                 try await add(by: grant, at: address, to: store)
             } else {

@@ -14,13 +14,13 @@ struct ShutdownCommand: Verb {
     @OptionGroup var connection: ConnectionOptions
 
     func perform() async throws(CommandFailure) {
-        let all: Remote = try connection.remote()
-        guard all.members.count == 1 else {
+        let remote: Remote = try connection.remote().withoutFailover
+        // If the first member is already stopped, the command must not stop the next one.
+        guard remote.members.count == 1 else {
             throw .usage(
                 "this connection has several addresses; select the member to stop with --address, or with a remote for its address alone"
             )
         }
-        let remote: Remote = all.firstMember()
         let name: String = try await remote.server().environment?.serverName ?? remote.name
         // The member offers shutdown through its Filecoin-compatible JSON-RPC API.
         _ = try await remote.rpc("Filecoin.Shutdown", [])

@@ -17,7 +17,7 @@ extension AuditCommand {
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
-            guard let file else { return show(try await Self.checkRemote(try connection.remote().firstMember())) }
+            guard let file else { return show(try await Self.checkRemote(try connection.remote().withoutFailover)) }
             guard !connection.namesDestination else { throw .usage("--file is not compared with a member; omit --remote, --address and --data") }
             do throws(AuditFault) {
                 var check = AuditCheck()

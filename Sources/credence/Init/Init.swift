@@ -73,17 +73,23 @@ struct Init: Verb {
         if answers.join == nil, Self.isInputJoinToken {
             throw .usage("standard input has a join token, but without --join this command would create a new cluster; add --join -")
         }
-        let creation = try ClusterCreation(config.sources().value(ClusterCreation.option, answers.createCluster))
-        if answers.expectsJoin, answers.join == nil, creation != .always, !DataDirectory.holdsMember(answers.data) {
+        guard answers.join == nil || answers.createCluster == nil else {
+            throw .usage("a member either joins a cluster or creates one; omit the join token or create-cluster")
+        }
+        FirstStartOptions.noteIgnoredName(name, joinToken: answers.join)
+        if answers.expectsJoin, answers.join == nil, createCluster == nil, !DataDirectory.holdsMember(answers.data) {
             throw .usage("--preseed has no join token, so no cluster was created; to create one on this member, set create-cluster: true")
         }
         let authority: AuthorityOutput?
         let service = start ? MemberService(configPath: config.path, dataDirectory: answers.data) : nil
         let options = written(answers.options(passphraseFile: answers.passphraseFile(beside: config.path)), config.path)
             .filter { !answers.configured.contains($0.name) }
-        if let service, (try? config.adding(options)).map(config.contains(exactly:)) == true, await service.isRunning(asSetUpWith: answers.join) {
+        if let service, saveToken.map(PrivateFile.exists) != false, (try? config.adding(options)).map(config.contains(exactly:)) == true, await service.isRunning(asSetUpWith: answers.join) {
+            // This throws if the member has another passphrase.
+            _ = try answers.storePassphrase(at: answers.passphraseFile(beside: config.path))
             if let saveCa { try AuthorityOutput(path: saveCa, dataDirectory: answers.data).write(from: answers.data, joinToken: nil, isNewMember: false) }
-            return Terminal.error("The member is already set up with these options, and is ready. Nothing was changed.")
+            service.scheduleBackupsUnlessEnabled()
+            return Terminal.error("The member is already set up with these options, and is ready.")
         }
         let text: String
         do throws(CommandFailure) {

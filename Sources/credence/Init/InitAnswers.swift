@@ -26,7 +26,7 @@ struct InitAnswers {
     var keystore: Keystore?
     let peers: [String]
     let serviceAddresses: [String]
-    /// True if the file of answers has `join` without a value, or forbids a new cluster.
+    /// True if the file of answers forbids a new cluster, or leaves `join` or `create-cluster` empty.
     let expectsJoin: Bool
     /// Either "true" or nil.
     let createCluster: String?
@@ -59,7 +59,7 @@ struct InitAnswers {
         isJoinDecided = join != nil || flags.preseed != nil
         let creationAnswer: JSON? = preseed[ClusterCreation.option]
         let creation = try ClusterCreation(creationAnswer?.boolValue.map(String.init) ?? creationAnswer?.stringValue)
-        expectsJoin = preseed["join"] == .null || creation == .never
+        expectsJoin = creation == .never || (creation != .always && [preseed["join"], creationAnswer].contains(.null))
         createCluster = flags.createCluster ?? (creation == .always ? "true" : nil)
         address = try value("advertise", answer("advertise", flags.address) ?? preseed["address"]?.stringValue)
         listen = try value("listen", answer("listen", flags.listen))
@@ -277,7 +277,7 @@ struct InitAnswers {
         if !peers.isEmpty { options.append(("peer", peers.joined(separator: ","))) }
         if !serviceAddresses.isEmpty { options.append(("service-address", serviceAddresses.joined(separator: ","))) }
         if let listenLoopback { options.append(("listen-loopback", listenLoopback)) }
-        if let name { options.append(("name", name)) }
+        if let name, join == nil { options.append(("name", name)) }
         if let passphraseFile {
             options.append(("keystore-passphrase-file", passphraseFile))
         } else if servicePassphrase == nil {

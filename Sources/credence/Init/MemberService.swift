@@ -85,6 +85,10 @@ struct MemberService {
         scheduleBackups()
     }
 
+    func scheduleBackupsUnlessEnabled() {
+        if ShellCommand.run("systemctl is-enabled --quiet credence-backup.timer") != .succeeded { scheduleBackups() }
+    }
+
     /// The passphrase of the backups shows that the operator wants them on this machine.
     private func scheduleBackups() {
         guard RestoreDefaults(config: configPath).backupPassphraseFile != nil else { return }

@@ -12,7 +12,7 @@ extension MemberCommand {
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
-            let remote: Remote = try connection.remote().firstMember()
+            let remote: Remote = try connection.remote().withoutFailover
             let response: ClientResponse = try await remote.send(ClientRequest(method: .get, target: "/readyz"))
             guard response.status == .ok else {
                 // This throws the member's own error if the response has one.

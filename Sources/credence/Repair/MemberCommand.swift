@@ -15,7 +15,7 @@ extension MemberCommand {
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
-            _ = try await connection.remote().firstMember().post("/1.0/cluster/heal", [:])
+            _ = try await connection.remote().withoutFailover.post("/1.0/cluster/heal", [:])
             Terminal.error("requested a snapshot from the leader; follow the progress with `credence cluster status`")
         }
     }

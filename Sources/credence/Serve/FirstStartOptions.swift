@@ -35,6 +35,14 @@ enum FirstStartOptions {
         }
     }
 
+    /// A script may pass the host name to every member, so another name than the token's is no error.
+    static func noteIgnoredName(_ flag: String?, joinToken: String?) {
+        guard let flag, let token = joinToken.flatMap({ try? JoinToken(text: $0) }), token.serverName != flag else {
+            return
+        }
+        Terminal.error("NOTE: --name is ignored, because the join token is for \(Table.printable(token.serverName))")
+    }
+
     static func clusterSecret(file: String?, peers: [String]) throws(CommandFailure) -> ClusterSecret? {
         guard let file else { return nil }
         guard !peers.isEmpty else {

@@ -15,7 +15,7 @@ struct ServeSettings {
     let data: String
     let name: String
     /// A file or a variable may be shared by members that join and members that do not.
-    private let isNameFlag: Bool
+    private let nameFlag: String?
     let listen: String
     let advertise: [String]
     /// It was said, and is not a guess from the host's name.
@@ -48,7 +48,7 @@ struct ServeSettings {
 
     init(_ flags: Serve, _ sources: OptionSources) throws(CommandFailure) {
         data = DataDirectory.choose(try sources.value("data", flags.data))
-        isNameFlag = flags.name != nil
+        nameFlag = flags.name
         name = try sources.value("name", flags.name) ?? String(Terminal.hostName.prefix { $0 != "." })
         listen = AddressText.listening(try sources.value("listen", flags.listen) ?? "[::]:8443")
         let port = AddressText.parse(listen)?.port ?? AddressText.defaultPort
@@ -206,9 +206,7 @@ struct ServeSettings {
             dataDirectory: data, name: name, advertise: advertise,
             joinToken: try join.map { (text) throws(CommandFailure) in try TokenArgument.read(text) },
             saveToken: saveToken)
-        if isNameFlag, let token = member.joinToken.flatMap({ try? JoinToken(text: $0) }), token.serverName != name {
-            Terminal.error("NOTE: --name is ignored, because the join token is for \(Table.printable(token.serverName))")
-        }
+        FirstStartOptions.noteIgnoredName(nameFlag, joinToken: member.joinToken)
         // Any other output may be a log that many people can read.
         member.returnsAdminToken = Terminal.isOutputTerminal
         // An ephemeral verifier discards its data at every start.

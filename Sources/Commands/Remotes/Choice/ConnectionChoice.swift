@@ -125,13 +125,20 @@ struct ConnectionChoice {
     /// The option that keeps the user's next command from reaching another cluster than this one did. Nil if it would
     /// reach the same one, or none. The variable that selects the destination may have been set for one command.
     func optionToRepeat(_ files: ConnectionFiles) -> String? {
-        guard let flag: ConnectionSetting = source.destinationFlag, let value: String = settings[source] else {
-            return nil
+        var options: [(flag: ConnectionSetting, value: String?)] = []
+        if case .apiInfo = destination {
+            // The variable has a token, so it cannot be repeated. Without it, the command fails instead.
+            options = [(.addressFlag, destination.name)]
+        } else if let flag: ConnectionSetting = source.destinationFlag {
+            options = [(flag, settings[source])]
         }
+        guard !options.isEmpty else { return nil }
+        options += [(.caFlag, settings[.caFlag]), (.fingerprintFlag, settings[.fingerprintFlag])]
         let remaining: [ConnectionSetting: String] = settings.filter { !$0.key.isFlag && $0.key != source }
         guard let (_, other) = try? Self.select(remaining, files), other != destination else { return nil }
         if let path: String = other.socketPath, !files.exists(path) { return nil }
-        return "\(flag.rawValue) \(ShellWord.quoted(value))"
+        return options.compactMap { flag, value in value.map { "\(flag.rawValue) \(ShellWord.quoted($0))" } }.joined(
+            separator: " ")
     }
 
     /// The line for standard error. It has no value of a setting that can hold a token.

@@ -14,7 +14,9 @@ struct Failover {
 
     private static let keyBytesCount: Int = 16
 
-    let search: MemberSearch
+    /// Nil to take the members in their order, and only while none can have received the request. That is for addresses
+    /// that may belong to different clusters, and for a command that concerns one member.
+    let search: MemberSearch?
     let session: MemberSession
     /// Whether the caller has already used a part of a response that breaks off.
     let isStream: Bool
@@ -42,7 +44,7 @@ struct Failover {
             remaining.removeAll { $0.address == found.member.address }
             let canHaveKey: Bool = found.health.honorsIdempotencyKey && RetryRule.takesIdempotencyKey(request)
             needsKey = needsKey || canHaveKey && !remaining.isEmpty
-            let isRepeatable: Bool = request.method == .get || needsKey
+            let isRepeatable: Bool = search != nil && (request.method == .get || needsKey)
             let sent: ClientRequest = prepared(request, for: found.member, key: needsKey ? key : nil)
 
             try willUse(found)
@@ -57,6 +59,7 @@ struct Failover {
     }
 
     private mutating func next(among members: [MemberEndpoint], for step: RetryRule.Step) async -> MemberSearch.Found? {
+        guard let search else { return members.first.map { MemberSearch.Found(member: $0, health: .unprobed) } }
         if step == .tryHealthyMember { return await search.healthy(among: members) }
         if let recent: MemberSearch.Found = session.recent(among: members) { return recent }
         return await search.best(among: members, failures: &failures)
@@ -78,8 +81,8 @@ struct Failover {
         _ request: ClientRequest, at member: MemberEndpoint, unlessSilentFor others: [MemberEndpoint],
         by exchange: @escaping Exchange
     ) async -> MemberResult {
-        guard !others.isEmpty else { return await exchange(request, member) }
-        return await withTaskGroup(of: MemberResult.self) { [search] group in
+        guard let search, !others.isEmpty else { return await exchange(request, member) }
+        return await withTaskGroup(of: MemberResult.self) { group in
             defer { group.cancelAll() }
             group.addTask { await exchange(request, member) }
             group.addTask {

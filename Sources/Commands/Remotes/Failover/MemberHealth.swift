@@ -39,10 +39,16 @@ struct MemberHealth: Sendable {
         return ClientRequest(method: .get, target: hasChoice ? "/1.0?consistency=linearizable" : "/1.0", fields: fields)
     }
 
-    /// - Parameter known: Nil if the user has named the addresses for this command, so that any cluster is the right one.
+    static let unprobed: MemberHealth = MemberHealth()
+
+    private init() {
+        standing = .healthy
+        server = nil
+    }
+
     init(_ response: ClientResponse, hasCredential: Bool, expecting known: KnownCluster?) {
         server = response.server
-        let isUnexpected: Bool = known.flatMap { [server] in server?.cluster.map($0.differs) } ?? false
+        let isUnexpected: Bool = server?.cluster.map((known ?? KnownCluster()).differs) ?? false
         if isUnexpected || Remote.code(of: response) == .otherCluster {
             standing = .otherCluster
         } else if response.status != .ok || server == nil {
