@@ -182,7 +182,7 @@ extension ClusterTests {
                 try await laptop.run("credence remote switch prod; on staging token create --subject ann --name ann")
                 let revoked = try await laptop.run("credence revoke ann --kind owner --remote staging")
                 let undo = try #require(revoked.errorOutput.firstMatch(of: /credence revoke undo .*/)).0
-                #expect(undo.hasSuffix(" --remote staging"))
+                #expect(undo.hasPrefix("credence revoke undo --remote staging "))
                 try await laptop.run(String(undo))
                 try await laptop.run("on staging token create --subject other --name ann")
                 let ambiguous = try await laptop.attempt("credence revoke ann --remote staging")

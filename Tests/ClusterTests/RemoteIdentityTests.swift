@@ -71,7 +71,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("CREDENCE_API_INFO goes on to no other entry after a rejection, and its advice names the address")
+        @Test("CREDENCE_API_INFO goes on to no other entry after a rejection, and its advice needs the variable")
         func apiInfo() async throws {
             try await withCluster(["m1"]) { cluster in
                 let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
@@ -83,9 +83,14 @@ extension ClusterTests {
                     credence trust add laptop --admin | credence remote add prod -
                     unset CREDENCE_ADDRESS; credence remote switch prod
                     if CREDENCE_API_INFO=wrong:https://localhost:\(await cluster[0].port),\(entry) credence role list --ca ca.crt; then exit 9; fi
-                    CREDENCE_API_INFO=\(entry) credence revoke --kind owner 'Jenkins on AWS' --dry-run --ca ca.crt -o json
+                    advice=$(CREDENCE_API_INFO=\(entry) credence revoke --kind owner 'Jenkins on AWS' --dry-run --ca ca.crt -o json |
+                        jq -r 'first(.. | .command? | strings)')
+                    if bash -c "$advice --yes"; then exit 8; fi
+                    credence token verify - --audience api < key > /dev/null
+                    CREDENCE_API_INFO=\(entry) bash -c "$advice --yes" > /dev/null
+                    credence token verify - --audience api < key > /dev/null || echo "exit $?"
                     """)
-                #expect(output.contains("credence revoke --address \(address) --ca ca.crt --kind owner"), "\(output)")
+                #expect(output.hasSuffix("exit 4"), "\(output)")
             }
         }
 
@@ -97,6 +102,8 @@ extension ClusterTests {
                 ("echo 'join:' | $init --preseed -", "create-cluster: true"),
                 ("echo 'create-cluster:' | $init --preseed -", "has no join token"),
                 ("echo 'create-cluster: false' | CREDENCE_CREATE_CLUSTER=true $init --preseed -", "has no join token"),
+                ("echo 'join: \"\"' | $init --preseed -", "has no join token"),
+                ("echo 'join: [a]' | $init --preseed -", "has no join token"),
                 ("$init --join - --create-cluster true < token", "either joins"),
                 ("credence remote add a 127.0.0.1:$port --token - < token", "is a join token"),
                 ("credence login \"$(cat token)\"", "remote add"),

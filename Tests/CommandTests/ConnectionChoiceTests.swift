@@ -177,7 +177,9 @@ struct ConnectionChoiceTests {
     @Test("a suggested command needs an option only if it would reach another cluster without one")
     func optionToRepeat() throws {
         func option(_ settings: [ConnectionSetting: String], _ facts: Set<Fact> = []) throws -> String? {
-            try ConnectionChoice(settings, Self.files(facts)).optionToRepeat(Self.files(facts))
+            try ConnectionChoice(settings, Self.files(facts)).selectionToRepeat(Self.files(facts)).map {
+                String($0.suffix.dropFirst())
+            }
         }
         #expect(try option([.remoteFlag: "ci"]) == nil)
         #expect(try option([:], [.defaultIsProd]) == nil)

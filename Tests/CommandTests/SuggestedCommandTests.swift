@@ -10,6 +10,8 @@ struct SuggestedCommandTests {
     private static let sources = URL(filePath: #filePath).resolvingSymlinksInPath().deletingLastPathComponent()
         .appending(path: "../../Sources").standardized.path
 
+    private static let selection = ClusterSelection(options: ["--remote", "REMOTE"])
+
     /// The lines of source code that may have a message, with a placeholder for each interpolation.
     private static func messages() throws -> [(place: String, text: String)] {
         let paths = try FileManager.default.subpathsOfDirectory(atPath: sources).filter { $0.hasSuffix(".swift") }
@@ -61,7 +63,7 @@ struct SuggestedCommandTests {
     }
 
     private static func problems(in message: String) -> [String] {
-        let completed = SuggestedCommands.adding("--remote REMOTE", toCommandsIn: message, of: Credence.self)
+        let completed = SuggestedCommands.adding(Self.selection, toCommandsIn: message, of: Credence.self)
         return commands(in: completed).compactMap { words in
             DocumentedCommand(line: 0, arguments: words, isMention: true).problem.map { "\(words): \($0)" }
         }
@@ -87,10 +89,11 @@ struct SuggestedCommandTests {
     func otherMachines() throws {
         var withoutOption: Set<String> = []
         for (_, text) in try Self.messages() {
-            let completed = SuggestedCommands.adding("--remote REMOTE", toCommandsIn: text, of: Credence.self)
+            let completed = SuggestedCommands.adding(Self.selection, toCommandsIn: text, of: Credence.self)
             for words in Self.commands(in: completed) {
                 let alone = "credence " + words.joined(separator: " ")
-                let needsOption = SuggestedCommands.adding("-", toCommandsIn: alone, of: Credence.self) != alone
+                let needsOption =
+                    SuggestedCommands.adding(Self.selection, toCommandsIn: alone, of: Credence.self) != alone
                 if needsOption { withoutOption.insert(words.joined(separator: " ")) }
             }
         }

@@ -13,12 +13,14 @@ struct UndoCommandsTests {
             "run `credence cluster remove@ m1 && credence cluster rotate-secrets@`",
             "run `credence trust add NAME` on a member", "run `credence login --remote b`", "the user credence cannot",
             "run `credence doctor` there", "credence revoke@ --kind owner 'Jenkins on AWS'", "credence revoke@ -- -x",
+            "run `credence revoke@ 'my credence doctor'`, or `credence doctor@`",
             "run `credence revoke@ 'a'\\''` on --remote b'`",
             "run `sudo -u credence credence member wipe`", "run `credence subject resume@ bob`",
         ])
     func commandsInMessage(template: String) {
         let message = template.replacing("@", with: "")
-        let completed = SuggestedCommands.adding("--remote a", toCommandsIn: message, of: Credence.self)
+        let completed = SuggestedCommands.adding(
+            ClusterSelection(options: ["--remote", "a"]), toCommandsIn: message, of: Credence.self)
         #expect(completed == template.replacing("@", with: " --remote a"))
     }
 

@@ -6,7 +6,7 @@ import Synchronization
 /// often the same in two clusters, so a suggestion could otherwise succeed in the wrong one.
 package enum SuggestedCommands {
     private static let program: String = "credence "
-    private static let option: Mutex<String?> = Mutex(nil)
+    private static let selection: Mutex<ClusterSelection?> = Mutex(nil)
     private static let root: Mutex<(any ParsableCommand.Type)?> = Mutex(nil)
     private static let adviceFields: Set<String> = ["advice", "command", "message", "warnings"]
     /// These follow a command for a machine that lacks the remote, as in "run `credence trust add NAME` on a member".
@@ -18,8 +18,7 @@ package enum SuggestedCommands {
 
     package static func use(root command: any ParsableCommand.Type) { root.withLock { $0 = command } }
 
-    /// - Parameter text: The result of `ConnectionChoice.optionToRepeat`.
-    static func use(option text: String?) { option.withLock { $0 = text } }
+    static func use(_ chosen: ClusterSelection?) { selection.withLock { $0 = chosen } }
 
     static func printable(_ command: String) -> String {
         completed(in: Table.printable(command))
@@ -27,8 +26,8 @@ package enum SuggestedCommands {
 
     /// Completes the commands in a message, which may come from a member.
     static func completed(in message: String) -> String {
-        guard let option: String = option.withLock({ $0 }), let root = root.withLock({ $0 }) else { return message }
-        return adding(Table.printable(option), toCommandsIn: message, of: root)
+        guard let selection = selection.withLock({ $0 }), let root = root.withLock({ $0 }) else { return message }
+        return adding(selection, toCommandsIn: message, of: root)
     }
 
     /// Completes the commands in those fields of a response that have advice.
@@ -45,23 +44,34 @@ package enum SuggestedCommands {
         }
     }
 
-    /// Puts the option directly after the name of each command that connects to a member.
-    package static func adding(_ option: String, toCommandsIn message: String, of root: any ParsableCommand.Type)
+    /// Adds the selection to each command that connects to a member.
+    static func adding(_ selection: ClusterSelection, toCommandsIn message: String, of root: any ParsableCommand.Type)
         -> String
     {
-        var pieces: [Substring] = message.split(separator: program, omittingEmptySubsequences: false)
-        for (position, piece) in pieces.enumerated().dropFirst() {
-            let text: String = withoutQuotedArguments(piece)
-            let isInBackticks: Bool = pieces[position - 1].last == "`"
-            let command: Substring = text.prefix { !"`;\n".contains($0) }
-            let isForOtherMachine: Bool =
-                isInBackticks && otherMachine.contains(where: text.dropFirst(command.count).hasPrefix)
-            guard !isForOtherMachine, !destinations.contains(where: command.contains),
+        let pieces: [Substring] = message.split(separator: program, omittingEmptySubsequences: false)
+        var result = String(pieces[0])
+        for piece in pieces.dropFirst() {
+            let isComplete: Bool = selection.variable != nil && result.hasSuffix(selection.prefix)
+            if !isComplete, needsSelection(piece, after: result),
                 let end: String.Index = endOfName(in: piece, below: root)
-            else { continue }
-            pieces[position] = piece[..<end] + " \(option)" + piece[end...]
+            {
+                result += selection.prefix + program + piece[..<end] + selection.suffix + piece[end...]
+            } else {
+                result += program + piece
+            }
         }
-        return pieces.joined(separator: program)
+        return result
+    }
+
+    /// - Parameter rest: The message after the program's name.
+    private static func needsSelection(_ rest: Substring, after before: String) -> Bool {
+        let lastQuote: String.Index? = before.lastIndex(of: "'")
+        let isInsideArgument: Bool = lastQuote.map { before[..<$0].hasSuffix(" ") } ?? false
+        let text: String = withoutQuotedArguments(rest)
+        let command: Substring = text.prefix { !"`;\n".contains($0) }
+        let isForOtherMachine: Bool =
+            before.last == "`" && otherMachine.contains(where: text.dropFirst(command.count).hasPrefix)
+        return !isInsideArgument && !isForOtherMachine && !destinations.contains(where: command.contains)
     }
 
     /// A name that a user has chosen must not decide whether a command gets the option.

@@ -84,10 +84,11 @@ struct Init: Verb {
         let service = start ? MemberService(configPath: config.path, dataDirectory: answers.data) : nil
         let options = written(answers.options(passphraseFile: answers.passphraseFile(beside: config.path)), config.path)
             .filter { !answers.configured.contains($0.name) }
-        if let service, saveToken.map(PrivateFile.exists) != false, (try? config.adding(options)).map(config.contains(exactly:)) == true, await service.isRunning(asSetUpWith: answers.join) {
+        if let service, (try? config.adding(options)).map(config.contains(exactly:)) == true, await service.isRunning(asSetUpWith: answers.join) {
             // This throws if the member has another passphrase.
             _ = try answers.storePassphrase(at: answers.passphraseFile(beside: config.path))
             if let saveCa { try AuthorityOutput(path: saveCa, dataDirectory: answers.data).write(from: answers.data, joinToken: nil, isNewMember: false) }
+            if let saveToken, answers.join == nil { Terminal.error("--save-token wrote nothing to \(saveToken), because the cluster already exists.") }
             service.scheduleBackupsUnlessEnabled()
             return Terminal.error("The member is already set up with these options, and is ready.")
         }

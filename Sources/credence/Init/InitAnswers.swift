@@ -26,7 +26,7 @@ struct InitAnswers {
     var keystore: Keystore?
     let peers: [String]
     let serviceAddresses: [String]
-    /// True if the file of answers forbids a new cluster, or leaves `join` or `create-cluster` empty.
+    /// True if the file of answers has `join` or `create-cluster`, and does not ask for a new cluster.
     let expectsJoin: Bool
     /// Either "true" or nil.
     let createCluster: String?
@@ -55,11 +55,12 @@ struct InitAnswers {
             if answer == nil, sources.isInFile(name) { configured.insert(name) }
             return try sources.value(name, answer)
         }
-        join = try FirstStartOptions.value("join", answer("join", flags.join)).map { (text) throws(CommandFailure) in try TokenArgument.read(text) }
+        let joinAnswer: String? = preseed["join"] == "" ? flags.join : answer("join", flags.join)
+        join = try FirstStartOptions.value("join", joinAnswer).map { (text) throws(CommandFailure) in try TokenArgument.read(text) }
         isJoinDecided = join != nil || flags.preseed != nil
         let creationAnswer: JSON? = preseed[ClusterCreation.option]
         let creation = try ClusterCreation(creationAnswer?.boolValue.map(String.init) ?? creationAnswer?.stringValue)
-        expectsJoin = creation == .never || (creation != .always && [preseed["join"], creationAnswer].contains(.null))
+        expectsJoin = creation != .always && (preseed["join"] != nil || creationAnswer != nil)
         createCluster = flags.createCluster ?? (creation == .always ? "true" : nil)
         address = try value("advertise", answer("advertise", flags.address) ?? preseed["address"]?.stringValue)
         listen = try value("listen", answer("listen", flags.listen))

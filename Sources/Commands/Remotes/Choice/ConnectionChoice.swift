@@ -122,23 +122,23 @@ struct ConnectionChoice {
         settings[setting].flatMap(FingerprintText.whole)
     }
 
-    /// The option that keeps the user's next command from reaching another cluster than this one did. Nil if it would
-    /// reach the same one, or none. The variable that selects the destination may have been set for one command.
-    func optionToRepeat(_ files: ConnectionFiles) -> String? {
-        var options: [(flag: ConnectionSetting, value: String?)] = []
+    /// What keeps the user's next command from reaching another cluster than this one did. Nil if it would reach the same
+    /// one, or none. The variable that selects the destination may have been set for one command.
+    func selectionToRepeat(_ files: ConnectionFiles) -> ClusterSelection? {
+        var flags: [(ConnectionSetting, String?)] = [.caFlag, .fingerprintFlag].map { ($0, settings[$0]) }
+        var variable: String?
         if case .apiInfo = destination {
-            // The variable has a token, so it cannot be repeated. Without it, the command fails instead.
-            options = [(.addressFlag, destination.name)]
+            variable = source.rawValue
         } else if let flag: ConnectionSetting = source.destinationFlag {
-            options = [(flag, settings[source])]
+            flags.insert((flag, settings[source]), at: 0)
+        } else {
+            return nil
         }
-        guard !options.isEmpty else { return nil }
-        options += [(.caFlag, settings[.caFlag]), (.fingerprintFlag, settings[.fingerprintFlag])]
         let remaining: [ConnectionSetting: String] = settings.filter { !$0.key.isFlag && $0.key != source }
         guard let (_, other) = try? Self.select(remaining, files), other != destination else { return nil }
         if let path: String = other.socketPath, !files.exists(path) { return nil }
-        return options.compactMap { flag, value in value.map { "\(flag.rawValue) \(ShellWord.quoted($0))" } }.joined(
-            separator: " ")
+        return ClusterSelection(
+            variable: variable, options: flags.flatMap { flag, value in value.map { [flag.rawValue, $0] } ?? [] })
     }
 
     /// The line for standard error. It has no value of a setting that can hold a token.

@@ -14,8 +14,8 @@ struct Failover {
 
     private static let keyBytesCount: Int = 16
 
-    /// Nil to take the members in their order, and only while none can have received the request. That is for addresses
-    /// that may belong to different clusters, and for a command that concerns one member.
+    /// Nil to take the members in their order, until one accepts a connection. That is for addresses that may belong to
+    /// different clusters, and for a command that concerns one member.
     let search: MemberSearch?
     let session: MemberSession
     /// Whether the caller has already used a part of a response that breaks off.
@@ -52,6 +52,7 @@ struct Failover {
             let result: MemberResult = await attempt(sent, at: found.member, unlessSilentFor: watched, by: exchange)
             attempts.append(Attempt(address: found.member.address, result: result))
             session.note(result, of: request, at: found)
+            if search == nil, case .failure(.tls) = result { return }
             let mayHaveStreamed: Bool = isStream && (try? result.get()) == nil
             step = RetryRule.step(after: result, isRepeatable: isRepeatable && !mayHaveStreamed)
             if step == .finish { return }
