@@ -12,7 +12,7 @@ extension Diagnosis {
     /// An alarm is the anchor of the section in docs/operating/alarms.md that explains a finding.
     private static let serverCertificateAlarm: String = "the-certificate-that-clients-see"
     static let resetAdvice: String =
-        "run credence cluster update-certificate --reset; clients that pinned the old certificate must trust the new one"
+        "run `credence cluster update-certificate --reset`; clients that pinned the old certificate must trust the new one"
 
     /// Returns nil if the status does not say when the member's certificate expires.
     func certificate(of member: ListedMember, name: String) -> Finding? {
@@ -35,7 +35,7 @@ extension Diagnosis {
         }
         if ServerNames.isCustom(in: server) {
             let advice =
-                "check the job that renews your certificate, and install a valid one with credence cluster update-certificate CERTIFICATE KEY"
+                "check the job that renews your certificate, and install a valid one with `credence cluster update-certificate CERTIFICATE KEY`"
             if let failure = notYetValid(check, certificate, advice: advice) { return failure }
             return expiry(
                 check, certificate.notAfterAt, advice: advice,
@@ -43,7 +43,7 @@ extension Diagnosis {
         }
         if let failure = notYetValid(check, certificate, advice: Self.resetAdvice) { return failure }
         let advice =
-            "a certificate from the cluster CA is renewed automatically; replace a custom one with credence cluster update-certificate"
+            "a certificate from the cluster CA is renewed automatically; replace a custom one with `credence cluster update-certificate`"
         return expiry(check, certificate.notAfterAt, advice: advice)
     }
 
@@ -64,10 +64,10 @@ extension Diagnosis {
     package func authority(_ server: JSON) -> Finding? {
         let check = "certificate of the CA"
         guard let certificate = ServerNames.certificate("certificate_authority", in: server) else { return nil }
-        let replaceNow = "run credence cluster rotate-authority --overlap 0, then give clients the new CA certificate"
+        let replaceNow = "run `credence cluster rotate-authority --overlap 0`, then give clients the new CA certificate"
         if let failure = notYetValid(check, certificate, advice: replaceNow) { return failure }
         let replaceWithOverlap =
-            "run credence cluster rotate-authority, and have clients trust both CA certificates until the overlap ends"
+            "run `credence cluster rotate-authority`, and have clients trust both CA certificates until the overlap ends"
         return expiry(check, certificate.notAfterAt, advice: replaceWithOverlap).explained(
             by: Self.serverCertificateAlarm)
     }

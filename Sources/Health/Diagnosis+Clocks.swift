@@ -31,7 +31,7 @@ extension Diagnosis {
         return Finding(
             check: "log's time", outcome: .failure,
             detail: "\(duration) ahead: changes were timestamped in the future because clocks were wrong",
-            advice: "correct the clocks, then run credence cluster set-time", alarm: "the-log-is-dated-ahead")
+            advice: "correct the clocks, then run `credence cluster set-time`", alarm: "the-log-is-dated-ahead")
     }
 
     /// Compares a member's clock with the cluster's time. If the status lacks that difference, it compares the clock

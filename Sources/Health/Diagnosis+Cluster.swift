@@ -34,7 +34,7 @@ extension Diagnosis {
         let advice =
             Self.reachesMajority(status)
             ? "a majority of the voters is online, so check their disks and the links between them; an election needs both"
-            : "start the offline members; if a majority of the voters is permanently lost, run credence member recover"
+            : "start the offline members; if a majority of the voters is permanently lost, run `credence member recover`"
         return Finding(
             check: "leader", outcome: .failure, detail: "this member has no leader, so writes are not possible",
             advice: advice, alarm: "no-leader")
@@ -49,7 +49,7 @@ extension Diagnosis {
                 let advice: String =
                     cause == .supersededVerifier
                     ? "wait for this verifier to follow automatically; if it has not within a minute, run `credence doctor` on the successor"
-                    : "stop this member, run credence member wipe, and join again"
+                    : "stop this member, run `credence member wipe`, and join again"
                 return failure(reason, advice: advice, alarm: "a-member-was-superseded")
             }
             return failure(

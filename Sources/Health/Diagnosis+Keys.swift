@@ -11,7 +11,7 @@ extension Diagnosis {
             return Finding(
                 check: "signing keys", outcome: .failure,
                 detail: "no signing key is active, so tokens cannot be issued",
-                advice: "run credence key rotate", alarm: "signing-keys")
+                advice: "run `credence key rotate`", alarm: "signing-keys")
         }
         return Finding(
             check: "signing keys", outcome: .good, detail: "active: \(algorithms.joined(separator: ", "))")
@@ -51,7 +51,7 @@ extension Diagnosis {
             check: "issuer \(name)", outcome: .warning,
             detail: "fetching the issuer's keys has been failing \(duration): \(fault)",
             advice:
-                "cached keys remain valid; fix the reported problem, or upload the keys with credence issuer edit \(ShellWord.quoted(name)) --keys FILE",
+                "cached keys remain valid; fix the reported problem, or upload the keys with `credence issuer edit \(ShellWord.quoted(name)) --keys FILE`",
             alarm: "an-issuers-keys")
     }
 }

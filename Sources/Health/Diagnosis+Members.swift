@@ -29,7 +29,7 @@ extension Diagnosis {
         return Finding(
             check: "member \(name)", outcome: member.isReplaceable ? .warning : .failure, detail: detail,
             advice:
-                "check its process and its log (journalctl -u credence); if the machine is permanently lost, run credence cluster remove \(ShellWord.quoted(name))",
+                "check its process and its log (journalctl -u credence); if the machine is permanently lost, run `credence cluster remove \(ShellWord.quoted(name))`",
             alarm: "a-member-is-silent")
     }
 

@@ -4,7 +4,7 @@ package import JOSE
 extension Diagnosis {
     package static let quorumCheck: String = "quorum"
     private static let linkAdvice: String =
-        "before you stop a voter, check the addresses in credence cluster list, and open the port between these machines"
+        "before you stop a voter, check the addresses in `credence cluster list`, and open the port between these machines"
 
     /// Whether a voter may have just started or stopped, because a link between running voters is broken or not
     /// reported, or because such a voter was not found at its address. The members' reports lag by a few seconds.
@@ -40,13 +40,13 @@ extension Diagnosis {
 
         let advice =
             if links.running.count < links.needed {
-                "start the offline voters; if they are permanently lost, run credence member recover"
+                "start the offline voters; if they are permanently lost, run `credence member recover`"
             } else if !impairedNames.isEmpty {
                 "repair the voters that cannot commit; see their own checks"
             } else if links.running.count < links.voterCount {
-                "restart the offline voters, or replace them with credence cluster remove and credence cluster add"
+                "restart the offline voters, or replace them with `credence cluster remove` and `credence cluster add`"
             } else {
-                "add members with credence cluster add NAME"
+                "add members with `credence cluster add NAME`"
             }
         if spare < 0 { return quorum(.failure, counts, advice: advice, alarm: "few-voters") }
         return quorum(.warning, "\(counts): none may fail", advice: advice, alarm: "few-voters")

@@ -58,7 +58,7 @@ extension Diagnosis {
         }
         let finding = Finding(
             check: check, outcome: outcome, detail: details.joined(separator: "; "),
-            advice: "check the member's address in credence cluster list, and that its port is open to this machine")
+            advice: "check the member's address in `credence cluster list`, and that its port is open to this machine")
         return finding.explained(by: Self.linkAlarm)
     }
 

@@ -59,9 +59,9 @@ package struct Obstacle: Equatable, Sendable, CustomStringConvertible {
             if !invited.isEmpty {
                 "no machine has joined as \(invited.joined(separator: " or ")), so run credence init --join with the unused join token"
             } else if members.contains(where: { $0.json["role"] == "replica" }) {
-                "if no replica is promoted, check the setting voters_max and the roles in credence cluster list"
+                "if no replica is promoted, check the setting voters_max and the roles in `credence cluster list`"
             } else {
-                "add members with credence cluster add NAME"
+                "add members with `credence cluster add NAME`"
             }
         return Obstacle(
             subject: "voters",

@@ -54,7 +54,7 @@ extension ProposalObstacle {
         case .tooLarge: .tooLarge
         case .notUnderstood: .notUnderstoodByLeader
         case .notWritten:
-            .storageUnavailable("a majority of the members cannot write earlier changes to disk; free disk space on them, or find out why they are slow (credence doctor)")
+            .storageUnavailable("a majority of the members cannot write earlier changes to disk; free disk space on them, or find out why they are slow (`credence doctor`)")
         }
     }
 }

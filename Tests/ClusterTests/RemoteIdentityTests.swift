@@ -71,7 +71,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("CREDENCE_API_INFO goes on to no other entry after a rejection, and its advice needs the variable")
+        @Test("CREDENCE_API_INFO goes on to no other entry after a rejection, and its advice needs that entry")
         func apiInfo() async throws {
             try await withCluster(["m1"]) { cluster in
                 let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
@@ -86,6 +86,7 @@ extension ClusterTests {
                     advice=$(CREDENCE_API_INFO=\(entry) credence revoke --kind owner 'Jenkins on AWS' --dry-run --ca ca.crt -o json |
                         jq -r 'first(.. | .command? | strings)')
                     if bash -c "$advice --yes"; then exit 8; fi
+                    if CREDENCE_API_INFO=\(await cluster.adminToken):https://localhost:\(await cluster[0].port) bash -c "$advice --yes"; then exit 7; fi
                     credence token verify - --audience api < key > /dev/null
                     CREDENCE_API_INFO=\(entry) bash -c "$advice --yes" > /dev/null
                     credence token verify - --audience api < key > /dev/null || echo "exit $?"

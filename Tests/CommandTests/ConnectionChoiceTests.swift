@@ -174,21 +174,21 @@ struct ConnectionChoiceTests {
                 == ["WARNING: the token in CREDENCE_API_INFO is ignored, because CREDENCE_TOKEN takes precedence"])
     }
 
-    @Test("a suggested command needs an option only if it would reach another cluster without one")
+    @Test("a suggested command needs an option only if it could reach another cluster without one")
     func optionToRepeat() throws {
         func option(_ settings: [ConnectionSetting: String], _ facts: Set<Fact> = []) throws -> String? {
-            try ConnectionChoice(settings, Self.files(facts)).selectionToRepeat(Self.files(facts)).map {
-                String($0.suffix.dropFirst())
+            try ConnectionChoice(settings, Self.files(facts)).optionsToRepeat(Self.files(facts)).map {
+                $0.joined(separator: " ")
             }
         }
         #expect(try option([.remoteFlag: "ci"]) == nil)
         #expect(try option([:], [.defaultIsProd]) == nil)
         #expect(try option([.remoteFlag: "prod"], [.defaultIsProd]) == nil)
         #expect(try option([.remoteFlag: "ci"], [.defaultIsProd]) == "--remote ci")
-        #expect(try option([.remoteVariable: "ci"], [.defaultIsProd]) == "--remote ci")
+        #expect(try option([.remoteVariable: "ci"]) == "--remote ci")
         #expect(try option([.dataVariable: "/m1"], [.defaultIsProd]) == "--data /m1")
         #expect(try option([.remoteFlag: "ci"], [.localSocket]) == "--remote ci")
-        #expect(try option([.dataFlag: "/my data", .remoteVariable: "prod"]) == "--data '/my data'")
+        #expect(try option([.dataFlag: "/my data", .remoteVariable: "prod"]) == "--data /my data")
     }
 
     private static func files(_ facts: Set<Fact>) -> ConnectionFiles {

@@ -10,7 +10,13 @@ struct SuggestedCommandTests {
     private static let sources = URL(filePath: #filePath).resolvingSymlinksInPath().deletingLastPathComponent()
         .appending(path: "../../Sources").standardized.path
 
-    private static let selection = ClusterSelection(options: ["--remote", "REMOTE"])
+    private static let selection = ["--remote", "REMOTE"]
+
+    /// These files have whole command lines, or text that the CLI does not print as a message.
+    private static let withoutMessages = [
+        "API/Handling/OperationExample", "Cluster/Duties/RenewCertificates", "CredenceClient/",
+        "Tokens/Planning/Remedy",
+    ]
 
     /// The lines of source code that may have a message, with a placeholder for each interpolation.
     private static func messages() throws -> [(place: String, text: String)] {
@@ -85,13 +91,13 @@ struct SuggestedCommandTests {
         arguments: ["run `credence tokn list`", "run credence key rotate --nope, or wait", "see `credence role lst`"])
     func invalid(message: String) { #expect(Self.problems(in: message).count == 1) }
 
-    @Test("only those that are meant for another machine go without the option")
+    @Test("only those for another machine, and those that are not printed as messages, go without the option")
     func otherMachines() throws {
         var withoutOption: Set<String> = []
-        for (_, text) in try Self.messages() {
+        for (place, text) in try Self.messages() where !Self.withoutMessages.contains(where: place.hasPrefix) {
             let completed = SuggestedCommands.adding(Self.selection, toCommandsIn: text, of: Credence.self)
             for words in Self.commands(in: completed) {
-                let alone = "credence " + words.joined(separator: " ")
+                let alone = "`credence " + words.joined(separator: " ")
                 let needsOption =
                     SuggestedCommands.adding(Self.selection, toCommandsIn: alone, of: Credence.self) != alone
                 if needsOption { withoutOption.insert(words.joined(separator: " ")) }

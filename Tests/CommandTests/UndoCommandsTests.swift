@@ -9,10 +9,11 @@ struct UndoCommandsTests {
         "each command in a message that connects to a member gets the option",
         arguments: [
             "run `credence revoke undo@ 7`, or `credence init`", "run `credence revoke@ - < 'a`b'`",
-            "run credence cluster update-certificate@ --reset; then run credence doctor@.",
+            "the owner \"my credence doctor\"", "run `credence revoke@ 'eve'\\''s credence doctor'`",
             "run `credence cluster remove@ m1 && credence cluster rotate-secrets@`",
             "run `credence trust add NAME` on a member", "run `credence login --remote b`", "the user credence cannot",
-            "run `credence doctor` there", "credence revoke@ --kind owner 'Jenkins on AWS'", "credence revoke@ -- -x",
+            "run `credence doctor` there", "`credence revoke@ --kind owner 'Jenkins on AWS'`",
+            "`credence revoke@ -- -x`",
             "run `credence revoke@ 'my credence doctor'`, or `credence doctor@`",
             "run `credence revoke@ 'a'\\''` on --remote b'`",
             "run `sudo -u credence credence member wipe`", "run `credence subject resume@ bob`",
@@ -20,7 +21,7 @@ struct UndoCommandsTests {
     func commandsInMessage(template: String) {
         let message = template.replacing("@", with: "")
         let completed = SuggestedCommands.adding(
-            ClusterSelection(options: ["--remote", "a"]), toCommandsIn: message, of: Credence.self)
+            ["--remote", "a"], toCommandsIn: message, of: Credence.self)
         #expect(completed == template.replacing("@", with: " --remote a"))
     }
 

@@ -85,7 +85,7 @@ enum DeploymentFindings {
             check: StateCheck.serviceNames, outcome: .warning,
             detail: "the server certificate does not include \(missing.joined(separator: ", "))",
             advice:
-                "run credence cluster update-certificate --reset; clients that pinned the old certificate must trust the new one",
+                "run `credence cluster update-certificate --reset`; clients that pinned the old certificate must trust the new one",
             alarm: "the-certificate-that-clients-see")
     }
 }

@@ -39,7 +39,7 @@ struct IssuerURLFinding {
         }
         return Finding(
             check: Self.check, outcome: .warning, detail: detail,
-            advice: "use a load balancer or a DNS name for all members: credence config set issuer=https://HOST",
+            advice: "use a load balancer or a DNS name for all members: `credence config set issuer=https://HOST`",
             alarm: Self.alarm)
     }
 
@@ -49,8 +49,8 @@ struct IssuerURLFinding {
             check: Self.check, outcome: .warning,
             detail: "the server certificate does not include \(host), the host of the issuer URL",
             advice: isCertificateCustom
-                ? "add that name to your certificate, or use one of its names: credence config set issuer=https://HOST"
-                : "run credence cluster update-certificate --reset; clients that pinned the old certificate must trust the new one",
+                ? "add that name to your certificate, or use one of its names: `credence config set issuer=https://HOST`"
+                : "run `credence cluster update-certificate --reset`; clients that pinned the old certificate must trust the new one",
             alarm: Self.alarm)
     }
 }

@@ -36,7 +36,7 @@ enum RecoveryFindings {
                 detail: "a second cluster with the same keys was found running on \(members.listed), "
                     + "and may accept tokens that are revoked here",
                 advice: "choose the cluster that continues, stop every member of the other one and keep its data, "
-                    + "and run credence cluster declare-gone --all; the other one may have revocations to keep",
+                    + "and run `credence cluster declare-gone --all`; the other one may have revocations to keep",
                 alarm: "two-clusters-are-running")
         ]
     }
@@ -59,8 +59,8 @@ enum RecoveryFindings {
                 detail: "the verifier \(member.name) has revocations that this cluster lacks, and rejects all tokens",
                 advice:
                     "read the reason in the verifier's log, and restore again with its audit export; "
-                    + "to accept the loss instead, run credence cluster declare-gone "
-                    + "\(ShellWord.quoted(member.name)) --discard-revocations",
+                    + "to accept the loss instead, run `credence cluster declare-gone "
+                    + "\(ShellWord.quoted(member.name)) --discard-revocations`",
                 alarm: "a-verifier-has-lost-revocations")
         }
         if member.needsUpgrade, member.isSuperseded {
@@ -74,7 +74,7 @@ enum RecoveryFindings {
             return Finding(
                 check: StateCheck.previousMember, outcome: .warning,
                 detail: "the verifier \(member.name) cannot follow the restore or recovery, and rejects all tokens",
-                advice: "stop it, run credence member wipe on it, and start it with a new join token",
+                advice: "stop it, run `credence member wipe` on it, and start it with a new join token",
                 alarm: "a-verifier-has-not-followed")
         }
         return Finding(
@@ -90,7 +90,7 @@ enum RecoveryFindings {
         if isInSecondCluster, !member.isSuperseded {
             return "stop it and keep its data, unless its cluster is the one that continues"
         }
-        guard member.isVerifier else { return "stop it, run credence member wipe on it, and join it again" }
+        guard member.isVerifier else { return "stop it, run `credence member wipe` on it, and join it again" }
         let fallback: String = member.isSuperseded ? "read its log" : "stop it and read its log"
         return "wait for this verifier to follow automatically; if it has not within a minute, \(fallback)"
     }
@@ -100,7 +100,7 @@ enum RecoveryFindings {
             check: StateCheck.previousMember, outcome: .warning,
             detail: "the verifier \(name) has not followed the restore or recovery",
             advice: "wait for it to follow automatically; if it has not within a minute, restart it with an address of "
-                + "this cluster in its option peer; if it must not return, run credence cluster remove \(ShellWord.quoted(name))",
+                + "this cluster in its option peer; if it must not return, run `credence cluster remove \(ShellWord.quoted(name))`",
             alarm: "a-verifier-has-not-followed")
     }
 
@@ -110,8 +110,8 @@ enum RecoveryFindings {
             detail: "the verifier \(name) cannot follow, because the cluster CA that it trusts was replaced"
                 + (isRunning ? "; it is running, and may accept tokens that are revoked here" : ""),
             advice:
-                "run `credence audit export FILE` on it to keep its changes; then stop it, run credence member wipe on it, "
-                + "and start it with a new join token; if it must not return, run credence cluster remove \(ShellWord.quoted(name))",
+                "run `credence audit export FILE` on it to keep its changes; then stop it, run `credence member wipe` on it, "
+                + "and start it with a new join token; if it must not return, run `credence cluster remove \(ShellWord.quoted(name))`",
             alarm: "a-verifier-has-not-followed")
     }
 
@@ -127,7 +127,7 @@ enum RecoveryFindings {
                 check: StateCheck.previousMember, outcome: .warning,
                 detail:
                     "no revocation is confirmed everywhere, because these previous members may be running: \(names.joined(separator: ", "))",
-                advice: "make sure that they are stopped, and run credence cluster declare-gone \(arguments)",
+                advice: "make sure that they are stopped, and run `credence cluster declare-gone \(arguments)`",
                 alarm: "a-previous-member-is-running")
         ]
     }
@@ -140,8 +140,8 @@ enum RecoveryFindings {
                 check: StateCheck.previousMember, outcome: .warning,
                 detail: "these removed members may still use staleness_policy=serve, and accept revoked tokens: "
                     + names.joined(separator: ", "),
-                advice: "make sure that they are stopped, and run credence cluster declare-gone "
-                    + names.map { ShellWord.quoted($0) }.joined(separator: " "),
+                advice: "make sure that they are stopped, and run `credence cluster declare-gone "
+                    + names.map { ShellWord.quoted($0) }.joined(separator: " ") + "`",
                 alarm: "a-removed-member-may-serve")
         ]
     }

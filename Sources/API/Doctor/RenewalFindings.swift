@@ -60,24 +60,25 @@ enum RenewalFindings {
             warning(
                 "revoked because two keys claimed the renewal", blocked,
                 advice:
-                    "Two parties may hold the private key. Run credence trust remove NAME and issue a new certificate. "
+                    "Two parties may hold the private key. Run `credence trust remove NAME` and issue a new certificate. "
                     + "If you know that only the owner has the current key, undo the revocation instead."
             ),
             warning(
                 "renewed with one key and then requested with another", names[.conflict],
                 advice:
-                    "Two parties may hold the private key. Run credence revoke NAME and issue a new certificate."
+                    "Two parties may hold the private key. Run `credence revoke NAME` and issue a new certificate."
             ),
             warning(
                 "renewable, but overdue or expired", names[.overdue],
                 advice: "Check the timer that runs `credence trust renew` on the client."),
             warning(
                 "not renewable, and expiring within 7 days", expiring, check: expiryCheck,
-                advice: "Issue a new certificate, or run credence trust edit NAME --renewable."),
+                advice: "Issue a new certificate, or run `credence trust edit NAME --renewable`."),
             warning(
                 "not renewable, and expiring within 7 days", expiringOfOtherIssuers, check: expiryCheck,
                 advice:
-                    "Get a new certificate from the same issuer, and run credence trust edit NAME --certificate FILE."),
+                    "Get a new certificate from the same issuer, and run `credence trust edit NAME --certificate FILE`."
+            ),
         ].compactMap(\.self)
         guard warnings.isEmpty, !names.isEmpty else { return warnings }
         let detail =

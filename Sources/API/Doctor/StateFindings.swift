@@ -78,7 +78,7 @@ enum StateFindings {
         return Finding(
             check: StateCheck.backup, outcome: .warning,
             detail: "no backup has the current encryption key, so a restore would lose the newer secrets",
-            advice: "run credence snapshot save", alarm: "a-backup-is-missing")
+            advice: "run `credence snapshot save`", alarm: "a-backup-is-missing")
     }
 
     /// Earlier versions accepted names that are reserved now.

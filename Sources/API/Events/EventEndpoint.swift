@@ -56,7 +56,7 @@ enum EventEndpoint {
         guard after > last else { return }
         throw Problem.conflict(
             "index \(after) is beyond the last index of this cluster's log (\(last)): the cluster was restored from an older backup, or it is a different cluster; "
-                + "reconnect without after and Last-Event-ID (run credence events without --after)")
+                + "reconnect without after and Last-Event-ID (run `credence events` without --after)")
     }
 
     /// Nil for a request that does not ask for a WebSocket.

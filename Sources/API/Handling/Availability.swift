@@ -31,6 +31,6 @@ extension Problem {
 
     static let onlyVerifies = Problem(
         .misdirectedRequest,
-        "verifier: this member only verifies tokens; send this request to a member that is not a verifier (see credence cluster list)"
+        "verifier: this member only verifies tokens; send this request to a member that is not a verifier (see `credence cluster list`)"
     )
 }

@@ -14,7 +14,7 @@ extension Problem {
         case .noLeader:
             self = .unavailable(.noLeader, "no leader responded in time, and nothing was changed; retry on any member")
         case .clockUnsure:
-            self = .unavailable(.clockUnsure, "the cluster cannot determine the time to timestamp this change, so nothing was changed; run credence doctor to find the wrong clock")
+            self = .unavailable(.clockUnsure, "the cluster cannot determine the time to timestamp this change, so nothing was changed; run `credence doctor` to find the wrong clock")
         case .outcomeUnknown(let storageTrouble):
             self = .unavailable(
                 .outcomeUnknown, "the leader did not respond in time, so the change may or may not have been applied; check before you repeat it, "
@@ -52,7 +52,7 @@ extension Problem {
     init(_ error: RevocationListFetchError) {
         switch error {
         case .noAuthority: self = .notFound("Authority not found")
-        case .noURL: self = .conflict("the authority has no crl_url; set one with PATCH (credence authority edit --crl-url)")
+        case .noURL: self = .conflict("the authority has no crl_url; set one with PATCH (`credence authority edit --crl-url`)")
         case .underWay: self = .conflict("\(error) on this member; try again when that fetch has finished")
         case .noThread: self = .unavailable(.busy, "\(error)")
         case .notCommitted(.refused), .server, .authorityUnreadable, .unfit, .notComplete, .notDelta, .refused:

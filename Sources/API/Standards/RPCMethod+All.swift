@@ -34,7 +34,7 @@ extension RPCMethod {
         let wanted = try NodeTokenRequest(rpc: params)
         let exchange = request.exchange
         // The console makes tokens that are in the list.
-        if exchange.caller.isConsole { throw .call(.failed("a console session cannot create node tokens; use credence auth create-token")) }
+        if exchange.caller.isConsole { throw .call(.failed("a console session cannot create node tokens; use `credence auth create-token`")) }
         let token: String
         do throws(MintFailure) {
             token = try await exchange.member.mint(wanted, by: exchange.actor, timeout: exchange.conditions.timeout)

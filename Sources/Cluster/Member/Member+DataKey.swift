@@ -18,7 +18,7 @@ extension Member {
                 return
             } catch .tooLarge {
                 throw .keyUnavailable(
-                    "the keys and members do not fit in one Raft log entry; delete retired keys (credence key remove), then try again")
+                    "the keys and members do not fit in one Raft log entry; delete retired keys (`credence key remove`), then try again")
             } catch .refused(let refusal) where refusal.code == .dataKeyChanged && attempt < Self.rotationAttemptsMax {
                 // This member may not have applied yet what came in between.
                 try await readBarrier()

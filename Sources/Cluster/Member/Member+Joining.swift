@@ -73,7 +73,7 @@ extension Member {
                     CommandRefusal(
                         .joinTokenUsed,
                         "this machine already joined as member \(member.name) but did not receive the response; retry with the original token, or remove "
-                            + "the member (credence cluster remove \(ShellWord.quoted(member.name))), empty this data directory, and join with a new token"))
+                            + "the member (`credence cluster remove \(ShellWord.quoted(member.name))`), empty this data directory, and join with a new token"))
             }
         }
         _ = try await propose(

@@ -105,7 +105,7 @@ struct ConfigurationPlan {
         {
             report(
                 file.settingLines["token_algorithm"] ?? 1,
-                "the cluster has no active \(algorithm) signing key; create one first: credence key rotate --algorithm \(algorithm)"
+                "the cluster has no active \(algorithm) signing key; create one first: `credence key rotate --algorithm \(algorithm)`"
             )
         }
         changes.append(.settings(old: old, new: new))

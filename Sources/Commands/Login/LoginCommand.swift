@@ -79,7 +79,7 @@ struct LoginCommand: Verb {
         let names = Table.printable(providers.map(\.name).joined(separator: ", "))
         guard !providers.isEmpty else {
             throw .refused(
-                "the cluster has no identity provider for signing in; an administrator can add one: credence issuer add NAME --issuer URL --audience ID --client-id ID"
+                "the cluster has no identity provider for signing in; an administrator can add one: `credence issuer add NAME --issuer URL --audience ID --client-id ID`"
             )
         }
         guard let name else {

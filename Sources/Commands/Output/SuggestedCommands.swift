@@ -1,14 +1,18 @@
 package import ArgumentParser
 import JOSE
+import Notation
 import Synchronization
 
 /// Keeps the commands that a command suggests in the cluster that it used. Revocation IDs, names and fingerprints are
 /// often the same in two clusters, so a suggestion could otherwise succeed in the wrong one.
+///
+/// Most advice comes from a member, in the string fields of the API. A message therefore marks each command with backticks,
+/// and other text is never changed. `SuggestedCommandTests` checks that for every message in the source.
 package enum SuggestedCommands {
-    private static let program: String = "credence "
-    private static let selection: Mutex<ClusterSelection?> = Mutex(nil)
+    private static let starts: [String] = ["`credence ", " && credence "]
+    private static let options: Mutex<[String]?> = Mutex(nil)
     private static let root: Mutex<(any ParsableCommand.Type)?> = Mutex(nil)
-    private static let adviceFields: Set<String> = ["advice", "command", "message", "warnings"]
+    private static let adviceFields: Set<String> = ["advice", "message", "warnings"]
     /// These follow a command for a machine that lacks the remote, as in "run `credence trust add NAME` on a member".
     private static let otherMachine: [String] = ["` on ", "` there"]
     /// A command with one of these has its destination.
@@ -18,66 +22,59 @@ package enum SuggestedCommands {
 
     package static func use(root command: any ParsableCommand.Type) { root.withLock { $0 = command } }
 
-    static func use(_ chosen: ClusterSelection?) { selection.withLock { $0 = chosen } }
+    /// - Parameter words: The result of `ConnectionChoice.optionsToRepeat`.
+    static func use(options words: [String]?) { options.withLock { $0 = words } }
 
-    static func printable(_ command: String) -> String {
-        completed(in: Table.printable(command))
+    static func replace(address old: String, with new: String) {
+        options.withLock { $0?.replace([old], with: [new]) }
     }
+
+    static func printable(_ command: String) -> String { completed(command: Table.printable(command)) }
+
+    private static func completed(command: String) -> String { String(completed(in: "`" + command).dropFirst()) }
 
     /// Completes the commands in a message, which may come from a member.
     static func completed(in message: String) -> String {
-        guard let selection = selection.withLock({ $0 }), let root = root.withLock({ $0 }) else { return message }
-        return adding(selection, toCommandsIn: message, of: root)
+        guard let options = options.withLock({ $0 }), let root = root.withLock({ $0 }) else { return message }
+        return adding(options, toCommandsIn: message, of: root)
     }
 
     /// Completes the commands in those fields of a response that have advice.
-    static func completed(in response: JSON, isAdvice: Bool = false) -> JSON {
+    static func completed(in response: JSON, field: String = "") -> JSON {
         switch response {
-        case .string(let text) where isAdvice: return .string(completed(in: text))
-        case .array(let elements): return .array(elements.map { completed(in: $0, isAdvice: isAdvice) })
+        case .string(let text) where field == "command": return .string(completed(command: text))
+        case .string(let text) where adviceFields.contains(field): return .string(completed(in: text))
+        case .array(let elements): return .array(elements.map { completed(in: $0, field: field) })
         case .object(var object):
-            for field in object.members {
-                object[field.name] = completed(in: field.value, isAdvice: adviceFields.contains(field.name))
-            }
+            for member in object.members { object[member.name] = completed(in: member.value, field: member.name) }
             return .object(object)
         default: return response
         }
     }
 
-    /// Adds the selection to each command that connects to a member.
-    static func adding(_ selection: ClusterSelection, toCommandsIn message: String, of root: any ParsableCommand.Type)
-        -> String
-    {
-        let pieces: [Substring] = message.split(separator: program, omittingEmptySubsequences: false)
-        var result = String(pieces[0])
-        for piece in pieces.dropFirst() {
-            let isComplete: Bool = selection.variable != nil && result.hasSuffix(selection.prefix)
-            if !isComplete, needsSelection(piece, after: result),
-                let end: String.Index = endOfName(in: piece, below: root)
-            {
-                result += selection.prefix + program + piece[..<end] + selection.suffix + piece[end...]
-            } else {
-                result += program + piece
+    /// Puts the options directly after the name of each command that connects to a member.
+    static func adding(_ options: [String], toCommandsIn message: String, of root: any ParsableCommand.Type) -> String {
+        let text: String = options.map { " " + Table.printable(ShellWord.quoted($0)) }.joined()
+        var result: String = message
+        for start in starts {
+            var pieces: [Substring] = result.split(separator: start, omittingEmptySubsequences: false)
+            for (position, piece) in pieces.enumerated().dropFirst() where needsOptions(piece) {
+                guard let end: String.Index = endOfName(in: piece, below: root) else { continue }
+                pieces[position] = piece[..<end] + text + piece[end...]
             }
+            result = pieces.joined(separator: start)
         }
         return result
     }
 
     /// - Parameter rest: The message after the program's name.
-    private static func needsSelection(_ rest: Substring, after before: String) -> Bool {
-        let lastQuote: String.Index? = before.lastIndex(of: "'")
-        let isInsideArgument: Bool = lastQuote.map { before[..<$0].hasSuffix(" ") } ?? false
-        let text: String = withoutQuotedArguments(rest)
-        let command: Substring = text.prefix { !"`;\n".contains($0) }
-        let isForOtherMachine: Bool =
-            before.last == "`" && otherMachine.contains(where: text.dropFirst(command.count).hasPrefix)
-        return !isInsideArgument && !isForOtherMachine && !destinations.contains(where: command.contains)
-    }
-
-    /// A name that a user has chosen must not decide whether a command gets the option.
-    private static func withoutQuotedArguments(_ text: Substring) -> String {
-        let parts: [Substring] = text.replacing("\\'", with: "").split(separator: "'", omittingEmptySubsequences: false)
-        return stride(from: 0, to: parts.count, by: 2).map { parts[$0] }.joined()
+    private static func needsOptions(_ rest: Substring) -> Bool {
+        // A name that a user has chosen is quoted, and must decide nothing.
+        let parts: [Substring] = rest.replacing("\\'", with: "").split(separator: "'", omittingEmptySubsequences: false)
+        let unquoted: String = stride(from: 0, to: parts.count, by: 2).map { parts[$0] }.joined()
+        let command: Substring = unquoted.prefix { $0 != "`" }
+        let isForOtherMachine: Bool = otherMachine.contains(where: unquoted.dropFirst(command.count).hasPrefix)
+        return !isForOtherMachine && !destinations.contains(where: command.contains)
     }
 
     /// Nil unless the text begins with the name of a command that connects to a member.

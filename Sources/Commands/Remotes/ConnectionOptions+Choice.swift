@@ -25,7 +25,7 @@ extension ConnectionOptions {
             settings[.tokenFlag] = try StandardInput.token()
             choice = try ConnectionChoice(settings, files)
         }
-        SuggestedCommands.use(choice.selectionToRepeat(files))
+        SuggestedCommands.use(options: choice.optionsToRepeat(files))
         Self.report(choice.ignored, of: choice)
         return choice
     }

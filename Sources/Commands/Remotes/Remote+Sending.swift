@@ -86,6 +86,7 @@ extension Remote {
         guard let cluster else {
             let previous: String = session.address ?? members[0].address
             guard previous != found.member.address else { return }
+            SuggestedCommands.replace(address: previous, with: found.member.address)
             return Terminal.error(
                 Table.printable("NOTE: \(previous) is not available, so this command uses \(found.member.address)"))
         }

@@ -84,7 +84,7 @@ extension ClusterCommand {
             let missing = ServerNames.missing(in: server.json, of: status.json)
             return missing.isEmpty
                 ? "after the member has joined, run `credence doctor` to check that the server certificate covers its address"
-                : "the server certificate does not cover \(missing.joined(separator: ", ")); after all members have joined, run: credence cluster update-certificate --reset"
+                : "the server certificate does not cover \(missing.joined(separator: ", ")); after all members have joined, run `credence cluster update-certificate --reset`"
         }
 
         fileprivate static func json(of token: JoinToken) -> JSON {

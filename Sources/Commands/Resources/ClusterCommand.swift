@@ -210,7 +210,7 @@ extension ClusterCommand {
             guard let members = try? await remote.status().members else { return }
             let voters = members.count { $0.role == "voter" }
             if voters > 0, voters < 3, voters.isMultiple(of: 2) {
-                Terminal.error("\(voters) voters remain, so the cluster loses its quorum if one fails. Add a member: credence cluster add NAME")
+                Terminal.error("\(voters) voters remain, so the cluster loses its quorum if one fails. Add a member: `credence cluster add NAME`")
             }
         }
 

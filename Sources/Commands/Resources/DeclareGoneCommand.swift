@@ -52,7 +52,7 @@ struct DeclareGoneCommand: Verb {
             "WARNING: these members have not reported to this cluster, so they were not declared gone: "
                 + "\(Table.cell(.strings(remaining))). They may still accept tokens, so no revocation is confirmed "
                 + "everywhere. Restart each running verifier with an address of this cluster in its option peer. "
-                + "If they have stopped, run: credence cluster declare-gone \(arguments)"
+                + "If they have stopped, run `credence cluster declare-gone \(arguments)`"
         )
     }
 }

@@ -56,7 +56,7 @@ extension IssuerCommand {
             let added = try await connection.remote().postLong(IssuerCommand.path, body.object)
             if let text = connection.format.text(of: added) { return Terminal.out(text) }
             Terminal.error(
-                "the issuer's tokens have no scopes until you add a rule: credence issuer rule add \(ShellWord.quoted(Table.printable(name.lowercased()))) --match CLAIM=VALUE --scope SCOPE"
+                "the issuer's tokens have no scopes until you add a rule: `credence issuer rule add \(ShellWord.quoted(Table.printable(name.lowercased()))) --match CLAIM=VALUE --scope SCOPE`"
             )
         }
     }

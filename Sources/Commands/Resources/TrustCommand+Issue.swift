@@ -75,7 +75,7 @@ extension TrustCommand {
                 "wrote \(files.keyPath) and \(files.certificatePath); this client \(access). To test the certificate, run:"
             )
             Terminal.error(
-                "    curl --cert \(ShellWord.quoted(files.certificatePath)) --key \(ShellWord.quoted(files.keyPath)) --cacert authority.crt https://MEMBER:8443/1.0    (authority.crt: credence cluster certificate --authority)"
+                "    curl --cert \(ShellWord.quoted(files.certificatePath)) --key \(ShellWord.quoted(files.keyPath)) --cacert authority.crt https://MEMBER:8443/1.0    (authority.crt: `credence cluster certificate --authority`)"
             )
         }
 

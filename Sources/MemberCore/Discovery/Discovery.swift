@@ -14,7 +14,7 @@ struct Discovery {
     /// A member that a recovery left behind is not fenced, because the recovered member may be a copy at another address.
     /// If the recovered cluster does replace it, `SuccessorSearch` stops the member that was left behind.
     private static let leftBehindReason =
-        "the cluster was recovered without this member (credence member recover); "
+        "the cluster was recovered without this member (`credence member recover`); "
         + "remove its data with `credence member wipe`, and join again"
 
     private var addresses: AddressBook

@@ -62,7 +62,7 @@ package struct AuthorityWords {
                 "\(cause(of: obstacle)). Pass the current delta CRL too, or enforce only complete CRLs with --crl-overdue ignore-delta"
         }
         return
-            "\(cause(of: obstacle)). Pass the whole chain, with a current CRL of each CA (credence authority add --crl). "
+            "\(cause(of: obstacle)). Pass the whole chain, with a current CRL of each CA (`credence authority add --crl`). "
             + "If the root publishes none, trust only the issuing CA, and remove the root if it is trusted"
     }
 

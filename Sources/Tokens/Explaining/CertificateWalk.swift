@@ -40,7 +40,7 @@ struct CertificateWalk {
             add(
                 .list, .fail,
                 "certificate \(certificate.fingerprint.prefix(12)) is not in the trust store, and no CAs are trusted",
-                hint: namesakeHint ?? "to trust it, run: credence trust add-certificate FILE --restricted")
+                hint: namesakeHint ?? "to trust it, run `credence trust add-certificate FILE --restricted`")
             skip([.authority, .validity, .revocation, .crl])
         } else {
             add(.list, .skipped, "not in the trust store, so the trusted CAs are checked", hint: namesakeHint)
@@ -58,7 +58,7 @@ struct CertificateWalk {
         let isEarly = now < certificate.notBeforeAt
         let renewal: String =
             view.hasEntry(for: certificate)
-            ? "issue a new certificate and replace the old one: credence trust edit \(certificate.fingerprint.prefix(12)) --certificate FILE"
+            ? "issue a new certificate and replace the old one: `credence trust edit \(certificate.fingerprint.prefix(12)) --certificate FILE`"
             : "get a new certificate from \(issuer)"
         add(
             .validity, .fail, "\(span); the current time is \(RFC3339.text(now))",
@@ -137,7 +137,7 @@ struct CertificateWalk {
                 "this certificate is an earlier or a lost renewal of \(QuotedText.quoted(name)); after a restore, run `credence trust renew` on the client"
         }
         return
-            "a different certificate is trusted as \(QuotedText.quoted(name)); if this is its renewal, run: credence trust edit \(record.fingerprint.prefix(12)) --certificate FILE"
+            "a different certificate is trusted as \(QuotedText.quoted(name)); if this is its renewal, run `credence trust edit \(record.fingerprint.prefix(12)) --certificate FILE`"
     }
 
     /// Checks the chain to a trusted CA. Depth zero is the client's own certificate, and higher depths are its CAs.
@@ -264,7 +264,7 @@ struct CertificateWalk {
             renewalHint
                 ?? "\(issuer) is not a trusted CA; add it with `credence authority add FILE --restricted`. If it is an intermediate of a trusted CA, the client must send the intermediate certificate after its own, in the same file. Behind a proxy, the intermediate must be a trusted CA too"
         case .selfSigned where depth == 0:
-            "the certificate is self-signed; to trust it directly, run: credence trust add-certificate FILE --restricted"
+            "the certificate is self-signed; to trust it directly, run `credence trust add-certificate FILE --restricted`"
         case .selfSigned:
             "the chain ends in a root CA that is not trusted; add it with `credence authority add FILE --restricted`"
         case .wrongPurpose where depth == 0:

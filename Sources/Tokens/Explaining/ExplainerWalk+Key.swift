@@ -31,7 +31,7 @@ extension ExplainerWalk {
         } catch .secretRequired {
             fail(
                 .key, .secretRequired, "\(algorithm.rawValue) requires a shared secret, and verifiers do not hold secrets",
-                hint: "use a member that is not a verifier, or sign tokens with a key pair: credence key default ES256")
+                hint: "use a member that is not a verifier, or sign tokens with a key pair: `credence key default ES256`")
             skip(.signature, "there is no key to verify the signature with")
             return nil
         } catch {
@@ -200,7 +200,7 @@ extension ExplainerWalk {
         pass(.key, "HS256 token without a kid, checked against \(count) imported \(count == 1 ? "key" : "keys")")
         fail(
             .signature, reason, "the signature does not match any imported key",
-            hint: "the secret of the issuing node has not been imported (credence key import) or was deleted, or the token was modified")
+            hint: "the secret of the issuing node has not been imported (`credence key import`) or was deleted, or the token was modified")
     }
 
     // MARK: - The signature

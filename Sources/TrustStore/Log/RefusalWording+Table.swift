@@ -54,7 +54,7 @@ extension RefusalWording {
             stored:
                 "field \"{}\" must be an algorithm that a key of the cluster signs with; make one first: credence key rotate --algorithm {}",
             displayed:
-                "field \"{}\" must be an algorithm for which the cluster has a signing key; create one first with credence key rotate --algorithm {}"
+                "field \"{}\" must be an algorithm for which the cluster has a signing key; create one first with `credence key rotate --algorithm {}`"
         ),
         RefusalWording(
             stored: "field \"{}\" must not be that of the issuer \"{}\", whose tokens are good here",
@@ -73,7 +73,8 @@ extension RefusalWording {
         RefusalWording(
             stored:
                 "the CA was changed before, and the former one is still in use; end that first (credence cluster rotate-authority --end)",
-            displayed: "a CA rotation is already in progress; finish it first (credence cluster rotate-authority --end)"
+            displayed:
+                "a CA rotation is already in progress; finish it first with `credence cluster rotate-authority --end`"
         ),
         RefusalWording(
             stored: "the CA was changed at the same moment",

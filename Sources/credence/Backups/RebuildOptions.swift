@@ -109,7 +109,7 @@ struct RebuildOptions: ParsableArguments {
         case .nodeSecret: "The secret of `credence auth create-token` is replaced. Its tokens stop working."
         case .importedKey: "The imported key \(id) is removed. Its tokens stop working."
         case .clusterAuthority:
-            "A cluster CA is replaced. Give your clients the current one (credence cluster certificate --authority). A verifier that does not trust it cannot follow, so export its changes, wipe it and give it a new join token."
+            "A cluster CA is replaced. Give your clients the current one (`credence cluster certificate --authority`). A verifier that does not trust it cannot follow, so export its changes, wipe it and give it a new join token."
         case .serverCertificate:
             "The server certificate is replaced with one from the cluster CA. If you use your own, install it again."
         case .joinToken, .addToken: nil

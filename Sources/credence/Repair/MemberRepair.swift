@@ -114,7 +114,7 @@ extension MemberCommand {
             let others = plan.others.map(Table.printable)
             lines.append(
                 others.isEmpty
-                    ? "It is the only member, so the cluster will be lost unless you have a backup (credence snapshot save)."
+                    ? "It is the only member, so the cluster will be lost unless you have a backup (`credence snapshot save`)."
                     : "According to its data, it is still in a cluster with \(others.joined(separator: ", ")). Unless that cluster is being restored or recovered, run `credence cluster remove \(ShellWord.quoted(name))` on one of them first, or they will keep counting it as a member.")
             return lines
         }

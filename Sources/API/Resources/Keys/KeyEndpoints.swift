@@ -85,7 +85,7 @@ enum KeyEndpoints {
         let signing = key.state == .active && !others ? ", and no key would be left to sign with \(key.algorithm.rawValue)" : ""
         let until = key.retireAfter.map { " until \(RFC3339.text($0))" } ?? ""
         return "the key is \(key.state.rawValue), and its tokens are accepted\(until). Deleting it would immediately invalidate them on every "
-            + "member\(signing). Retire it instead, or delete it with force=true (credence key remove --force)"
+            + "member\(signing). Retire it instead, or delete it with force=true (`credence key remove --force`)"
     }
 
     private static func consequences(of key: ImportedKeyRecord) -> String {
@@ -97,7 +97,7 @@ enum KeyEndpoints {
             case .cluster: "that Filecoin.AuthNew and `credence auth create-token` issued in this cluster"
             }
         return "the key verifies the tokens \(whose)\(key.name.map { " (\($0))" } ?? ""). Deleting it would immediately invalidate "
-            + "them on every member. To delete it anyway, use force=true (credence key remove --force)"
+            + "them on every member. To delete it anyway, use force=true (`credence key remove --force`)"
     }
 
     private static let creation = EndpointDocument(

@@ -92,7 +92,9 @@ struct ConnectionChoice {
         var losers: [ConnectionSetting] = []
         if let address = settings[.addressVariable], !destination.isAt(address) { losers.append(.addressVariable) }
         if let name = settings[.remoteVariable], destination.entry?.name != name { losers.append(.remoteVariable) }
-        if settings[.apiInfoVariable] != nil, source != .apiInfoVariable { losers.append(.apiInfoVariable) }
+        if settings[.apiInfoVariable] != nil, ![source, repeatedEntry?.variable].contains(.apiInfoVariable) {
+            losers.append(.apiInfoVariable)
+        }
         // These two are defaults, and a flag is the ordinary way to override a default.
         if !source.isFlag {
             let directory: String? = settings[.dataVariable].map(files.occupiedDirectory)
@@ -122,23 +124,41 @@ struct ConnectionChoice {
         settings[setting].flatMap(FingerprintText.whole)
     }
 
-    /// What keeps the user's next command from reaching another cluster than this one did. Nil if it would reach the same
-    /// one, or none. The variable that selects the destination may have been set for one command.
-    func selectionToRepeat(_ files: ConnectionFiles) -> ClusterSelection? {
+    /// The options that keep the user's next command from reaching another cluster than this one did. Nil if it would reach
+    /// the same one, or none.
+    func optionsToRepeat(_ files: ConnectionFiles) -> [String]? {
         var flags: [(ConnectionSetting, String?)] = [.caFlag, .fingerprintFlag].map { ($0, settings[$0]) }
-        var variable: String?
         if case .apiInfo = destination {
-            variable = source.rawValue
+            flags.insert((.addressFlag, destination.name), at: 0)
         } else if let flag: ConnectionSetting = source.destinationFlag {
             flags.insert((flag, settings[source]), at: 0)
         } else {
             return nil
         }
+        // A variable may have been set for one command, and may hide the value that the shell has exported.
+        let mayHideAnother: Bool = !source.isFlag && destination.socketPath == nil
+        guard mayHideAnother || hasOtherDefault(files) else { return nil }
+        return flags.flatMap { flag, value in value.map { [flag.rawValue, $0] } ?? [] }
+    }
+
+    private func hasOtherDefault(_ files: ConnectionFiles) -> Bool {
         let remaining: [ConnectionSetting: String] = settings.filter { !$0.key.isFlag && $0.key != source }
-        guard let (_, other) = try? Self.select(remaining, files), other != destination else { return nil }
-        if let path: String = other.socketPath, !files.exists(path) { return nil }
-        return ClusterSelection(
-            variable: variable, options: flags.flatMap { flag, value in value.map { [flag.rawValue, $0] } ?? [] })
+        guard let (_, other) = try? Self.select(remaining, files), other != destination else { return false }
+        return other.socketPath.map(files.exists) ?? true
+    }
+
+    /// The entry of `CREDENCE_API_INFO` or `FULLNODE_API_INFO` whose address `--address` repeats.
+    var repeatedEntry: (variable: ConnectionSetting, token: String?)? {
+        guard source == .addressFlag else { return nil }
+        for variable in [ConnectionSetting.apiInfoVariable, .forestVariable] {
+            let entries: [APIInfo]? = try? settings[variable].map {
+                try APIInfo.list(parsing: $0, of: variable.rawValue)
+            }
+            if let entry = entries?.first(where: { destination.isAt($0.address.authority) }) {
+                return (variable, entry.token)
+            }
+        }
+        return nil
     }
 
     /// The line for standard error. It has no value of a setting that can hold a token.

@@ -7,6 +7,8 @@ import JOSE
 /// | A remote | `--token`, a saved token if `--cert` is set, `--cert`, a sign-in, a saved token, the saved certificate |
 /// | An address | `--token`, `CREDENCE_TOKEN`, the token in `CREDENCE_API_INFO`, `--cert`, a sign-in |
 ///
+/// If `--address` repeats an address in `CREDENCE_API_INFO`, as suggested commands do, that token comes last.
+///
 /// On a Unix socket, the member takes root and its own user for administrators, whatever they send.
 struct CredentialChoice {
     /// The setting by which the member identifies the caller. Nil if there is none.
@@ -31,6 +33,9 @@ struct CredentialChoice {
             source = .certificateFlag
         } else if choice.destination.entry != nil {
             source = .savedCertificate
+        } else if let entry = choice.repeatedEntry, entry.token != nil {
+            source = entry.variable
+            token = entry.token
         }
         if let path: String = choice.destination.socketPath, files.isAdministrator(path) { source = .socketUser }
         ignored = ignoredTokens(tokens, choice) + ignoredCertificate(choice) + ignoredSignIn(choice, files)

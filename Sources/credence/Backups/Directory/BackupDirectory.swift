@@ -82,7 +82,7 @@ struct BackupDirectory {
             try await Self.checkIsNotSuperseded(remote)
             throw .refused(
                 "nothing was exported, because \(path) has no backup that this member's audit log continues; "
-                    + "save one first (credence snapshot save \(ShellWord.quoted(path)))")
+                    + "save one first (`credence snapshot save \(ShellWord.quoted(path))`)")
         }
         if let previous = continued.dropFirst().first, !isExported(after: previous, through: newest.point) {
             try await export(after: previous, from: remote)
