@@ -186,7 +186,7 @@ struct ConnectionChoiceTests {
         #expect(try option([.remoteFlag: "prod"], [.defaultIsProd]) == nil)
         #expect(try option([.remoteFlag: "ci"], [.defaultIsProd]) == "--remote ci")
         #expect(try option([.remoteVariable: "ci"]) == "--remote ci")
-        #expect(try option([.dataVariable: "/m1"], [.defaultIsProd]) == "--data /m1")
+        #expect(try option([.dataVariable: "/m1"]) == "--data /m1")
         #expect(try option([.remoteFlag: "ci"], [.localSocket]) == "--remote ci")
         #expect(try option([.dataFlag: "/my data", .remoteVariable: "prod"]) == "--data /my data")
     }

@@ -12,10 +12,9 @@ struct SuggestedCommandTests {
 
     private static let selection = ["--remote", "REMOTE"]
 
-    /// These files have whole command lines, or text that the CLI does not print as a message.
+    /// These files have stored refusals, log lines, and errors of the client library. The CLI prints none of them.
     private static let withoutMessages = [
-        "API/Handling/OperationExample", "Cluster/Duties/RenewCertificates", "CredenceClient/",
-        "Tokens/Planning/Remedy",
+        "TrustStore/Cluster/", "TrustStore/Log/RefusalWording", "Cluster/Duties/RenewCertificates", "CredenceClient/",
     ]
 
     /// The lines of source code that may have a message, with a placeholder for each interpolation.
@@ -95,7 +94,9 @@ struct SuggestedCommandTests {
     func otherMachines() throws {
         var withoutOption: Set<String> = []
         for (place, text) in try Self.messages() where !Self.withoutMessages.contains(where: place.hasPrefix) {
-            let completed = SuggestedCommands.adding(Self.selection, toCommandsIn: text, of: Credence.self)
+            // A string that begins with the program's name is a whole command, which gets its mark where it is used.
+            let marked = text.replacing(#/("|\\n)credence\s/#, with: "`credence ")
+            let completed = SuggestedCommands.adding(Self.selection, toCommandsIn: marked, of: Credence.self)
             for words in Self.commands(in: completed) {
                 let alone = "`credence " + words.joined(separator: " ")
                 let needsOption =

@@ -136,8 +136,7 @@ struct ConnectionChoice {
             return nil
         }
         // A variable may have been set for one command, and may hide the value that the shell has exported.
-        let mayHideAnother: Bool = !source.isFlag && destination.socketPath == nil
-        guard mayHideAnother || hasOtherDefault(files) else { return nil }
+        guard !source.isFlag || hasOtherDefault(files) else { return nil }
         return flags.flatMap { flag, value in value.map { [flag.rawValue, $0] } ?? [] }
     }
 
