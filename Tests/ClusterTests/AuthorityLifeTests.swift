@@ -67,8 +67,9 @@ extension ClusterTests {
                     credence authority add top.crt --admin; credence authority add office.crt --admin; credence trust add-certificate stolen.crt --admin
                     """)
                 try await company.run(
-                    "credence authority import-crl office office.crl --dry-run", says: "authority import-crl top FILE",
-                    "authority edit top --crl-overdue warn", #"entry "stolen" is rejected"#)
+                    "credence authority import-crl office office.crl --dry-run",
+                    says: "authority import-crl \(company.shell.option) top FILE",
+                    "authority edit \(company.shell.option) top --crl-overdue warn", #"entry "stolen" is rejected"#)
                 try await company.run("credence authority remove office --dry-run", says: "its clients are rejected")
                 try await company.run(
                     "credence revoke top --dry-run --format table", says: #"clients of the CA "office""#, #""stolen""#)

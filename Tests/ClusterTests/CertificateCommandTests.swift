@@ -92,13 +92,13 @@ extension ClusterTests {
                 try await run(
                     creation
                         + "credence trust add-certificate c.crt --admin; (echo subject=ann; echo 'Sent by:'; cat c.crt) | credence revoke -",
-                    in: shell, exitCode: 1, says: "credence revoke FILE")
+                    in: shell, exitCode: 1, says: "credence revoke \(shell.option) FILE")
                 try await run("credence trust explain c.crt", in: shell)
                 try await run(
                     """
                     openssl req -x509 -key c.key -subj /CN=office -addext keyUsage=keyCertSign -out office.crt
                     credence trust add-certificate office.crt --restricted
-                    """, in: shell, says: "credence authority add FILE")
+                    """, in: shell, says: "credence authority add \(shell.option) FILE")
             }
         }
     }

@@ -17,7 +17,7 @@ extension ClusterTests {
                     try await shell.run("credence audit list --format json").contains("confirm_staleness_policy")
                         ? true : nil
                 }
-                let command = "credence cluster declare-gone web"
+                let command = "credence cluster declare-gone \(shell.option) web"
                 #expect(try await shell.attempt("credence doctor").transcript.contains(command))
                 #expect(try await shell.run("credence cluster declare-gone --all 2>&1").contains(command))
                 try await shell.run(command)

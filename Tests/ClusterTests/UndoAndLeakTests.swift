@@ -26,7 +26,7 @@ extension ClusterTests {
                     credence revoke backend --with-descendants --accept-remaining 2> said
                     grep 'permanently ends 1 OAuth client' said
                     works && exit 1
-                    id=$(grep -oP 'administrator: credence revoke undo \\K[0-9]+' said)
+                    id=$(grep -oP 'administrator: credence revoke undo \(shell.option) \\K[0-9]+' said)
                     echo no | script -qec "credence revoke undo $id" /dev/null > declined && exit 1
                     grep 'Certificate "deputy"' declined
                     credence revoke undo "$id" --dry-run --format json | jq -e '.api_keys == 4 and .administrators_count == 1'
@@ -94,11 +94,11 @@ extension ClusterTests {
                     credence trust issue --name device --out device --restricted
                     { cat first; seq -f 'm-request-%012g' 25000; base64 < device.key; echo; base64 < last; } > app.log
                     credence revoke app.log 2> said && exit 1
-                    grep -F 'credence revoke - < app.log' said
+                    grep -F 'credence revoke \(shell.option) - < app.log' said
                     grep -e --unseen said && exit 1
                     cat first ca.crt > prod.env
                     credence revoke prod.env --dry-run 2> said && exit 1
-                    grep -F 'credence revoke - --dry-run < prod.env' said
+                    grep -F 'credence revoke \(shell.option) - --dry-run < prod.env' said
                     gzip < app.log | credence revoke - 2> said && exit 1
                     grep 'compressed with gzip' said
                     \(Self.newKey) logged > logged

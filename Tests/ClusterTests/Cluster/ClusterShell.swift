@@ -4,12 +4,15 @@ import FoundationEssentials
 struct ClusterShell: Sendable {
     let directory: String
     let environment: [String: String?]
+    /// The option that a suggested command has, because a variable selects the cluster.
+    let option: String
 
     init(_ cluster: TestCluster, directory: String) async throws {
         self.directory = directory
         try Files.makeDirectory("\(directory)/bin")
         try FileManager.default.createSymbolicLink(
             atPath: "\(directory)/bin/credence", withDestinationPath: URL(filePath: Binary.path).path)
+        option = "--address unix:\(await cluster[0].socket)"
         environment = [
             "PATH": "\(directory)/bin:\(ProcessInfo.processInfo.environment["PATH"] ?? "")",
             "CREDENCE_ADDRESS": "unix:\(await cluster[0].socket)", "CREDENCE_TOKEN": nil,

@@ -42,7 +42,8 @@ extension ClusterTests {
             func expectUnconfirmedRevocation() async throws {
                 let declaration = try await voter.operate("cluster", "declare-gone", "--all")
                 #expect(
-                    declaration.errorOutput.contains("credence cluster declare-gone web"), "\(declaration.transcript)")
+                    declaration.errorOutput.contains(/`credence cluster declare-gone --address \S+ web`/),
+                    "\(declaration.transcript)")
                 #expect(try await shell.attempt("credence revoke - --data \(voter.data) < key").exitCode == 1)
                 try await run("credence token verify $(cat key) --data \(verifier.data)")
             }
