@@ -38,6 +38,7 @@ struct DocumentedMachines {
                 print("Skipped \(place): \(box.value("needs") ?? "") is missing")
                 continue
             }
+            for other in box.value("stops")?.split(separator: ",") ?? [] { parts.append("on \(other)\nsystemctl stop credence") }
             parts.append("echo '##### \(place)' >&2\non \(machine)\nexec >\"$FOLDER/output\"")
             // A terminal shows both streams, and so does a sample.
             let isSampled: Bool = page.boxes.first { $0.line > box.line }?.isSample == true
