@@ -100,7 +100,7 @@ struct AuthorityAddition {
         return settings
     }
 
-    /// The request changes no CA that is trusted already. A root may have other settings, because it serves other CAs too.
+    /// A trusted CA keeps its access and its overdue policy. A root serves other CAs too, so it may differ.
     private func compare(_ trusted: AuthorityRecord, with settings: NewAuthority, isIssuing: Bool, in view: TokenView)
         throws(Problem) -> [AuthorityWarning]
     {
