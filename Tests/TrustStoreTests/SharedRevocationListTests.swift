@@ -46,7 +46,7 @@ struct SharedRevocationListTests {
         var log = Log.founded()
         try addOldCertificate(to: &log)
         log.apply(Self.removal(heir: Self.new))
-        #expect(log.state.revocationLists.values.map(\.retainedFor) == ["office"])
+        #expect(log.state.revocationLists.values.map(\.inactiveFor) == ["office"])
     }
 
     @Test("beyond the limit, the oldest retained CRL is deleted", arguments: [8, 9])
@@ -57,7 +57,7 @@ struct SharedRevocationListTests {
             try addOldCertificate(to: &log)
             log.apply(Self.removal(identity: "\(number)"))
         }
-        let retained = log.state.revocationLists.values.compactMap(\.retainedFor)
+        let retained = log.state.revocationLists.values.compactMap(\.inactiveFor)
         #expect(retained.count == limit && !retained.contains("0"))
         #expect(log.state.revokedSerials.count == retained.count)
     }

@@ -79,7 +79,8 @@ package struct RevocationListImport: Sendable {
         return RevocationListParts.plan(serials, asList: id, superseding: others, retainingFor: retainedFor, in: state)
     }
 
-    /// The certificate under which the list is stored. A certificate that is about to be added has the highest version.
+    /// The certificate under which the list is stored: that of the current list, or else the one that was changed least
+    /// recently. So a certificate that is about to be added is chosen only if the CA has no other.
     package var holder: String {
         authority.currentList?.authority ?? authority.certificates.min { $0.version < $1.version }?.fingerprint ?? ""
     }

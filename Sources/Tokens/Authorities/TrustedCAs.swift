@@ -14,7 +14,7 @@ final class TrustedCAs: Sendable {
     init(in state: TrustState, _ set: AuthoritySet) {
         var lists: [AuthorityIdentity: [RevocationListRecord]] = [:]
         for list in state.revocationLists.values.sorted(by: { $0.index < $1.index }) where list.state != .uploading {
-            guard let identity = list.retainedFor.map(AuthorityIdentity.init) ?? set.identity(of: list.authority)
+            guard let identity = list.inactiveFor.map(AuthorityIdentity.init) ?? set.identity(of: list.authority)
             else { continue }
             lists[identity, default: []].append(list)
         }

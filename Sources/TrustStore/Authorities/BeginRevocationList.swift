@@ -48,7 +48,7 @@ package struct BeginRevocationList: AppliedChange {
         var record = RevocationListRecord(
             index: step.index, authority: authority, contents: contents, changedAt: step.now, createdBy: step.author)
         record.merged = merged
-        if isStaged { record.retainedFor = stagedFor }
+        if isStaged { record.inactiveFor = stagedFor }
         step.put(record)
         return step.done(record.id)
     }

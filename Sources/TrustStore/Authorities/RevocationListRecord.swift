@@ -8,7 +8,7 @@ package struct RevocationListRecord: Sendable, Equatable {
     package enum State: Sendable {
         /// Its upload is in progress, and it has no effect.
         case uploading
-        /// It revokes, and becomes active when its CA is added.
+        /// It revokes, but does not count as the CA's CRL until a `NewAuthority` or `ActivateRevocationLists` follows.
         case staged
         case active
         /// It revokes, but does not count as the CA's CRL, and is never overdue.
@@ -19,7 +19,7 @@ package struct RevocationListRecord: Sendable, Equatable {
 
     /// The index of the log entry that began the upload. It identifies the CRL.
     package var index = LogIndex.zero
-    /// The fingerprint of one certificate of the CA that signed the CRL. Empty for a retained CRL.
+    /// The fingerprint of its holder, which is one certificate of the CA. Empty if the list is retained or lost.
     package var authority = ""
     /// The newest of `crls`, with the count of all stored serial numbers.
     package var contents = RevocationListContents()
@@ -29,8 +29,8 @@ package struct RevocationListRecord: Sendable, Equatable {
     /// The time of the last log entry that changed this CRL.
     package var changedAt: Int64 = 0
     package var createdBy = ""
-    /// The CA's name and key, if the CRL is staged, retained or lost.
-    package var retainedFor: String?
+    /// The CA's name and key, if the list is staged, retained or lost. Activating a list clears it.
+    package var inactiveFor: String?
     /// True if it was stored under another certificate of its CA, which has been removed.
     package var isInherited: Bool = false
     /// The ID of the earlier CRL whose stored serial numbers this one has taken over and amended.
@@ -44,12 +44,12 @@ package struct RevocationListRecord: Sendable, Equatable {
     package var crls: [RevocationListContents] { merged?.crls ?? [contents] }
     /// How many of its serial numbers only earlier CRLs list. It is too low by those that several CRLs list.
     package var keptCount: Int64 { max(0, crls.reduce(contents.count) { $0 - $1.count - ($1.delta?.count ?? 0) }) }
-    var isStaged: Bool { retainedFor != nil && !authority.isEmpty }
+    var isStaged: Bool { inactiveFor != nil && !authority.isEmpty }
     var serialsID: String { amends ?? id }
 
     package var state: State {
         guard isInForce else { return .uploading }
-        guard retainedFor != nil else { return .active }
+        guard inactiveFor != nil else { return .active }
         if isStaged { return .staged }
         return isLostByIssuer ? .lost : .retained
     }
@@ -69,7 +69,7 @@ extension RevocationListRecord: TableRow {
         visit("is_in_force", &isInForce)
         visit("changed_at", &changedAt)
         visit("created_by", &createdBy)
-        visit("retained_for", &retainedFor)
+        visit("retained_for", &inactiveFor)
         visit("is_inherited", &isInherited, absent: false)
         visit("amends", &amends)
         visit("narrowed_at", &narrowedAt)

@@ -13,11 +13,11 @@ extension Step {
     /// Keeps a CRL's revocations under the name and key of its CA. If too many CRLs are retained, the oldest is deleted.
     mutating func retain(_ list: RevocationListRecord, for identity: String, evenIfEmpty: Bool = false) {
         guard list.contents.count > 0 || evenIfEmpty else { return }
-        let earlier: [RevocationListRecord] = retainedLists.filter { !$0.isStaged }
+        let earlier: [RevocationListRecord] = inactiveLists.filter { !$0.isStaged }
         if earlier.count >= state.retainedListsMax { forgetLists { $0.id == earlier[0].id } }
         var retained: RevocationListRecord = list
         retained.authority = ""
-        retained.retainedFor = identity
+        retained.inactiveFor = identity
         put(retained)
     }
 
@@ -36,31 +36,31 @@ extension Step {
 
     /// An interrupted request leaves its CRLs staged. If there are too many of them, the oldest is deleted.
     mutating func makeRoomForStagedList() {
-        let staged: [RevocationListRecord] = retainedLists.filter(\.isStaged)
+        let staged: [RevocationListRecord] = inactiveLists.filter(\.isStaged)
         if staged.count >= StateLimits.authoritiesMax { forgetLists { $0.id == staged[0].id } }
     }
 
     mutating func activateStagedLists(ofAuthority fingerprint: String) {
-        for var list in retainedLists where list.authority == fingerprint {
-            list.retainedFor = nil
+        for var list in inactiveLists where list.authority == fingerprint {
+            list.inactiveFor = nil
             put(list)
         }
     }
 
-    /// Deletes retained CRLs until this many serial numbers fit. Returns false if that is not enough.
+    /// Deletes the oldest inactive lists until this many serial numbers fit. Returns false if that is not enough.
     mutating func makeRoom(forSerials count: Int64) -> Bool {
         let storedCount: Int64 = state.revocationLists.values.reduce(0) { $0 + $1.contents.count }
         var excess: Int64 = storedCount + count - Int64(StateLimits.revokedSerialsTotalMax)
-        for list in retainedLists where excess > 0 {
+        for list in inactiveLists where excess > 0 {
             forgetLists { $0.id == list.id }
             excess -= list.contents.count
         }
         return excess <= 0
     }
 
-    /// Oldest first.
-    private var retainedLists: [RevocationListRecord] {
-        state.revocationLists.values.filter { $0.retainedFor != nil }.sorted { $0.id < $1.id }
+    /// The staged, retained and lost lists, oldest first.
+    private var inactiveLists: [RevocationListRecord] {
+        state.revocationLists.values.filter { $0.inactiveFor != nil }.sorted { $0.id < $1.id }
     }
 
     /// Rejects a CRL that is older than the CA's active CRL.

@@ -32,7 +32,7 @@ struct StagedRevocationListTests {
         }
         #expect(try pki.refusal(of: 7) == .certificateRevoked)
         #expect(try pki.refusal(of: 8) == nil)
-        #expect(pki.cluster.view.state.revocationLists.values.map(\.retainedFor) == [nil, nil])
+        #expect(pki.cluster.view.state.revocationLists.values.map(\.inactiveFor) == [nil, nil])
         #expect([pki.rootCertificate, pki.issuingCertificate].map(pki.problems) == [[], []])
     }
 

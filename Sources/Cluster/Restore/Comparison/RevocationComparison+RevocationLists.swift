@@ -43,7 +43,7 @@ extension RevocationComparison {
             .contents
         let isLatest: Bool = replaces(active, list, of: identity)
         // The CA's latest CRL applies as a whole. In any other, the earlier revocations may have been released since.
-        let isFirst: Bool = holder != nil && active == nil && list.retainedFor == nil
+        let isFirst: Bool = holder != nil && active == nil && list.inactiveFor == nil
         let missing: [PackedSerials] = isLatest || isFirst ? unknown : unknown.subtracting(earlier)
         let count: Int = missing.serialCount
         let effect: String = "revoked \(count) more \(count == 1 ? "certificate" : "certificates")"
@@ -68,7 +68,7 @@ extension RevocationComparison {
     /// Whether a CRL is the CA's current one, and is newer than the target's.
     private func replaces(_ active: RevocationListContents?, _ list: RevocationListRecord, of identity: String) -> Bool
     {
-        guard list.retainedFor == nil else { return false }
+        guard list.inactiveFor == nil else { return false }
         guard let active else {
             // If the dropped entries brought the first CRL, an empty one is dropped with it.
             return before.authorities(withIdentity: identity).allSatisfy {
@@ -82,7 +82,7 @@ extension RevocationComparison {
 extension TrustState {
     /// The name and key of the CA that signed the CRL.
     fileprivate func identity(of list: RevocationListRecord) -> String? {
-        list.retainedFor ?? authorities[list.authority]?.identity
+        list.inactiveFor ?? authorities[list.authority]?.identity
     }
 
     /// The certificate under which this state would store a CRL of another state.
