@@ -117,12 +117,13 @@ struct KeyMoveTests {
         }
     }
 
-    @Test("a key that awaits its current secret does not take an older one")
-    func awaitedSecret() async throws {
+    @Test("a key that awaits its current secret does not take an older one", arguments: [false, true])
+    func awaitedSecret(namesOverlaps: Bool) async throws {
         try await KeyKit.withTwo { source, target in
             let first = try await source.create()
             let second = try await source.rotate(first, overlap: 0)
-            let old = try await source.export()[0]
+            let exported = try await source.export()[0]
+            let old = namesOverlaps ? exported : exported.replacing(/,"overlaps":\[.*\]/, with: "")
             let third = try await source.rotate(first, overlap: 0)
             try await target.importLines(source.export())
             let fourth = try await source.rotate(first, overlap: Self.hour)

@@ -11,18 +11,13 @@ package enum ImportedSecret: Sendable {
     /// Both secrets come from rotations in another cluster, and nothing shows which one is newer.
     case unordered
 
-    /// - Parameter namesOverlaps: Whether `key` has all its replaced secrets, even if their lines are in another request.
-    package init(
-        of key: ImportAPIKeys.Key, namesOverlaps: Bool, comparedWith record: NamedTokenRecord, in state: TrustState
-    ) {
+    package init(of key: ImportAPIKeys.Key, comparedWith record: NamedTokenRecord, in state: TrustState) {
         guard let stored: StoredAPIKey = record.apiKey, state.apiKey(withHash: key.hash) == nil else {
             self = .known
             return
         }
         let wasNeverRotated: Bool = stored.hash.tokenID == record.id
-        let mayBeAwaited: Bool = stored.awaitsCurrentSecret && !namesOverlaps
-        let followsStoredSecret: Bool =
-            wasNeverRotated || mayBeAwaited || key.secret.hashes.contains(stored.hash)
+        let followsStoredSecret: Bool = wasNeverRotated || key.secret.hashes.contains(stored.hash)
         let wasRotatedHere: Bool = stored.prefix != nil && !followsStoredSecret
         // A key's ID comes from its first secret, so the stored one has replaced this one.
         let isFirstSecret: Bool = key.hash.tokenID == record.id

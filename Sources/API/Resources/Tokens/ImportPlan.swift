@@ -216,8 +216,7 @@ struct ImportPlan: Sendable {
         let key: ImportAPIKeys.Key = entry.key
         let found: NamedTokenRecord? = state.apiKey(withHash: key.hash) ?? state.namedTokens[key.id]
         guard let record: NamedTokenRecord = found, record.apiKey != nil else { return count(key, as: .alreadyStored) }
-        let namesOverlaps: Bool = entry.json["overlaps"]?.arrayValue != nil
-        let secret = ImportedSecret(of: key, namesOverlaps: namesOverlaps, comparedWith: record, in: state)
+        let secret = ImportedSecret(of: key, comparedWith: record, in: state)
         guard secret != .outdated else {
             differences.noteOutdatedSecret(of: record)
             return count(key, as: .revoked)
@@ -235,6 +234,7 @@ struct ImportPlan: Sendable {
         let rotates: Bool = secret != .known
         if rotates {
             var rotation = ImportKeyRotations.Rotation(of: record, to: key)
+            let namesOverlaps: Bool = entry.json["overlaps"]?.arrayValue != nil
             rotation.endsOtherOverlaps =
                 completesStoredKey(key) && namesOverlaps && state.supports(.endedCredentials)
             rotations.append(rotation)
