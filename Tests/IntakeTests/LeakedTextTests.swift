@@ -102,8 +102,25 @@ struct LeakedTextTests {
             let leak = LeakedText(text)
             let isFound = leak.all.contains(sample.candidate)
             #expect(isFound, "\(stack): \(text)")
-            #expect(leak.isComplete && !leak.hasUnreadableKey, "\(stack): \(text)")
+            #expect(leak.isComplete && !leak.hasUnreadableKey && !leak.hasCutJWT, "\(stack): \(text)")
         }
+    }
+
+    @Test("a JWT that is cut short is reported, unless the text also has all of it")
+    func cutJWT() {
+        for length in 25..<Self.jwt.count {
+            let line = "GET /?token=\(Self.jwt.prefix(length))... 200"
+            #expect(LeakedText(line).hasCutJWT, "\(length)")
+            #expect(!LeakedText(line + "\nBearer " + Self.jwt).hasCutJWT, "\(length)")
+            #expect(LeakedText(line + "\nBearer " + Self.jwt.replacing(".eyJh", with: ".eyJi")).hasCutJWT, "\(length)")
+        }
+    }
+
+    @Test("an encrypted key in base64 is reported, but an encoded digest is not", arguments: [64, 72])
+    func encryptedDER(length: UInt8) {
+        let algorithm: [UInt8] = [0x30, 13, 6, 9, 0x60, 0x86, 0x48, 1, 0x65, 3, 4, 2, 3, 5, 0]
+        let der = [0x30, 17 + length] + algorithm + [4, length] + (0..<length).map { $0 &* 37 }
+        #expect(LeakedText("KEY=" + Base64.encode(der)).hasUnreadableKey == (length > 64))
     }
 
     @Test("a skipped certificate is named, unless it is the issuer of another one")

@@ -67,6 +67,10 @@ struct LeakBatches {
         if leak.hasUnreadableKey {
             warnings.append("A private key in the input could not be read. Revoke its certificate by name or by file.")
         }
+        if leak.hasCutJWT {
+            warnings.append(
+                "A JWT in the input is cut short, so it could not be verified. Revoke it by its ID or its subject.")
+        }
         return warnings
     }
 }

@@ -123,7 +123,7 @@ struct RevocationInput {
         var requests: Requests = try await LeakBatches(remote: remote, base: base).requests(for: leak)
         // If none of the candidates is a secret, the whole text is tried as a name.
         if mayBeName, try await remote.emptyPlan(of: requests.all[0]) != nil { return asText }
-        if !leak.isComplete || leak.hasUnreadableKey { requests.unfinished = Self.remainder }
+        if !leak.isComplete || leak.hasUnreadableKey || leak.hasCutJWT { requests.unfinished = Self.remainder }
         if let warning: String = leak.skippedCertificatesWarning { requests.warnings.append(warning) }
         return requests
     }

@@ -20,6 +20,8 @@ struct LeakSearch {
     private(set) var pem = LeakedPEM()
     private(set) var isComplete: Bool = true
 
+    /// What begins like a JWT, and ends too early. The first line of a wrapped one is among them.
+    private var jwtStarts: Set<ArraySlice<UInt8>> = []
     private var layers: [Layer]
     private var bytesLeft: Int
     private var seenLayers: Set<ArraySlice<UInt8>> = []
@@ -39,10 +41,26 @@ struct LeakSearch {
         }
     }
 
+    /// Whether the text has the beginning of a JWT that was not found whole.
+    var hasCutJWT: Bool {
+        guard !jwtStarts.isEmpty else { return false }
+        // In sorted order, the texts that continue a beginning follow it directly.
+        let sorted: [ArraySlice<UInt8>] = jwtStarts.union(secrets).sorted { $0.lexicographicallyPrecedes($1) }
+        var nextSecret: ArraySlice<UInt8> = []
+        for text in sorted.reversed() {
+            if secrets.contains(text) { nextSecret = text }
+            if !nextSecret.starts(with: text) { return true }
+        }
+        return false
+    }
+
     private mutating func search(_ layer: Layer) {
         pem.read(layer.bytes)
         let wrapped = WrappedLines(layer.bytes)
-        for line in wrapped.lines { searchWords(of: line, depth: layer.depth) }
+        for line in wrapped.lines {
+            searchWords(of: line, depth: layer.depth)
+            jwtStarts.formUnion(SecretFormats.cutJWTs(in: line))
+        }
         // The lines were searched as they are, because a secret can contain what looks like an escape.
         for passage in Self.unescapedPassages(of: wrapped.lines) { add(passage, depth: layer.depth + 1) }
 

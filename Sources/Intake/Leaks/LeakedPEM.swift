@@ -13,6 +13,8 @@ struct LeakedPEM {
     private static let fragmentLength: Int = 12
     /// 256 bits in base64.
     private static let privatePartLengthMin: Int = 43
+    /// An encoded digest has the structure of an encrypted key, but even that of SHA-512 is shorter than any such key.
+    private static let digestInfoBytesMax: Int = 83
 
     private var certificates: [Certificate] = []
     private var keys: [PublicKey] = []
@@ -66,8 +68,8 @@ struct LeakedPEM {
         guard digits.first == UInt8(ascii: "M"), digits.count > Self.privatePartLengthMin,
             let block: PEM.Block = PrivateKey.block(ofDER: EmbeddedBase64.decode(digits))
         else { return }
-        // An encoded digest has the same structure as an encrypted key.
-        guard !add(digits, label: block.label, isKey: true), !PrivateKey.isEncrypted(block) else { return }
+        let isDigest: Bool = PrivateKey.isEncrypted(block) && block.bytes.count <= Self.digestInfoBytesMax
+        guard !isDigest, !add(digits, label: block.label, isKey: true) else { return }
         hasKeyMarker = true
         unreadBodies.append(digits)
     }

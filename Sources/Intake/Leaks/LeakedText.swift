@@ -18,6 +18,8 @@ package struct LeakedText: Sendable {
     package let publicKeys: [String]
     /// Whether a private key is encrypted, damaged or in an unsupported format.
     package let hasUnreadableKey: Bool
+    /// Whether a JWT lacks the end of its signature, so that no member can identify it.
+    package let hasCutJWT: Bool
     /// False if the text has so many nested encodings that the search stopped early.
     package let isComplete: Bool
     /// Names the certificates that do not count as compromised, although the user may have meant them.
@@ -50,6 +52,7 @@ package struct LeakedText: Sendable {
         skippedCertificatesWarning = Self.warning(about: search.pem.certificates(besides: Set(certificates)))
         publicKeys = search.pem.publicKeys
         hasUnreadableKey = search.pem.hasUnreadableKey
+        hasCutJWT = search.hasCutJWT
         isComplete = search.isComplete
     }
 

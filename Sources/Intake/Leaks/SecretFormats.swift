@@ -31,16 +31,41 @@ enum SecretFormats {
         return tokens
     }
 
+    /// The texts that begin like a JWT, but end before its signature does.
+    static func cutJWTs(in line: ArraySlice<UInt8>) -> [ArraySlice<UInt8>] {
+        ByteClass.compactJWS.runs(in: line, lengthMin: LeakSearch.wordBytesMin).flatMap { run in
+            let parts: [ArraySlice<UInt8>] = run.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
+            return parts.indices.dropLast().flatMap { (position: Int) -> [ArraySlice<UInt8>] in
+                // A payload is a JSON object. An encrypted token has other data in its place.
+                guard parts[position + 1].starts(with: PastedToken.encodedObjectPrefix.utf8) else { return [] }
+                let signature: ArraySlice<UInt8> = parts.dropFirst(position + 2).first ?? []
+                let end: Int = signature.isEmpty ? parts[position + 1].endIndex : signature.endIndex
+                return headers(in: parts[position])
+                    .filter { $0.algorithm != "none" && !isComplete(signature, for: $0.algorithm) }
+                    .map { run[$0.start..<end] }
+            }
+        }
+    }
+
+    private static func isComplete(_ signature: ArraySlice<UInt8>, for algorithm: String) -> Bool {
+        PastedToken.signatureLengths(of: algorithm).contains { $0 <= signature.count }
+    }
+
+    /// The places in a part at which a JOSE header begins that ends with the part.
+    private static func headers(in part: ArraySlice<UInt8>) -> [(start: Int, algorithm: String)] {
+        let starts = part.suffix(JWSCompact.bytesMax).positions(of: PastedToken.encodedObjectPrefix)
+        return starts.suffix(headerStartsMax).compactMap { start in
+            let bytes: [UInt8]? = Base64URL.decode(String(decoding: part[start...], as: UTF8.self))
+            return bytes.flatMap { (try? JSON(parsing: $0))?["alg"]?.stringValue }.map { (start, $0) }
+        }
+    }
+
     /// The header ends where its part ends, and its algorithm determines where the signature ends.
     private static func jwts(
         in run: ArraySlice<UInt8>, headerWithin header: ArraySlice<UInt8>, signatureWithin signature: ArraySlice<UInt8>
     ) -> [ArraySlice<UInt8>] {
-        let starts = header.suffix(JWSCompact.bytesMax).positions(of: PastedToken.encodedObjectPrefix)
-        return starts.suffix(headerStartsMax).flatMap { (start: Int) -> [ArraySlice<UInt8>] in
-            guard let bytes: [UInt8] = Base64URL.decode(String(decoding: header[start...], as: UTF8.self)),
-                let algorithm: String = (try? JSON(parsing: bytes))?["alg"]?.stringValue
-            else { return [] }
-            return PastedToken.signatureLengths(of: algorithm)
+        headers(in: header).flatMap { (start: Int, algorithm: String) -> [ArraySlice<UInt8>] in
+            PastedToken.signatureLengths(of: algorithm)
                 .filter { $0 <= signature.count }
                 .map { run[start..<signature.startIndex + $0] }
                 .filter { $0.count <= JWSCompact.bytesMax }
