@@ -95,7 +95,7 @@ struct SuggestedCommandTests {
         var withoutOption: Set<String> = []
         for (place, text) in try Self.messages() where !Self.withoutMessages.contains(where: place.hasPrefix) {
             // A string that begins with the program's name is a whole command, which gets its mark where it is used.
-            let marked = text.replacing(#/("|\\n)credence\s/#, with: "`credence ")
+            let marked = text.replacing(#/("|\\n)credence\s([^"\\]*)/#) { "`credence \($0.2)`" }
             let completed = SuggestedCommands.adding(Self.selection, toCommandsIn: marked, of: Credence.self)
             for words in Self.commands(in: completed) {
                 let alone = "`credence " + words.joined(separator: " ")

@@ -1,3 +1,4 @@
+import Notation
 import Testing
 
 @testable import Commands
@@ -11,8 +12,9 @@ struct UndoCommandsTests {
             "run `credence revoke undo@ 7`, or `credence init`", "run `credence revoke@ - < 'a`b'`",
             "the owner \"my credence doctor\"", "run `credence revoke@ 'eve'\\''s credence doctor'`",
             "run `credence cluster remove@ m1 && credence cluster rotate-secrets@`",
-            "run `credence trust add NAME` on a member", "run `credence login --remote b`", "the user credence cannot",
-            "run `credence doctor` there", "`credence revoke@ --kind owner 'Jenkins on AWS'`",
+            "run `sudo credence trust add NAME` on a member", "run `credence login --remote b`",
+            "the user credence cannot",
+            "run `credence doctor@` on Monday", "`credence revoke@ --kind owner 'Jenkins on AWS'`",
             "`credence revoke@ -- -x`",
             "run `credence revoke@ 'my credence doctor'`, or `credence doctor@`",
             "run `credence revoke@ 'a'\\''` on --remote b'`",
@@ -23,6 +25,18 @@ struct UndoCommandsTests {
         let completed = SuggestedCommands.adding(
             ["--remote", "a"], toCommandsIn: message, of: Credence.self)
         #expect(completed == template.replacing("@", with: " --remote a"))
+    }
+
+    @Test("no name changes where the option goes, and no name is changed", arguments: UInt64(0)..<200)
+    func names(seed: UInt64) {
+        var random = SplitMix64(seed: seed)
+        let pieces = ["`", "'", "\"", "\\", " ", " && ", "credence doctor", " --remote ", "\u{301}", "\u{200D}", "é"]
+        let name = ShellWord.quoted("a" + (0..<6).compactMap { _ in pieces.randomElement(using: &random) }.joined())
+        func message(_ option: String) -> String {
+            "run `credence revoke\(option) \(name) && credence doctor\(option)`, or `credence doctor\(option)`"
+        }
+        let completed = SuggestedCommands.adding(["--remote", "a"], toCommandsIn: message(""), of: Credence.self)
+        #expect(completed == message(" --remote a"))
     }
 
     @Test("the descendants and the owner have separate lines")

@@ -90,7 +90,9 @@ final class AuditBackfillQueue {
             case .success(.mismatch):
                 deliver(
                     .notStored(
-                        reason: "the entries do not match the hash chain; run `credence audit verify` on both members"))
+                        reason:
+                            "the entries do not match the hash chain; run `sudo credence audit verify` on both members")
+                )
             case .failure(let error): deliver(.notStored(reason: error.description))
             }
         }

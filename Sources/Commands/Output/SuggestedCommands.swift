@@ -1,24 +1,18 @@
 package import ArgumentParser
 import JOSE
-import Notation
 import Synchronization
 
 /// Keeps the commands that a command suggests in the cluster that it used. Revocation IDs, names and fingerprints are
 /// often the same in two clusters, so a suggestion could otherwise succeed in the wrong one.
 ///
 /// Most advice comes from a member, in the string fields of the API. A message therefore marks each command with backticks,
-/// and other text is never changed. `SuggestedCommandTests` checks that for every message in the source.
+/// which `SuggestedCommandTests` checks for the whole source. A command for another machine begins with `sudo`, which also
+/// drops the variables that select a cluster.
 package enum SuggestedCommands {
-    private static let starts: [String] = ["`credence ", " && credence "]
+    private static let mark: String = "`credence "
     private static let options: Mutex<[String]?> = Mutex(nil)
     private static let root: Mutex<(any ParsableCommand.Type)?> = Mutex(nil)
     private static let adviceFields: Set<String> = ["advice", "message", "warnings"]
-    /// These follow a command for a machine that lacks the remote, as in "run `credence trust add NAME` on a member".
-    private static let otherMachine: [String] = ["` on ", "` there"]
-    /// A command with one of these has its destination.
-    private static let destinations: [String] = [
-        " --remote ", " --address ", " --data ", " --config ", " --from-directory ",
-    ]
 
     package static func use(root command: any ParsableCommand.Type) { root.withLock { $0 = command } }
 
@@ -52,40 +46,16 @@ package enum SuggestedCommands {
         }
     }
 
-    /// Puts the options directly after the name of each command that connects to a member.
+    /// Reads each marked command line, and writes it with the options. Other text stays as it is.
     static func adding(_ options: [String], toCommandsIn message: String, of root: any ParsableCommand.Type) -> String {
-        let text: String = options.map { " " + Table.printable(ShellWord.quoted($0)) }.joined()
-        var result: String = message
-        for start in starts {
-            var pieces: [Substring] = result.split(separator: start, omittingEmptySubsequences: false)
-            for (position, piece) in pieces.enumerated().dropFirst() where needsOptions(piece) {
-                guard let end: String.Index = endOfName(in: piece, below: root) else { continue }
-                pieces[position] = piece[..<end] + text + piece[end...]
-            }
-            result = pieces.joined(separator: start)
+        var result: String = ""
+        var rest: Substring = message[...]
+        while let found: Range<String.Index> = rest.firstRange(of: mark) {
+            result += rest[...found.lowerBound]
+            rest = rest[found.lowerBound...].dropFirst()
+            let commands: [SuggestedCommand] = SuggestedCommand.read(from: &rest)
+            result += commands.map { $0.text(with: options, in: root) }.joined(separator: " && ")
         }
-        return result
-    }
-
-    /// - Parameter rest: The message after the program's name.
-    private static func needsOptions(_ rest: Substring) -> Bool {
-        // A name that a user has chosen is quoted, and must decide nothing.
-        let parts: [Substring] = rest.replacing("\\'", with: "").split(separator: "'", omittingEmptySubsequences: false)
-        let unquoted: String = stride(from: 0, to: parts.count, by: 2).map { parts[$0] }.joined()
-        let command: Substring = unquoted.prefix { $0 != "`" }
-        let isForOtherMachine: Bool = otherMachine.contains(where: unquoted.dropFirst(command.count).hasPrefix)
-        return !isForOtherMachine && !destinations.contains(where: command.contains)
-    }
-
-    /// Nil unless the text begins with the name of a command that connects to a member.
-    private static func endOfName(in text: Substring, below parent: any ParsableCommand.Type) -> String.Index? {
-        let word: Substring = text.prefix { $0.isLetter || $0 == "-" }
-        guard let command = parent.configuration.subcommands.first(where: { $0._commandName == word }) else {
-            return nil
-        }
-        let rest: Substring = text[word.endIndex...]
-        if rest.hasPrefix(" "), let end: String.Index = endOfName(in: rest.dropFirst(), below: command) { return end }
-        let verb = (command.configuration.defaultSubcommand ?? command) as? any Verb.Type
-        return verb?.hasConnectionOptions == true ? word.endIndex : nil
+        return result + rest
     }
 }

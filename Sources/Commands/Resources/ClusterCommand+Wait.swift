@@ -94,7 +94,8 @@ extension ClusterCommand {
                 guard let reason: String = await members.readiness(of: name) else { continue }
                 obstacles.append(
                     Obstacle(
-                        subject: "readiness of \(name)", detail: reason, advice: "run `credence doctor` on that member")
+                        subject: "readiness of \(name)", detail: reason,
+                        advice: "run `sudo credence doctor` on that member")
                 )
             }
             return obstacles
