@@ -48,7 +48,7 @@ extension Diagnosis {
             if let cause: HaltCause = status[HaltCause.fieldName]?.stringValue.flatMap(HaltCause.init) {
                 let advice: String =
                     cause == .supersededVerifier
-                    ? "wait for this verifier to follow automatically; if it has not within a minute, run `sudo credence doctor` on the successor"
+                    ? "wait for this verifier to follow automatically; if it has not within a minute, run 'credence doctor' on the successor"
                     : "stop this member, run `credence member wipe`, and join again"
                 return failure(reason, advice: advice, alarm: "a-member-was-superseded")
             }
@@ -58,7 +58,7 @@ extension Diagnosis {
         }
         if let reason = status["out_of_service"]?.stringValue {
             return failure(
-                reason, advice: "run `sudo credence member heal` on this member's machine", alarm: "out-of-service")
+                reason, advice: "run 'credence member heal' on this member's machine", alarm: "out-of-service")
         }
         if let reason = status["storage_trouble"]?.stringValue {
             return failure(

@@ -54,7 +54,7 @@ extension Diagnosis {
         case "out_of_service":
             return Finding(
                 check: "member \(name)", outcome: .failure, detail: "online, but out of service",
-                advice: "run `sudo credence doctor` on that member", alarm: "out-of-service")
+                advice: "run 'credence doctor' on that member", alarm: "out-of-service")
         case "recovering":
             return Finding(
                 check: "member \(name)", outcome: .warning,

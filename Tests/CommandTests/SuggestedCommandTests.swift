@@ -50,7 +50,8 @@ struct SuggestedCommandTests {
     /// Without backticks, a command ends before the first word that is no subcommand, option or placeholder.
     private static func commands(in message: String) -> [[String]] {
         message.matches(of: /(`?)credence ([a-z][^`"<|&;,:()]*)/).compactMap { match in
-            let words = match.2.split(separator: " ").map { String($0.hasSuffix(".") ? $0.dropLast() : $0) }
+            let text = match.1.isEmpty ? match.2.prefix { $0 != "'" } : match.2
+            let words = text.split(separator: " ").map { String($0.hasSuffix(".") ? $0.dropLast() : $0) }
             guard match.1.isEmpty else { return words }
             var names = Credence.configuration.subcommands
             var command: [String] = []
@@ -94,6 +95,11 @@ struct SuggestedCommandTests {
     func otherMachines() throws {
         var withoutOption: Set<String> = []
         for (place, text) in try Self.messages() where !Self.withoutMessages.contains(where: place.hasPrefix) {
+            let forOtherMachine = text.matches(of: /(`credence [^`]*`) (on |there)/).map { String($0.1) }
+            for command in forOtherMachine {
+                let completed = SuggestedCommands.adding(Self.selection, toCommandsIn: command, of: Credence.self)
+                #expect(completed == command, "\(place): put a command for another machine in single quotes")
+            }
             // A string that begins with the program's name is a whole command, which gets its mark where it is used.
             let marked = text.replacing(#/("|\\n)credence\s([^"\\]*)/#) { "`credence \($0.2)`" }
             let completed = SuggestedCommands.adding(Self.selection, toCommandsIn: marked, of: Credence.self)

@@ -12,7 +12,7 @@ struct UndoCommandsTests {
             "run `credence revoke undo@ 7`, or `credence init`", "run `credence revoke@ - < 'a`b'`",
             "the owner \"my credence doctor\"", "run `credence revoke@ 'eve'\\''s credence doctor'`",
             "run `credence cluster remove@ m1 && credence cluster rotate-secrets@`",
-            "run `sudo credence trust add NAME` on a member", "run `credence login --remote b`",
+            "run 'credence trust add NAME' on a member", "run `credence login --remote b`",
             "the user credence cannot",
             "run `credence doctor@` on Monday", "`credence revoke@ --kind owner 'Jenkins on AWS'`",
             "`credence revoke@ -- -x`",

@@ -110,7 +110,7 @@ enum RecoveryFindings {
             detail: "the verifier \(name) cannot follow, because the cluster CA that it trusts was replaced"
                 + (isRunning ? "; it is running, and may accept tokens that are revoked here" : ""),
             advice:
-                "run `sudo credence audit export FILE` on it to keep its changes; then stop it, run `credence member wipe` on it, "
+                "run 'credence audit export FILE' on it to keep its changes; then stop it, run `credence member wipe` on it, "
                 + "and start it with a new join token; if it must not return, run `credence cluster remove \(ShellWord.quoted(name))`",
             alarm: "a-verifier-has-not-followed")
     }

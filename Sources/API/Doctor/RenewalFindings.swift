@@ -70,7 +70,7 @@ enum RenewalFindings {
             ),
             warning(
                 "renewable, but overdue or expired", names[.overdue],
-                advice: "Check the timer that runs `trust renew` on the client."),
+                advice: "Check the timer that runs 'credence trust renew' on the client."),
             warning(
                 "not renewable, and expiring within 7 days", expiring, check: expiryCheck,
                 advice: "Issue a new certificate, or run `credence trust edit NAME --renewable`."),

@@ -91,7 +91,7 @@ final class AuditBackfillQueue {
                 deliver(
                     .notStored(
                         reason:
-                            "the entries do not match the hash chain; run `sudo credence audit verify` on both members")
+                            "the entries do not match the hash chain; run 'credence audit verify' on both members")
                 )
             case .failure(let error): deliver(.notStored(reason: error.description))
             }

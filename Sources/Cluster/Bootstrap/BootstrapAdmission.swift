@@ -69,7 +69,7 @@ package final class BootstrapAdmission: Sendable {
             "the cluster has no quorum, so it cannot add or replace a member; start the other members. "
                 + "If they are permanently lost, stop a remaining member and run `credence member recover` on it"
         case .refused(let refusal): "the cluster rejected the join: \(refusal.message)"
-        default: "the cluster cannot add a member now (\(error)); run `sudo credence doctor` on a member"
+        default: "the cluster cannot add a member now (\(error)); run 'credence doctor' on a member"
         }
     }
 }

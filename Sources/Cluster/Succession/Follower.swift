@@ -65,7 +65,7 @@ actor Follower {
         }
         if let lostRevocation, !hasLostRevocations {
             member.logger.error(
-                "this verifier does not join the successor, which lacks some of its revocations; run `sudo credence doctor` there",
+                "this verifier does not join the successor, which lacks some of its revocations; run 'credence doctor' there",
                 metadata: [
                     "successor": "\(address)", "after_index": "\(offer.commonIndex)", "reason": "\(lostRevocation)",
                 ])

@@ -104,7 +104,7 @@ extension Member {
     func supersede(by successor: String) async {
         let advice: String =
             isVerifier
-            ? "if this verifier does not join it automatically, run `sudo credence doctor` there"
+            ? "if this verifier does not join it automatically, run 'credence doctor' there"
             : "stop this member, run `credence member wipe`, and join again"
         let reason: String =
             "\(Self.supersededSummary): the cluster was recovered without this member, or restored from a backup, and "

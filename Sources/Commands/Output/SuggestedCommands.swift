@@ -6,8 +6,8 @@ import Synchronization
 /// often the same in two clusters, so a suggestion could otherwise succeed in the wrong one.
 ///
 /// Most advice comes from a member, in the string fields of the API. A message therefore marks each command with backticks,
-/// which `SuggestedCommandTests` checks for the whole source. A command for another machine begins with `sudo`, which also
-/// drops the variables that select a cluster.
+/// which `SuggestedCommandTests` checks for the whole source. A command for another machine, which lacks the remote, is in
+/// single quotes instead.
 package enum SuggestedCommands {
     private static let mark: String = "`credence "
     private static let options: Mutex<[String]?> = Mutex(nil)

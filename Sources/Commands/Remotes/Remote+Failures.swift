@@ -84,7 +84,7 @@ extension Remote {
         let name: String = ShellWord.quoted(entry.name)
         guard entry.token == nil else { return "run `credence remote add \(name) ADDRESS --token - --force`" }
         return
-            "get a token with `sudo credence trust add NAME` on a member (with --admin or --project), and run `credence remote add \(name) TOKEN --force`"
+            "get a token with 'credence trust add NAME' on a member (with --admin or --project), and run `credence remote add \(name) TOKEN --force`"
     }
 
     private static func brief(_ error: HTTPClientError, at address: String) -> String {

@@ -196,7 +196,7 @@ package struct Remote: Sendable {
         let challenge = response.fields[.wwwAuthenticate] ?? ""
         if Self.code(of: response) == .roleForbids { return "" }
         if [.enrollmentTokenUnknown, .enrollmentTokenExpired].contains(Self.code(of: response)) {
-            return "; an enrollment token works once and can expire, so get a new one with `sudo credence trust add NAME` on a member, with --admin or --project"
+            return "; an enrollment token works once and can expire, so get a new one with 'credence trust add NAME' on a member, with --admin or --project"
         }
         if challenge.contains("insufficient_scope") {
             return login.map { "; you are signed in as \(Table.printable($0.user)), and an administrator can grant you more scopes with `credence issuer rule add`" }

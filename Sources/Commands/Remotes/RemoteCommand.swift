@@ -61,7 +61,7 @@ extension RemoteCommand {
             }
             let credential = try token.map { (text) throws(CommandFailure) in try TokenArgument.read(text) }
             guard [text, credential ?? ""].allSatisfy({ PastedToken.object(sent: $0)?.object["server_name"] == nil }) else {
-                throw .usage("this is a join token, which adds a member with `credence init --join`; for a remote, run `sudo credence trust add NAME` on a member")
+                throw .usage("this is a join token, which adds a member with `credence init --join`; for a remote, run 'credence trust add NAME' on a member")
             }
             let address = ConnectionOptions.hostPort(text)
             if let grant = credential.flatMap({ AddTokenText($0) }) {
@@ -186,7 +186,7 @@ extension RemoteCommand {
             try await store.locked { () throws(CommandFailure) in try store.remove(name) }
             Terminal.error("removed the remote \(name)" + (wasDefault ? "; there is no default remote now" : ""))
             guard let fingerprint = own?.chain.first?.fingerprint else { return }
-            Terminal.error("NOTE: its own client key was deleted. To remove its certificate from the cluster, run `sudo credence trust remove \(fingerprint.prefix(12))` on one of its members.")
+            Terminal.error("NOTE: its own client key was deleted. To remove its certificate from the cluster, run 'credence trust remove \(fingerprint.prefix(12))' on one of its members.")
         }
     }
 }

@@ -95,7 +95,7 @@ extension ClusterCommand {
                 obstacles.append(
                     Obstacle(
                         subject: "readiness of \(name)", detail: reason,
-                        advice: "run `sudo credence doctor` on that member")
+                        advice: "run 'credence doctor' on that member")
                 )
             }
             return obstacles

@@ -55,7 +55,7 @@ extension MemberCore {
     func quarantine(_ cause: String) {
         guard !context.lifecycle.isQuarantined else { return }
         let reason =
-            "\(cause); it will replace its log and state automatically once a majority of the other members agree, or you can run `sudo credence member heal` on it"
+            "\(cause); it will replace its log and state automatically once a majority of the other members agree, or you can run 'credence member heal' on it"
         // Freshness goes first. A client that has seen the quarantine must not have a token accepted afterwards.
         reads.withdrawFreshness(&effects)
         context.lifecycle.quarantineReason = reason

@@ -134,7 +134,7 @@ struct CertificateWalk {
             RenewalSerial(certificate.serial).flatMap(view.state.certificateEntry(renewedWith:)) != nil
         {
             return
-                "this certificate is an earlier or a lost renewal of \(QuotedText.quoted(name)); after a restore, the client must run `trust renew`"
+                "this certificate is an earlier or a lost renewal of \(QuotedText.quoted(name)); after a restore, run 'credence trust renew' on the client"
         }
         return
             "a different certificate is trusted as \(QuotedText.quoted(name)); if this is its renewal, run `credence trust edit \(record.fingerprint.prefix(12)) --certificate FILE`"

@@ -115,7 +115,7 @@ extension MemberCommand {
             lines.append(
                 others.isEmpty
                     ? "It is the only member, so the cluster will be lost unless you have a backup (`credence snapshot save`)."
-                    : "According to its data, it is still in a cluster with \(others.joined(separator: ", ")). Unless that cluster is being restored or recovered, run `sudo credence cluster remove \(ShellWord.quoted(name))` on one of them first, or they will keep counting it as a member.")
+                    : "According to its data, it is still in a cluster with \(others.joined(separator: ", ")). Unless that cluster is being restored or recovered, run 'credence cluster remove \(ShellWord.quoted(name))' on one of them first, or they will keep counting it as a member.")
             return lines
         }
     }

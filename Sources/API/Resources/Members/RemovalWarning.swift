@@ -10,7 +10,7 @@ enum RemovalWarning {
             loss.isCertain
             ? "Only \(record.name) has the audit log entries \(loss.entries)."
             : "\(record.name) may have the last copy of the audit log entries \(loss.entries)."
-        return finding + " To keep them, run `sudo credence audit export FILE` on \(record.name)."
+        return finding + " To keep them, run 'credence audit export FILE' on \(record.name)."
             + " Once it is removed or stopped, run `credence audit export FILE --from-directory DATA_DIRECTORY` instead."
     }
 }
