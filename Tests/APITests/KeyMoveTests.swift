@@ -135,7 +135,7 @@ struct KeyMoveTests {
         }
     }
 
-    @Test("an ended secret does not outlast the current line, in whichever order the lines arrive", arguments: 0..<3)
+    @Test("an ended secret does not outlast the current line, in whichever order the lines arrive", arguments: 0..<4)
     func endedSecret(order: Int) async throws {
         try await KeyKit.withTwo { source, target in
             let first = try await source.create()
@@ -143,7 +143,10 @@ struct KeyMoveTests {
             let ended = try await source.export()[1]
             let second = try await source.rotate(first, overlap: 0)
             let current = try await source.export()[0]
-            let requests = [[[ended], [current]], [[ended, current]], [[current, ended]]]
+            let withoutOverlaps = current.replacing(/,"overlaps":\[.*\]/, with: "")
+            let requests = [
+                [[ended], [current]], [[ended, current]], [[current, ended]], [[ended], [withoutOverlaps]],
+            ]
             for lines in requests[order] { try await target.importLines(lines) }
             #expect(try await target.working([first, second]) == [false, true])
         }

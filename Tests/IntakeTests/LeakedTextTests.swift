@@ -102,18 +102,32 @@ struct LeakedTextTests {
             let leak = LeakedText(text)
             let isFound = leak.all.contains(sample.candidate)
             #expect(isFound, "\(stack): \(text)")
-            #expect(leak.isComplete && !leak.hasUnreadableKey && !leak.hasCutJWT, "\(stack): \(text)")
+            #expect(leak.isComplete && !leak.hasUnreadableKey && leak.cutJWTs.isEmpty, "\(stack): \(text)")
         }
     }
 
     @Test("a JWT that is cut short is reported, unless the text also has all of it")
     func cutJWT() {
-        for length in 25..<Self.jwt.count {
-            let line = "GET /?token=\(Self.jwt.prefix(length))... 200"
-            #expect(LeakedText(line).hasCutJWT, "\(length)")
-            #expect(!LeakedText(line + "\nBearer " + Self.jwt).hasCutJWT, "\(length)")
-            #expect(LeakedText(line + "\nBearer " + Self.jwt.replacing(".eyJh", with: ".eyJi")).hasCutJWT, "\(length)")
+        for missing in 1...43 {
+            let line = "GET /?token=\(Self.jwt.dropLast(missing))... 200"
+            let expected = missing <= 27 ? 1 : 0
+            #expect(LeakedText(line).cutJWTs.map { $0["a"] } == Array(repeating: 1, count: expected), "\(missing)")
+            #expect(LeakedText(line + "\nBearer " + Self.jwt).cutJWTs.isEmpty, "\(missing)")
+            let other = Self.jwt.replacing(".eyJh", with: ".eyJi")
+            #expect(LeakedText(line + "\nBearer " + other).cutJWTs.count == expected, "\(missing)")
         }
+    }
+
+    @Test("a JWT is found across the soft line breaks of a mail")
+    func softBreaks() {
+        let text = "Here is the token that you need: " + Self.jwt + " Thanks"
+        #expect(LeakedText(text.prefix(75) + "=\r\n" + text.dropFirst(75)).candidates.contains(Self.jwt))
+    }
+
+    @Test("a PKCS #12 file in base64 is reported")
+    func pkcs12() {
+        let der: [UInt8] = [0x30, 0x82, 4, 0, 2, 1, 3, 0x30, 0x82] + (0..<60).map { $0 &* 37 }
+        #expect(LeakedText("P12=" + Base64.encode(der)).hasUnreadableKey)
     }
 
     @Test("an encrypted key in base64 is reported, but an encoded digest is not", arguments: [64, 72])

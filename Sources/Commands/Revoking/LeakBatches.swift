@@ -1,4 +1,5 @@
 import Bodies
+import EventLoop
 import Intake
 import JOSE
 
@@ -59,7 +60,14 @@ struct LeakBatches {
         return batches + [Array(candidates[start...])]
     }
 
-    private static func warnings(about leak: LeakedText) -> [String] {
+    private static let namedJWTsMax: Int = 20
+
+    private static func unexpiredCutJWTs(in leak: LeakedText) -> [JSON] {
+        leak.cutJWTs.filter { ($0["exp"]?.integerValue ?? .max) > WallClock.nowSeconds() }
+    }
+
+    /// One for each part of the leak that no member can look up.
+    static func warnings(about leak: LeakedText) -> [String] {
         var warnings: [String] = []
         if !leak.isComplete {
             warnings.append("Parts of the input have too many nested encodings, and could not be searched.")
@@ -67,10 +75,15 @@ struct LeakBatches {
         if leak.hasUnreadableKey {
             warnings.append("A private key in the input could not be read. Revoke its certificate by name or by file.")
         }
-        if leak.hasCutJWT {
-            warnings.append(
-                "A JWT in the input is cut short, so it could not be verified. Revoke it by its ID or its subject.")
+        let cut: [JSON] = unexpiredCutJWTs(in: leak)
+        warnings += cut.prefix(namedJWTsMax).map { claims in
+            let names: [String] = ["jti", "sub"].compactMap { name in
+                claims[name]?.stringValue.map { ", \(name) \(QuotedText.quoted($0))" }
+            }
+            return
+                "A JWT in the input is cut short\(names.joined()). It could not be verified, so revoke it by its ID or subject."
         }
+        if cut.count > namedJWTsMax { warnings.append("The input has \(cut.count - namedJWTsMax) more such JWTs.") }
         return warnings
     }
 }

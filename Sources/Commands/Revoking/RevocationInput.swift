@@ -115,15 +115,16 @@ struct RevocationInput {
         let leak = LeakedText(text, decodedFrom: bytes)
         let candidates: [String] = leak.all
         let isOneShortLine: Bool = text.utf8.count <= Self.nameBytesMax && !text.contains(where: \.isNewline)
-        let mayBeName: Bool = acceptsName && isOneShortLine && !leak.hasPEM && !leak.hasUnreadableKey
+        let hasUnreadableParts: Bool = !LeakBatches.warnings(about: leak).isEmpty
+        let mayBeName: Bool = acceptsName && isOneShortLine && !leak.hasPEM && !hasUnreadableParts
         let asText = Requests(all: [with(text: text)])
         let isOneValue = candidates == [text] || (mayBeName && candidates.isEmpty)
-        if isOneValue { return asText }
+        if isOneValue, !hasUnreadableParts { return asText }
 
         var requests: Requests = try await LeakBatches(remote: remote, base: base).requests(for: leak)
         // If none of the candidates is a secret, the whole text is tried as a name.
         if mayBeName, try await remote.emptyPlan(of: requests.all[0]) != nil { return asText }
-        if !leak.isComplete || leak.hasUnreadableKey || leak.hasCutJWT { requests.unfinished = Self.remainder }
+        if hasUnreadableParts { requests.unfinished = Self.remainder }
         if let warning: String = leak.skippedCertificatesWarning { requests.warnings.append(warning) }
         return requests
     }

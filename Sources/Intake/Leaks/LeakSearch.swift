@@ -20,7 +20,7 @@ struct LeakSearch {
     private(set) var pem = LeakedPEM()
     private(set) var isComplete: Bool = true
 
-    /// What begins like a JWT, and ends too early. The first line of a wrapped one is among them.
+    /// The JWTs that end too early in their line. They may continue on the next one.
     private var jwtStarts: Set<ArraySlice<UInt8>> = []
     private var layers: [Layer]
     private var bytesLeft: Int
@@ -41,17 +41,14 @@ struct LeakSearch {
         }
     }
 
-    /// Whether the text has the beginning of a JWT that was not found whole.
-    var hasCutJWT: Bool {
-        guard !jwtStarts.isEmpty else { return false }
-        // In sorted order, the texts that continue a beginning follow it directly.
-        let sorted: [ArraySlice<UInt8>] = jwtStarts.union(secrets).sorted { $0.lexicographicallyPrecedes($1) }
-        var nextSecret: ArraySlice<UInt8> = []
-        for text in sorted.reversed() {
-            if secrets.contains(text) { nextSecret = text }
-            if !nextSecret.starts(with: text) { return true }
+    /// The header and payload of each JWT whose signature is incomplete, and that was not found whole elsewhere.
+    var cutJWTs: [ArraySlice<UInt8>] {
+        guard !jwtStarts.isEmpty else { return [] }
+        func signedPart(_ jwt: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+            jwt[..<(jwt.lastIndex(of: UInt8(ascii: ".")) ?? jwt.endIndex)]
         }
-        return false
+        let whole = Set<ArraySlice<UInt8>>(secrets.map(signedPart))
+        return Set(jwtStarts.map(signedPart)).subtracting(whole).sorted { $0.lexicographicallyPrecedes($1) }
     }
 
     private mutating func search(_ layer: Layer) {

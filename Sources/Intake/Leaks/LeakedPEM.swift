@@ -21,7 +21,7 @@ struct LeakedPEM {
     private var seenBodies: Set<ArraySlice<UInt8>> = []
     private var seenDER: Set<[UInt8]> = []
     private var hasKeyMarker: Bool = false
-    private var hasPrivateJWK: Bool = false
+    private var hasUnsupportedKey: Bool = false
     /// The complete bodies of private keys that could not be read in that form.
     private var unreadBodies: [ArraySlice<UInt8>] = []
     /// All fragments of the private keys.
@@ -35,7 +35,7 @@ struct LeakedPEM {
             read(block: text[start..<end].dropFirst(Self.beginMarker.utf8.count).prefix(Self.bodyBytesMax))
         }
         if !text.positions(of: "kty").isEmpty, Self.objects(in: text).contains(where: Self.isPrivateJWK) {
-            hasPrivateJWK = true
+            hasUnsupportedKey = true
         }
     }
 
@@ -65,20 +65,26 @@ struct LeakedPEM {
     /// Reads a private key that is base64 of DER on one line, as in an environment variable.
     mutating func read(base64 digits: ArraySlice<UInt8>) {
         // This is how the tag of a DER sequence begins.
-        guard digits.first == UInt8(ascii: "M"), digits.count > Self.privatePartLengthMin,
-            let block: PEM.Block = PrivateKey.block(ofDER: EmbeddedBase64.decode(digits))
-        else { return }
+        guard digits.first == UInt8(ascii: "M"), digits.count > Self.privatePartLengthMin else { return }
+        let der: [UInt8] = EmbeddedBase64.decode(digits)
+        if Self.isPKCS12(der) { hasUnsupportedKey = true }
+        guard let block: PEM.Block = PrivateKey.block(ofDER: der) else { return }
         let isDigest: Bool = PrivateKey.isEncrypted(block) && block.bytes.count <= Self.digestInfoBytesMax
         guard !isDigest, !add(digits, label: block.label, isKey: true) else { return }
         hasKeyMarker = true
         unreadBodies.append(digits)
     }
 
+    /// Such a file is a sequence of version 3 and a sequence of PKCS #7 (RFC 7292, section 4), with lengths of two bytes.
+    private static func isPKCS12(_ der: [UInt8]) -> Bool {
+        der.starts(with: [0x30, 0x82]) && der.dropFirst(4).starts(with: [2, 1, 3, 0x30, 0x82])
+    }
+
     var publicKeys: [String] { Set(keys.map { PEM.encode(label: "PUBLIC KEY", $0.spki) }).sorted() }
 
     /// A key that another layer of the text had in a readable form does not count.
     var hasUnreadableKey: Bool {
-        guard !hasPrivateJWK else { return true }
+        guard !hasUnsupportedKey else { return true }
         guard !keys.isEmpty else { return hasKeyMarker }
         return unreadBodies.contains { !Self.overlaps($0, distinctiveFragments) }
     }

@@ -1,4 +1,5 @@
 import Crypto
+package import JOSE
 import Notation
 
 /// The strings in a log, a configuration file or a command line that could be secrets. Only a member can tell which of
@@ -18,8 +19,8 @@ package struct LeakedText: Sendable {
     package let publicKeys: [String]
     /// Whether a private key is encrypted, damaged or in an unsupported format.
     package let hasUnreadableKey: Bool
-    /// Whether a JWT lacks the end of its signature, so that no member can identify it.
-    package let hasCutJWT: Bool
+    /// The claims of each JWT that lacks the end of its signature, so that no member can verify it.
+    package let cutJWTs: [JSON]
     /// False if the text has so many nested encodings that the search stopped early.
     package let isComplete: Bool
     /// Names the certificates that do not count as compromised, although the user may have meant them.
@@ -52,7 +53,10 @@ package struct LeakedText: Sendable {
         skippedCertificatesWarning = Self.warning(about: search.pem.certificates(besides: Set(certificates)))
         publicKeys = search.pem.publicKeys
         hasUnreadableKey = search.pem.hasUnreadableKey
-        hasCutJWT = search.hasCutJWT
+        cutJWTs = search.cutJWTs.compactMap { signed in
+            let payload: ArraySlice<UInt8> = signed.drop { $0 != UInt8(ascii: ".") }.dropFirst()
+            return try? JSON(parsing: EmbeddedBase64.decode(payload))
+        }
         isComplete = search.isComplete
     }
 

@@ -31,24 +31,17 @@ enum SecretFormats {
         return tokens
     }
 
-    /// The texts that begin like a JWT, but end before its signature does.
+    /// The JWTs that end inside their signature. Without a signature, as in a redacted log, a JWT is not a secret.
     static func cutJWTs(in line: ArraySlice<UInt8>) -> [ArraySlice<UInt8>] {
         ByteClass.compactJWS.runs(in: line, lengthMin: LeakSearch.wordBytesMin).flatMap { run in
             let parts: [ArraySlice<UInt8>] = run.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
-            return parts.indices.dropLast().flatMap { (position: Int) -> [ArraySlice<UInt8>] in
-                // A payload is a JSON object. An encrypted token has other data in its place.
-                guard parts[position + 1].starts(with: PastedToken.encodedObjectPrefix.utf8) else { return [] }
-                let signature: ArraySlice<UInt8> = parts.dropFirst(position + 2).first ?? []
-                let end: Int = signature.isEmpty ? parts[position + 1].endIndex : signature.endIndex
-                return headers(in: parts[position])
-                    .filter { $0.algorithm != "none" && !isComplete(signature, for: $0.algorithm) }
-                    .map { run[$0.start..<end] }
+            return zip(parts, parts.dropFirst(2)).flatMap { (header, signature) -> [ArraySlice<UInt8>] in
+                guard signature.count >= LeakSearch.wordBytesMin else { return [] }
+                return headers(in: header)
+                    .filter { PastedToken.signatureLengths(of: $0.algorithm).allSatisfy { signature.count < $0 } }
+                    .map { run[$0.start..<signature.endIndex] }
             }
         }
-    }
-
-    private static func isComplete(_ signature: ArraySlice<UInt8>, for algorithm: String) -> Bool {
-        PastedToken.signatureLengths(of: algorithm).contains { $0 <= signature.count }
     }
 
     /// The places in a part at which a JOSE header begins that ends with the part.

@@ -4,6 +4,7 @@
 struct WrappedLines {
     /// The widths at which programs and terminals wrap.
     private static let widths: ClosedRange<Int> = 8...1_024
+    private static let mailWidths: ClosedRange<Int> = 70...78
     /// Indentation, and the marks of quoted mail and of tables.
     private static let leadingMarks = ByteClass(" \t>|")
 
@@ -20,7 +21,8 @@ struct WrappedLines {
         lines = text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map { line in
             line.last == UInt8(ascii: "\r") ? line.dropLast() : line
         }
-        let isQuotedPrintable: Bool = lines.count > 1 && !text.positions(of: "=3D").isEmpty
+        let hasSoftBreak: Bool = lines.contains { Self.mailWidths.contains($0.count) && $0.last == UInt8(ascii: "=") }
+        let isQuotedPrintable: Bool = lines.count > 1 && (hasSoftBreak || !text.positions(of: "=3D").isEmpty)
         trailingMarks = isQuotedPrintable ? Self.mailMarks : Self.shellMarks
     }
 

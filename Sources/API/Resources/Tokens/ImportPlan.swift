@@ -234,9 +234,8 @@ struct ImportPlan: Sendable {
         let rotates: Bool = secret != .known
         if rotates {
             var rotation = ImportKeyRotations.Rotation(of: record, to: key)
-            let namesOverlaps: Bool = entry.json["overlaps"]?.arrayValue != nil
             rotation.endsOtherOverlaps =
-                completesStoredKey(key) && namesOverlaps && state.supports(.endedCredentials)
+                completesStoredKey(key) && state.supports(.endedCredentials)
             rotations.append(rotation)
         }
         if rotates, completesStoredKey(key) {
