@@ -48,6 +48,17 @@ package struct RevocationListImporter: Sendable {
         }
     }
 
+    /// The holder of a list that waits for `ActivateRevocationLists`. The lists of `additions` do not, because each
+    /// `NewAuthority` activates its own.
+    package func holderToActivate(after result: FetchedRevocationList) -> String? {
+        guard let list: RevocationListRecord = result.list, list.state == .staged else { return nil }
+        return isAboutToBeAdded(list.authority) ? nil : list.authority
+    }
+
+    private func isAboutToBeAdded(_ fingerprint: String) -> Bool {
+        additions.contains { $0.fingerprint == fingerprint }
+    }
+
     private func plan(_ lists: [RevocationList], of identity: AuthorityIdentity) async throws(RevocationListFetchError)
         -> RevocationListImport
     {
@@ -66,8 +77,8 @@ package struct RevocationListImporter: Sendable {
     /// The leader deletes what an abandoned upload leaves behind.
     private func upload(_ plan: RevocationListImport, by actor: TrustStore.Actor) async throws(ProposeError) {
         guard var begin: BeginRevocationList = plan.begin else { return }
-        let waitsForOthers: Bool = stagesFirstList && begin.merged != nil && plan.authority.currentList == nil
-        if waitsForOthers || additions.contains(where: { $0.fingerprint == plan.holder }) {
+        let waitsForOthers: Bool = stagesFirstList && begin.canStageForTrustedCA && plan.authority.currentList == nil
+        if waitsForOthers || isAboutToBeAdded(plan.holder) {
             begin.stagedFor = plan.authority.identity.text
         }
         let id: String = try await destination.commit(begin, by: actor).result.id

@@ -8,9 +8,13 @@ package struct BeginRevocationList: AppliedChange {
     /// The fingerprint of the CA.
     package var authority = ""
     package var contents = RevocationListContents()
-    /// The CA's name and key, if the CRL is staged. Without `merged`, the certificate must not be trusted yet.
+    /// The CA's name and key, if the CRL is staged.
     package var stagedFor: String?
+    /// Set in every entry from `Feature.lastingRevocations` on.
     package var merged: MergedCRLs?
+
+    /// Before `Feature.lastingRevocations`, only the list of a certificate that is not trusted yet can be staged.
+    package var canStageForTrustedCA: Bool { merged != nil }
 
     init() {}
 
@@ -30,7 +34,7 @@ package struct BeginRevocationList: AppliedChange {
 
     /// A CA has at most one upload in progress. A new upload replaces an abandoned one.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        let isStaged: Bool = stagedFor != nil && (merged != nil || step.state.authorities[authority] == nil)
+        let isStaged: Bool = stagedFor != nil && (canStageForTrustedCA || step.state.authorities[authority] == nil)
         if isStaged {
             step.makeRoomForStagedList()
         } else {

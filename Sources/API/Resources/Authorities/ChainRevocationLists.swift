@@ -8,6 +8,20 @@ import TrustStore
 
 /// Finds the CA of each CRL and URL in an `AuthorityAddition`, and commits them together with the new CAs.
 struct ChainRevocationLists {
+    /// A CRL URL of the request, with the settings for fetching it.
+    private struct Source {
+        let url: String
+        let refreshSeconds: Int64?
+        let serverAuthorities: [[UInt8]]?
+
+        func edit(of authority: Certificate) -> ChangeAuthority {
+            var edit = ChangeAuthority(
+                fingerprint: authority.fingerprint, listURL: url, listRefreshSeconds: refreshSeconds)
+            edit.listServerAuthorities = serverAuthorities
+            return edit
+        }
+    }
+
     private let exchange: Exchange
     private let chain: [Certificate]
     /// The state with the new CAs, but without their CRLs.
@@ -65,14 +79,8 @@ struct ChainRevocationLists {
         let serverAuthorities: [[UInt8]]? = try body.serverAuthorities(\.crlCA)
         let download = RevocationListDownload(
             for: lineage, serverAuthorities: serverAuthorities?.unlessEmpty, into: exchange.destination)
-        func edit(giving url: String, to issuer: Certificate) -> ChangeAuthority {
-            var edit = ChangeAuthority(
-                fingerprint: issuer.fingerprint, listURL: url, listRefreshSeconds: body.crlRefreshSeconds)
-            edit.listServerAuthorities = serverAuthorities
-            return edit
-        }
-
         for url in locations.sorted() {
+            let source = Source(url: url, refreshSeconds: body.crlRefreshSeconds, serverAuthorities: serverAuthorities)
             let found: RevocationListBundle
             do throws(RevocationListFetchError) {
                 found = try await download.run(url)
@@ -80,12 +88,12 @@ struct ChainRevocationLists {
                 guard mayFail, !error.isUnsupportedSource else {
                     throw .badRequest("nothing was changed, because the CRL at \(url) cannot be used: \(error)")
                 }
-                try await assign(edit(giving: url, to: chain[0]), to: chain[0], downloaded: .failure(error))
+                try await assign(source, to: chain[0], downloaded: .failure(error))
                 continue
             }
             try check(found)
             for part in found.parts {
-                try await assign(edit(giving: url, to: part.issuer), to: part.issuer, downloaded: .success(found))
+                try await assign(source, to: part.issuer, downloaded: .success(found))
             }
         }
     }
@@ -104,24 +112,24 @@ struct ChainRevocationLists {
 
     /// Takes one CA's complete CRLs from a download, fetches their delta CRLs, and gives the CA the URL.
     private mutating func assign(
-        _ edit: ChangeAuthority, to issuer: Certificate,
+        _ source: Source, to issuer: Certificate,
         downloaded: Result<RevocationListBundle, RevocationListFetchError>
     ) async throws(Problem) {
-        // The fetch of the delta CRLs needs the CA's record as it will be stored, with its `crl_ca`.
-        let edited: TokenView = planned.applying([edit], at: exchange.member.time.roughSeconds)
-        guard let record: AuthorityRecord = edited.state.authorities[issuer.fingerprint] else { return }
+        // Nothing is committed here. The fetch of the delta CRLs only needs the CA's future record, with its `crl_ca`.
+        let preview: TokenView = planned.applying([source.edit(of: issuer)], at: exchange.member.time.roughSeconds)
+        guard let record: AuthorityRecord = preview.state.authorities[issuer.fingerprint] else { return }
         var fetch = RevocationListFetch(of: record, issuer, into: exchange.destination)
         fetch.take(downloaded)
         if fetch.error == nil {
             await fetch.downloadDeltas()
             bundle.add(fetch.lists, of: issuer)
         }
-        if try setURL(edit, of: issuer) { fetches.append(fetch) }
+        if try setURL(source, of: issuer) { fetches.append(fetch) }
     }
 
     /// Returns false for a CA above the chain that has a URL already, because this one may serve only a copy of its CRL.
-    private mutating func setURL(_ edit: ChangeAuthority, of issuer: Certificate) throws(Problem) -> Bool {
-        let url: String = edit.listURL ?? ""
+    private mutating func setURL(_ source: Source, of issuer: Certificate) throws(Problem) -> Bool {
+        let url: String = source.url
         if !chain.contains(issuer), let ownURL: String = planned.authority(issuer.issuerIdentity).source?.listURL {
             if ownURL != url {
                 notes.append(.note("The CA \(CertificateFile.name(issuer)) keeps its CRL URL \(ownURL)."))
@@ -137,7 +145,7 @@ struct ChainRevocationLists {
             // A `NewAuthority` has the request's other settings already.
             additions[position].listURL = url
         } else {
-            edits.append(edit)
+            edits.append(source.edit(of: issuer))
         }
         return true
     }

@@ -75,8 +75,7 @@ struct RevocationListIntake {
             do throws(Problem) {
                 let result: FetchedRevocationList = try await store(part)
                 warnings += result.warnings.map { AuthorityWarning("\(name): \($0)") }
-                // The list of a CA that is about to be added is not returned. Its `NewAuthority` activates it.
-                if let list = result.list, list.state == .staged { staged.append(list.authority) }
+                if let holder: String = importer.holderToActivate(after: result) { staged.append(holder) }
                 imported.append(name)
             } catch {
                 guard error.status == .badRequest else { throw error }
