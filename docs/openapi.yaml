@@ -1789,6 +1789,7 @@ paths:
               properties:
                 subject:
                   type: string
+                  description: "A subject. With unseen set to false, it can be a person's verified address."
                 reason:
                   type:
                     - string
@@ -1923,6 +1924,7 @@ paths:
               properties:
                 subject:
                   type: string
+                  description: "A subject. With unseen set to false, it can be a person's verified address."
                 reason:
                   type:
                     - string
@@ -2893,7 +2895,7 @@ paths:
       security:
         -
           bearer: []
-      x-credence-role: "audit or tokens or revoke"
+      x-credence-role: "audit or tokens or revoke or clients"
       parameters:
         -
           name: after
@@ -2917,7 +2919,7 @@ paths:
         -
           name: subject
           in: query
-          description: "Return only entries about exactly this subject, its tokens and its API keys, and about the certificates and trusted CAs with this name or fingerprint."
+          description: "Return only entries about exactly this subject or the person with this address, its tokens and its API keys, and about the certificates and trusted CAs with this name or fingerprint."
           schema:
             type: string
         -
@@ -2930,7 +2932,7 @@ paths:
         -
           name: actor
           in: query
-          description: "Return only entries by this actor: a subject, or the name, ID or fingerprint of a certificate or client."
+          description: "Return only entries by this actor: a subject, a person's address, or the name, ID or fingerprint of a certificate or client."
           schema:
             type: string
         -
@@ -5853,7 +5855,7 @@ paths:
       security:
         -
           bearer: []
-      x-credence-role: "tokens or certificates or revoke or audit or backup or introspect"
+      x-credence-role: "tokens or certificates or revoke or audit or backup or introspect or clients"
       parameters:
         -
           name: consistency
@@ -9738,6 +9740,90 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+  "/1.0/people":
+    get:
+      operationId: listPeople
+      tags:
+        - issuers
+      summary: "List the people who have signed in, latest first. The ID of an item is its subject"
+      x-credence-scope: read
+      security:
+        -
+          bearer: []
+      parameters:
+        -
+          name: limit
+          in: query
+          description: "Maximum number of items to return, 1 to 5000. Default: 1000."
+          schema:
+            type: integer
+            format: int64
+        -
+          name: after
+          in: query
+          description: "ID of the last item of the previous page."
+          schema:
+            type: string
+        -
+          name: subject
+          in: query
+          description: "Return only this subject."
+          schema:
+            type: string
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Cluster"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
+      responses:
+        "200":
+          description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/PersonListResponse"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/oidc/backchannel-logout":
     post:
       operationId: backChannelLogout
@@ -10209,6 +10295,7 @@ paths:
       security:
         -
           bearer: []
+      x-credence-role: clients
       parameters:
         -
           name: limit
@@ -10310,6 +10397,7 @@ paths:
       security:
         -
           bearer: []
+      x-credence-role: clients
       x-credence-exceptions:
         effect: "It takes no access away."
       parameters:
@@ -10331,7 +10419,12 @@ paths:
               properties:
                 name:
                   type: string
-                  description: "Display name."
+                  description: "Unique display name."
+                client_id:
+                  type:
+                    - string
+                    - "null"
+                  description: "ID of the client and subject of its tokens, such as shop/checkout. Default: a random ID, or the name if a role creates the client."
                 scopes:
                   type: array
                   items:
@@ -10430,6 +10523,7 @@ paths:
       security:
         -
           bearer: []
+      x-credence-role: clients
       parameters:
         -
           name: id
@@ -10503,6 +10597,7 @@ paths:
       security:
         -
           bearer: []
+      x-credence-role: clients
       parameters:
         -
           name: id
@@ -10646,6 +10741,7 @@ paths:
       security:
         -
           bearer: []
+      x-credence-role: clients
       parameters:
         -
           name: id
@@ -10735,6 +10831,7 @@ paths:
       security:
         -
           bearer: []
+      x-credence-role: clients
       parameters:
         -
           name: id
@@ -10848,7 +10945,7 @@ paths:
       security:
         -
           bearer: []
-      x-credence-role: "tokens or certificates or revoke or audit or backup or introspect"
+      x-credence-role: "tokens or certificates or revoke or audit or backup or introspect or clients"
       parameters:
         -
           name: limit
@@ -10952,7 +11049,7 @@ paths:
                   type: array
                   items:
                     type: string
-                  description: "Permissions of the role: tokens, certificates, revoke, audit, backup, introspect."
+                  description: "Permissions of the role: tokens, certificates, revoke, audit, backup, introspect, clients."
                 subjects:
                   type:
                     - array
@@ -11055,7 +11152,7 @@ paths:
       security:
         -
           bearer: []
-      x-credence-role: "tokens or certificates or revoke or audit or backup or introspect"
+      x-credence-role: "tokens or certificates or revoke or audit or backup or introspect or clients"
       parameters:
         -
           name: name
@@ -11166,7 +11263,7 @@ paths:
                     - "null"
                   items:
                     type: string
-                  description: "Permissions of the role: tokens, certificates, revoke, audit, backup, introspect."
+                  description: "Permissions of the role: tokens, certificates, revoke, audit, backup, introspect, clients."
                 subjects:
                   type:
                     - array
@@ -11405,7 +11502,7 @@ paths:
                     - "null"
                   items:
                     type: string
-                  description: "Permissions of the role: tokens, certificates, revoke, audit, backup, introspect."
+                  description: "Permissions of the role: tokens, certificates, revoke, audit, backup, introspect, clients."
                 subjects:
                   type:
                     - array
@@ -15488,7 +15585,7 @@ paths:
       security:
         -
           bearer: []
-      x-credence-role: "tokens or certificates or revoke or audit or backup or introspect"
+      x-credence-role: "tokens or certificates or revoke or audit or backup or introspect or clients"
       requestBody:
         content:
           "application/json":
@@ -16297,7 +16394,7 @@ components:
           description: "The subject of the token, if it is stored."
         target_name:
           type: string
-          description: "The current name of the certificate or the trusted CA that the entry is about."
+          description: "The current name of the certificate, trusted CA or person that the entry is about."
       description: "An entry of the audit log."
     AuditGap:
       type: object
@@ -17012,6 +17109,11 @@ components:
           type: object
           additionalProperties: true
           description: "The claims of the caller's token, if an external issuer signed it."
+        issuer_rules:
+          type: array
+          items:
+            type: string
+          description: "The issuer's rules, if the caller's token depends only on those."
       description: "The resources on which the caller's credential depends."
     Certificate:
       type: object
@@ -17737,6 +17839,7 @@ components:
             - fingerprint_prefix
             - name
             - subject_without_issuer
+            - address
             - format
         works:
           type: boolean
@@ -17802,7 +17905,7 @@ components:
           type:
             - string
             - "null"
-          description: "The name of the certificate in created_by, if it is one."
+          description: "The name of the certificate in created_by, or the address of that person."
         expires_at:
           type: string
           format: date-time
@@ -19955,6 +20058,14 @@ components:
             - "at+jwt"
             - JWT
           description: "The typ header of the client's tokens, unless a request has requested_token_type. Default: at+jwt."
+        role:
+          type: string
+          description: "The role through which the client was created."
+        created_by_name:
+          type: string
+        blocked_by:
+          type: string
+          description: "Present if the credential is rejected now, but can work again. It is the reason, such as role_changed."
         effective_everywhere:
           type: boolean
           description: "In the response to a change, whether it is certain that every member enforces it."
@@ -20310,6 +20421,70 @@ components:
         metadata:
           "$ref": "#/components/schemas/OwnerAccess"
       description: "An envelope whose metadata field holds the result."
+    Person:
+      type: object
+      required:
+        - subject
+        - email
+        - name
+        - scopes
+        - signed_in_at
+        - suspended
+      properties:
+        subject:
+          type: string
+        email:
+          type:
+            - string
+            - "null"
+          description: "Null unless the provider has verified the address."
+        name:
+          type:
+            - string
+            - "null"
+          description: "The person may have chosen it."
+        scopes:
+          type: array
+          items:
+            type: string
+          description: "The scopes and roles of the last sign-in."
+        signed_in_at:
+          type: string
+          format: date-time
+          description: "The last sign-in or renewal, accurate to a day."
+        suspended:
+          type: boolean
+      description: "A person who has signed in at an identity provider."
+    PersonListResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          type: array
+          items:
+            "$ref": "#/components/schemas/Person"
+      description: "An envelope whose metadata field holds the result."
     PlanEntry:
       type: object
       required:
@@ -20599,6 +20774,10 @@ components:
           type: integer
           format: int64
           description: "The number of certificates that can no longer be renewed. Absent if there are none."
+        stopped_clients:
+          type: integer
+          format: int64
+          description: "The number of OAuth clients that stop working. Absent if there are none."
         effective_everywhere:
           type: boolean
           description: "In the response to a change, whether it is certain that every member enforces it."
@@ -21164,6 +21343,7 @@ components:
               - audit
               - backup
               - introspect
+              - clients
         subjects:
           type: array
           items:
@@ -21249,6 +21429,10 @@ components:
           type: integer
           format: int64
           description: "The number of certificates that can no longer be renewed. Absent if there are none."
+        stopped_clients:
+          type: integer
+          format: int64
+          description: "The number of OAuth clients that stop working. Absent if there are none."
         warnings:
           type: array
           items:
@@ -21476,6 +21660,14 @@ components:
           description: "The name of the caller's certificate or stored token, if it has one."
         cluster:
           "$ref": "#/components/schemas/ClusterSummary"
+        auth_email:
+          type: string
+          description: "The verified address of a person who signed in."
+        auth_roles:
+          type: array
+          items:
+            type: string
+          description: "The roles that the caller holds, if any."
       description: "Server information. The optional fields are present only for an authenticated caller."
     ServerEnvironment:
       type: object
@@ -21842,6 +22034,7 @@ components:
               - audit
               - backup
               - introspect
+              - clients
         subjects:
           type: array
           items:
@@ -21884,6 +22077,10 @@ components:
           type: integer
           format: int64
           description: "The number of certificates that can no longer be renewed. Absent if there are none."
+        stopped_clients:
+          type: integer
+          format: int64
+          description: "The number of OAuth clients that stop working. Absent if there are none."
         effective_everywhere:
           type: boolean
           description: "In the response to a change, whether it is certain that every member enforces it."
@@ -22014,6 +22211,11 @@ components:
           type:
             - string
             - "null"
+        email:
+          type: string
+          description: "The verified address, if the subject is a person."
+        created_by_name:
+          type: string
       description: "A subject whose tokens and API keys are rejected until it is resumed."
     SuspensionListResponse:
       type: object
@@ -22076,6 +22278,9 @@ components:
         still_works_count:
           type: integer
           format: int64
+        email:
+          type: string
+          description: "The verified address, if the subject is a person."
       description: "The state of a subject after a request to suspend or resume it."
     SuspensionResultResponse:
       type: object
@@ -22142,7 +22347,7 @@ components:
           type:
             - string
             - "null"
-          description: "The name of the certificate in created_by, if it is one."
+          description: "The name of the certificate in created_by, or the address of that person."
         expires_at:
           type: string
           format: date-time

@@ -32,7 +32,7 @@ package struct CommandFailure: Error, Equatable {
     }
 
     package static func refused(_ message: String) -> CommandFailure { CommandFailure(status: .refused, message: message) }
-    static func notFound(_ message: String) -> CommandFailure {
+    package static func notFound(_ message: String) -> CommandFailure {
         var failure = refused(message)
         failure.httpStatus = 404
         return failure

@@ -87,9 +87,12 @@ package struct ProviderClient: Sendable {
 
     /// Revokes a refresh token (RFC 7009). The provider reports no error for a token that it no longer knows. Does
     /// nothing if the provider has no revocation endpoint.
-    package func revoke(refreshToken: String, at document: ProviderDocument) async throws(SignInError) {
-        guard let endpoint = try document.url(of: .revocation) else { return }
+    /// - Returns: False if the provider has no such endpoint.
+    @discardableResult
+    package func revoke(refreshToken: String, at document: ProviderDocument) async throws(SignInError) -> Bool {
+        guard let endpoint = try document.url(of: .revocation) else { return false }
         _ = try await call(endpoint, [("token", refreshToken), ("token_type_hint", "refresh_token")], document)
+        return true
     }
 
     /// Metadata lists the authentication methods of the provider, but a client or an endpoint may accept only one of them.

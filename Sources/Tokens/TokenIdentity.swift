@@ -4,6 +4,9 @@ import TrustStore
 
 /// What a token says about its holder. The kind of signer decides which claims count.
 struct TokenIdentity {
+    /// Has the assigned ID of an OAuth client if `client_id` is a chosen one.
+    static let clientClaim: String = "credence_client"
+
     let method: VerificationMethod
     let keyID: String
     let keyVersion: LogIndex
@@ -14,7 +17,7 @@ struct TokenIdentity {
     private(set) var lineage = TokenLineage()
     /// Nil unless a trusted issuer signed the token.
     private(set) var foreign: ForeignOrigin?
-    /// The `client_id` of a token that the cluster issued.
+    /// The client that obtained a token of the cluster.
     private(set) var client: String?
     /// The certificate of `client`, if a trusted CA admitted it without a trust store entry.
     private(set) var authorityClient: AuthorityClient?
@@ -74,7 +77,7 @@ struct TokenIdentity {
         scopes = VerifiedToken.scopes(of: claims, &faults)
         if !VerifiedToken.canBeRevoked(tokenID) { faults.append(.idNotRevocable) }
         lineage = TokenLineage(claims, faults: &faults)
-        client = claims.object["client_id"]?.stringValue
+        client = (claims.object[Self.clientClaim] ?? claims.object["client_id"])?.stringValue
         do { authorityClient = try AuthorityClient(claims, client: client) } catch {
             faults.append(.unreadableClientCertificate)
         }

@@ -15,6 +15,10 @@ package struct TokenLineage: Sendable {
     /// When the oldest parent token was issued, or when the user signed in at a trusted issuer. Nil if the token states
     /// neither time.
     package private(set) var issuedAt: Int64?
+    /// The `Principal.digest` of the person as whom the token acts, if that is not its subject.
+    private(set) var person: String?
+
+    static let personClaim: String = "credence_person"
 
     /// The name of the trusted issuer that issued the oldest parent token.
     var issuer: String? { keyIDs.first.flatMap(IssuerKeyName.init)?.issuer }
@@ -30,6 +34,7 @@ package struct TokenLineage: Sendable {
         tokenIDs = Self.ids(in: "parent_jti", claims, &faults)
         keyIDs = Self.ids(in: "parent_kid", claims, &faults)
         clients = Self.ids(in: "parent_client", claims, &faults)
+        person = claims.object[Self.personClaim]?.stringValue
         guard let value = claims.object["parent_iat"] else { return }
         issuedAt = value.integerValue
         if issuedAt == nil { faults.append(.unreadableParentTime) }

@@ -111,7 +111,7 @@ enum TokenRules {
 
     private static func hold(on token: VerifiedToken, in view: TokenView) -> TokenFault? {
         if token.apiKey?.isDisabled == true { return .keyDisabled }
-        return !view.state.suspensions.isEmpty && view.state.suspensions.keys.contains(token.subjectRevocationName) ? .subjectSuspended : nil
+        return !view.state.suspensions.isEmpty && view.suspension(of: token) != nil ? .subjectSuspended : nil
     }
 
     private static func role(_ token: VerifiedToken, in view: TokenView) -> TokenFault? {

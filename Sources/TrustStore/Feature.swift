@@ -13,10 +13,17 @@ package enum Feature: Sendable {
     case authenticatedBackups
     /// A pending key stops waiting for caches when the key that it replaces stops signing. It never replaces a newer key.
     case promptSuccessors
+    /// A token from an exchange depends only on the issuer rules that granted its access.
+    case ruleDependence
+    /// The cluster records who signs in, and a person's suspension covers the tokens that act as them.
+    case people
+    /// Roles can own OAuth clients, a client can have a chosen ID, and new names of clients are unique.
+    case teamClients
 
     var level: Int64 {
         switch self {
         case .namedAccess, .lastingRevocations, .endedCredentials, .authenticatedBackups, .promptSuccessors: 9
+        case .ruleDependence, .people, .teamClients: 9
         }
     }
 }

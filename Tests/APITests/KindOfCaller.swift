@@ -96,7 +96,7 @@ extension KindOfCaller {
         var older = withToken("a token that is older than its role", try await served.mint("o", ["role:tokens"]))
         older.challenge = tooLittle
         var kinds = [older]
-        for name in ["tokens", "certificates", "revoke", "audit", "backup", "introspect"] {
+        for name in ["tokens", "certificates", "revoke", "audit", "backup", "introspect", "clients"] {
             let role: JSON = ["name": .string(name), "allow": [.string(name)], "subjects": ["**"], "audiences": ["**"]]
             _ = try await served.operate("POST", "/1.0/roles", role)
             kinds.append(

@@ -287,6 +287,10 @@ struct PermissionTests {
             "audit": ["GET /1.0/audit", "GET /1.0/audit/head", "GET /1.0/events"],
             "backup": ["GET /1.0/snapshot"],
             "introspect": ["POST /oauth2/introspect"],
+            "clients": [
+                "POST /1.0/clients", "GET /1.0/clients", "GET /1.0/clients/{id}", "PATCH /1.0/clients/{id}",
+                "DELETE /1.0/clients/{id}", "POST /1.0/clients/{id}/secret", "GET /1.0/audit",
+            ],
         ]
         #expect(opened == expected.mapValues(common.union))
     }

@@ -1,5 +1,6 @@
 import Crypto
 import Intake
+import JOSE
 import Notation
 import TestTraits
 import Testing

@@ -279,7 +279,7 @@ enum Fixtures {
     ] + renewals + ClientAudiencesTests.changes + RenewalSerialTests.changes + APIKeyCommandTests.changes + RestoredStateTests.changes + APIKeyCommandTests.edits + AdmissionTests.changes + RevocationListDifferenceTests.changes + ClientTokenFormatTests.changes
         + APIKeyCommandTests.conditions + ReversibleRevocationTests.changes + KeyReclamationTests.changes + SharedRevocationListTests.changes
         + RevocationListDifferenceTests.amendingChanges + RevocationListDifferenceTests.partialChanges + RestoredStateTests.reviews
-        + ImportedRotationTests.changes + [verifyingSecret] + LastingRevocationTests.changes
+        + ImportedRotationTests.changes + [verifyingSecret] + LastingRevocationTests.changes + PersonRecordTests.changes
 
     static var verifyingSecret: ImportKey {
         var secret = imported("i1")

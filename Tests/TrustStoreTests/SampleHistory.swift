@@ -31,6 +31,7 @@ struct SampleHistory {
         addAuthorities()
         addIssuers()
         addRoles()
+        addPeopleAndTeamClients()
         addRevocations()
         addRandomChanges(seed: UInt64(TrustState.featureLevel), count: 40)
         addRecovery()
@@ -230,6 +231,22 @@ struct SampleHistory {
         var removal = Lasting.removal(of: fingerprint)
         removal.heir = Fixtures.fingerprint("b")
         add(Revoke(.certificate(fingerprint: fingerprint), reason: nil), removal)
+    }
+
+    private mutating func addPeopleAndTeamClients() {
+        add(all: PersonRecordTests.changes)
+        let limits = RoleLimits(allow: [.clients], subjects: ["team/*"], scopes: ["reports"], audiences: ["api"])
+        add(PutRole(name: "team", newID: "team", limits: limits))
+        var holder = tracedActor
+        holder.role = ActingRole(RoleRecord(id: "team", name: "team"))
+        var client = NewOAuthClient(
+            id: Fixtures.client(7).id, name: "team/a", scopes: ["reports"], secretHash: Fixtures.secretHash(7))
+        client.chosenID = "team/a"
+        client.audiences = ["api"]
+        var namesake = Fixtures.client(8)
+        namesake.name = "team/a"
+        add(client, by: holder)
+        add(namesake, RemoveRole(name: "team"))
     }
 
     private mutating func addIssuers() {

@@ -26,7 +26,7 @@ enum AccessReport {
     private static func describe(_ item: AccessItem, in state: TrustState) -> Body<AccessItemFields> {
         Body {
             $0.kind = item.kind.rawValue
-            $0.id = item.id
+            $0.id = item.kind == .oauthClient ? state.oauthClients[item.id]?.subject ?? item.id : item.id
             $0.name = item.name
             $0.subject = item.subject
             $0.scopes = item.scopes
@@ -34,7 +34,7 @@ enum AccessReport {
             $0.own = !item.isMade
             $0.createdAt = item.createdAt
             $0.createdBy = item.createdBy
-            $0.createdByName = state.certificates[item.createdBy]?.name
+            $0.createdByName = state.name(ofActor: item.createdBy)
             $0.expiresAt = item.expiresAt
             $0.use = Body<ClientUseFields>(ofKind: item.kind.rawValue, id: item.id, in: state)
             $0.blockedBy = item.standing.obstacle?.rawValue

@@ -27,10 +27,5 @@ enum ConsoleSession {
 
 extension Caller {
     /// Whether the caller is the web console, acting for a user.
-    var isConsole: Bool {
-        switch self {
-        case .token(let token), .certificate(_, let token?): token.client == ConsoleSession.client
-        default: false
-        }
-    }
+    var isConsole: Bool { presentedToken?.client == ConsoleSession.client }
 }

@@ -56,6 +56,7 @@ struct ConsoleSessions {
             mint.scopes = mint.scopes.map { RoleScope.isRole($0) ? $0 : StandardScope.read.rawValue }
             return try mintAsLastKnown(mint).token
         }
+        if let token: VerifiedToken = exchange.caller.presentedToken { try await exchange.noteSignIn(with: token) }
         // Admin sessions are named so that they appear in the token list, which is checked when a user leaves.
         if mint.scopes == [StandardScope.admin.rawValue] { mint.name = ConsoleSession.client }
         return try await exchange.member.mint(mint, by: exchange.actor).token
@@ -80,6 +81,7 @@ struct ConsoleSessions {
                 )
             }
             mint.client = client
+            mint.dependOnGrantingRules(of: token, in: exchange.view.tokens)
             mint.claims = token.claimsKept
             mint.certificateFingerprint = token.boundThumbprint
             mint.expiresAtMax = token.expiresAt

@@ -51,7 +51,7 @@ struct ConsoleSignOut {
 
     /// A failure is ignored. Only members can decrypt the refresh token, and they no longer use it.
     private func revokeAtProvider(_ renewal: ConsoleRenewal) async {
-        try? await ProviderCalls(to: renewal.provider, for: exchange).call {
+        _ = try? await ProviderCalls(to: renewal.provider, for: exchange).call {
             (client, document) async throws(SignInError) in
             try await client.revoke(refreshToken: renewal.refreshToken, at: document)
         }

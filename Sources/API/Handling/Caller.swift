@@ -28,7 +28,7 @@ indirect enum Caller: Sendable {
         case .operatingSystemUser(let userID): "uid:\(userID)"
         case .token(let token): token.subject
         case .roleHolder(let holder, _): holder.id
-        case .client(let record): record.id
+        case .client(let record): record.subject
         case .certificate(let record, _), .metrics(let record): record.fingerprint
         }
     }

@@ -47,6 +47,7 @@ struct EndpointTable: Sendable {
             ProjectEndpoints.all,
             AuthorityEndpoints.all,
             IssuerEndpoints.all,
+            PeopleEndpoint.all,
             BackChannelLogout.all,
             IssuingEndpoints.all,
             ClusterListEndpoints.all,

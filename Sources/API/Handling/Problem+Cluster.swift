@@ -190,7 +190,7 @@ extension RefusalCode {
             .authorityUnknown, .clientUnknown, .issuerUnknown, .issuerRuleUnknown, .roleUnknown: .notFound
         case .clusterExists, .clusterNotFounded, .requestReused, .limitReached, .memberNameTaken, .memberIDTaken,
             .memberKeyTaken, .joinTokenExists, .signingKeyExists, .signingKeyState, .namedTokenExists,
-            .certificateExists, .certificateRevoked, .addTokenExists, .authorityExists, .revocationListUnknown, .revocationFinal, .clientExists, .issuerExists, .issuerRuleExists, .roleExists, .secretRevoked:
+            .certificateExists, .certificateRevoked, .addTokenExists, .authorityExists, .revocationListUnknown, .revocationFinal, .clientExists, .clientNameTaken, .issuerExists, .issuerRuleExists, .roleExists, .secretRevoked:
             .conflict
         }
     }

@@ -8,6 +8,7 @@ struct RoleRequirement: Sendable, Equatable {
     static let audit = anyOf(.audit)
     static let backup = anyOf(.backup)
     static let introspect = anyOf(.introspect)
+    static let clients = anyOf(.clients)
     static let anyPermission = RoleRequirement(permissions: RolePermission.allCases)
     /// The roles that issue or revoke credentials.
     static let credentials = anyOf(.tokens, .certificates, .revoke)

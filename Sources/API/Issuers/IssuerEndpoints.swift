@@ -40,6 +40,9 @@ enum IssuerEndpoints {
                     \.audiences,
                     "must list the audiences (aud) to accept, so that tokens issued for other services are rejected")
             }
+            guard !body.issuer.contains("{tenantid}") else {
+                throw body.problem(\.issuer, "must have your tenant's ID in place of {tenantid}")
+            }
             if let conflict = ReservedIssuerNames.conflict(of: name) {
                 throw .field("name", "is reserved because \(conflict); choose another name")
             }

@@ -98,7 +98,7 @@ struct IntrospectionEndpoint {
         body.sub = token.subject
         body.username = token.subject
         body.jti = token.tokenID
-        body.clientID = token.client
+        body.clientID = token.client == nil ? nil : token.claims["client_id"]?.stringValue
         body.iss = token.issuer
         body.iat = token.issuedAt
         body.nbf = token.notBeforeAt

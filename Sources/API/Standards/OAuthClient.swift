@@ -1,3 +1,4 @@
+import HashTreeCollections
 import JOSE
 import Tokens
 import TrustStore
@@ -62,6 +63,11 @@ struct OAuthClient {
         certificate = nil
         certificatesClaim = nil
     }
+
+    var chosenID: String? { record?.chosenID }
+
+    /// The role through which the client was created.
+    func role(in state: TrustState) -> RoleRecord? { record?.roleID.flatMap { state.roles[$0] } }
 
     /// The claims that an administrator has fixed for the client's own tokens.
     var fixedClaims: JSONObject { record?.claims?.object ?? JSONObject() }

@@ -20,7 +20,9 @@ struct OAuthClientAuthentication {
         let assertion: ClientAssertion?
         do throws(RejectionReason) {
             // The request had a wrong client secret, or this member could not check its credential.
-            if case .untrusted(let reason?) = exchange.caller, reason == .unknownClient || reason.isOfMember {
+            if case .untrusted(let reason?) = exchange.caller,
+                [.unknownClient, .roleChanged].contains(reason) || reason.isOfMember
+            {
                 throw reason
             }
             assertion = try clientAssertion(text)
@@ -45,6 +47,9 @@ struct OAuthClientAuthentication {
         if reason.isOfMember { return OAuthError(.temporarilyUnavailable, Problem(ofMember: reason).message) }
         if reason == .tokenRevoked { return .assertionUsed }
         if reason == .unknownClient { return .wrongSecret }
+        if reason == .roleChanged {
+            return OAuthError(.invalidClient, "the client exceeds the role through which it was created")
+        }
         var cause = reason.disclosed
         if reason == .expired || reason == .notYetValid {
             // The assertions of libraries can exceed this limit, and the reason alone does not reveal it.

@@ -15,9 +15,13 @@ struct OAuthGrant {
 
     func grant(_ request: OAuthTokenRequest, to client: OAuthClient) async throws(OAuthError) -> Answer {
         var mint: MintRequest
+        var exchanged: VerifiedToken?
         switch request.grant {
         case .clientCredentials: mint = try credentials(request, client)
-        case .exchange(let token): mint = try narrowed(token, request, client)
+        case .exchange(let text):
+            let token: VerifiedToken = try exchangeableToken(text)
+            mint = try narrowed(token, request, client)
+            exchanged = token
         }
         guard !mint.audiences.contains(ConsoleSession.audience) else {
             throw OAuthError(.invalidTarget, "this audience is reserved for console sessions")
@@ -30,7 +34,17 @@ struct OAuthGrant {
         if let seconds = request.lifetimeSeconds {
             mint.lifetimeSeconds = min(seconds, mint.lifetimeSeconds ?? exchange.state.settings.tokenSecondsDefault)
         }
+        mint.client?.chosenID = client.chosenID
+        if let role: RoleRecord = client.role(in: exchange.state) {
+            mint.lifetimeSeconds = role.lifetime(
+                default: mint.lifetimeSeconds ?? exchange.state.settings.tokenSecondsDefault)
+        }
         if request.isBound { try bindToCertificate(&mint, of: client) }
+        do throws(ProposeError) {
+            if let exchanged { try await exchange.noteSignIn(with: exchanged) }
+        } catch {
+            throw OAuthError(.temporarilyUnavailable, Problem(error).message)
+        }
         let token = try await issue(mint, to: client)
         var answer = Body<OAuthTokenFields>()
         answer.accessToken = token.token
@@ -80,7 +94,7 @@ struct OAuthGrant {
                     ? "the client is restricted, so its tokens cannot have any scopes"
                     : "the client may request only these scopes: \(permitted.text)")
         }
-        var mint = MintRequest(subject: client.id, scopes: scopes)
+        var mint = MintRequest(subject: client.chosenID ?? client.id, scopes: scopes)
         mint.audiences = try audiences(requested: exchange.state.resolved(audiences: request.audiences), by: client)
         if let secondsMax = client.limit(in: exchange.state)?.secondsMax {
             mint.lifetimeSeconds = min(secondsMax, exchange.state.settings.tokenSecondsDefault)
@@ -104,9 +118,8 @@ struct OAuthGrant {
     /// The request for a token exchange. The new token has at most the scopes and the lifetime of the subject token. It keeps
     /// that token's certificate binding, and is revoked with it.
     private func narrowed(
-        _ text: String, _ request: OAuthTokenRequest, _ client: OAuthClient
+        _ token: VerifiedToken, _ request: OAuthTokenRequest, _ client: OAuthClient
     ) throws(OAuthError) -> MintRequest {
-        let token = try exchangeableToken(text)
         let requested: [String] = RootURL.respelled(exchange.state.resolved(audiences: request.audiences)) {
             allows($0, to: client, exchanging: token)
         }
@@ -149,6 +162,7 @@ struct OAuthGrant {
         }
         chain.certificates = client.certificatesClaim
         mint.client = chain
+        mint.dependOnGrantingRules(of: token, in: exchange.view.tokens)
         // The token is dated from the sign-in, so that a revocation that this member has not seen yet also covers it.
         request.history?.backdate(&mint)
         return mint

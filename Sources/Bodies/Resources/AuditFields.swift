@@ -78,7 +78,7 @@ package struct AuditEntryFields: Fields {
     package let raw = OptionalField("raw", .object(AuditRawEntryFields.self), "Present with raw=1.")
     package let label = Included<TokenLabelFields>()
     package let targetName = OptionalField(
-        "target_name", .string, "The current name of the certificate or the trusted CA that the entry is about.")
+        "target_name", .string, "The current name of the certificate, trusted CA or person that the entry is about.")
 
     package init() {}
 }

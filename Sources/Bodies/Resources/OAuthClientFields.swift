@@ -18,13 +18,20 @@ package struct OAuthClientFields: Fields {
     package let audiences = OptionalField("audiences", .strings, "Patterns for the audiences of its tokens.")
     package let exchangeFrom = OptionalField("exchange_from", .strings)
     package let format = Included<ClientTokenFormatFields>()
+    package let role = OptionalField("role", .string, "The role through which the client was created.")
+    package let createdByName = OptionalField("created_by_name", .string)
+    package let blockedBy = OptionalField("blocked_by", .string, TokenFields.blockedBySummary)
     package let propagation = Included<ChangeEffectFields>()
 
     package init() {}
 }
 
 package struct NewOAuthClientFields: Fields {
-    package let name = Field("name", .text, "Display name.")
+    package let name = Field("name", .text, "Unique display name.")
+    package let clientID = OptionalField(
+        "client_id", .string(max: StateLimits.textBytesMax).checked(OAuthClientID.flaw),
+        "ID of the client and subject of its tokens, such as shop/checkout. Default: a random ID, or the name if a role creates the client."
+    )
     package let scopes = Field(
         "scopes", .strings(max: StateLimits.scopesMax, each: StateLimits.scopeBytesMax).checked(flaw(inClientScopes:)),
         "Scopes that the client's tokens may have. read allows introspection, and admin allows administration."

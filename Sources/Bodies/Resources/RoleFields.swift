@@ -88,6 +88,8 @@ package struct RoleEffectFields: Fields {
     package let stoppedRenewals = OptionalField(
         "stopped_renewals", .integer,
         "The number of certificates that can no longer be renewed. Absent if there are none.")
+    package let stoppedClients = OptionalField(
+        "stopped_clients", .integer, "The number of OAuth clients that stop working. Absent if there are none.")
 
     package init() {}
 }

@@ -18,6 +18,8 @@ package struct ServerFields: Fields {
     package let authEntryName = OptionalField(
         "auth_entry_name", .string, "The name of the caller's certificate or stored token, if it has one.")
     package let cluster = OptionalField("cluster", .object(ClusterSummaryFields.self))
+    package let authEmail = OptionalField("auth_email", .string, "The verified address of a person who signed in.")
+    package let authRoles = OptionalField("auth_roles", .strings, "The roles that the caller holds, if any.")
 
     package init() {}
 }
@@ -85,6 +87,8 @@ package struct CallerSourcesFields: Fields {
     package let authorities = Field("authorities", .strings)
     package let issuerClaims = OptionalField(
         "issuer_claims", .anyObject, "The claims of the caller's token, if an external issuer signed it.")
+    package let issuerRules = OptionalField(
+        "issuer_rules", .strings, "The issuer's rules, if the caller's token depends only on those.")
 
     package init() {}
 }

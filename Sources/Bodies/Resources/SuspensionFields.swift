@@ -1,5 +1,6 @@
 package struct SuspensionRequestFields: Fields {
-    package let subject = Field("subject", .text)
+    package let subject = Field(
+        "subject", .text, "A subject. With unseen set to false, it can be a person's verified address.")
     package let reason = OptionalField("reason", .text, "The reason, for the audit log and for explanations.")
     package let unseen = Field(
         "unseen", .boolean, "Set to false to get the status 404 for a subject that has no stored token.", absent: true)
@@ -16,6 +17,7 @@ package struct SuspensionResultFields: Fields {
     package let warnings = Field("warnings", .strings)
     package let effect = Included<ChangeEffectFields>()
     package let remainder = Included<StillWorksFields>()
+    package let email = OptionalField("email", .string, "The verified address, if the subject is a person.")
 
     package init() {}
 }
@@ -28,6 +30,8 @@ package struct SuspensionFields: Fields {
     package let createdBy = Field("created_by", .string)
     package let role = NullableField("role", .string, "The role that suspended it, while that role exists.")
     package let reason = NullableField("reason", .string)
+    package let email = OptionalField("email", .string, "The verified address, if the subject is a person.")
+    package let createdByName = OptionalField("created_by_name", .string)
 
     package init() {}
 }

@@ -15,7 +15,7 @@ package struct TokenFields: Fields {
     package let createdAt = Field("created_at", .time)
     package let createdBy = Field("created_by", .string)
     package let createdByName = NullableField(
-        "created_by_name", .string, "The name of the certificate in created_by, if it is one.")
+        "created_by_name", .string, "The name of the certificate in created_by, or the address of that person.")
     package let expiresAt = Field(
         "expires_at", .time, "For an API key that does not expire, this is the end of the year 9999.")
     package let revoked = Field("revoked", .boolean, absent: false)

@@ -12,7 +12,7 @@ struct Duties {
         ActivateSigningKeys(), RotateSigningKeys(), SettleSigningKeys(),
         SweepTokens(), ForgetEndedRevocations(), SweepRevocationLists(), FetchRevocationLists(), FetchIssuerKeys(),
         SweepIssuedCertificates(), SignClusterList(), EndOverlap(), RenewCertificates(), FollowFeatureLevel(),
-        ForgetReplicas(), SweepBroadRevocations(), ForgetRevokedKeys(), FollowStalenessPolicy(),
+        ForgetReplicas(), SweepBroadRevocations(), ForgetRevokedKeys(), FollowStalenessPolicy(), SweepPeople(),
     ]
 
     init(term: Term) { self.term = term }

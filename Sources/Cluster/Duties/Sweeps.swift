@@ -45,3 +45,15 @@ struct SweepIssuedCertificates: Duty {
         }
     }
 }
+
+/// Deletes the records of people who no longer sign in.
+struct SweepPeople: Duty {
+    private var sweeps: Throttle = Throttle(.seconds(60))
+
+    mutating func perform(_ round: inout Round) {
+        guard round.mayForget, sweeps.admits(round.now) else { return }
+        if round.state.forgettablePeople(at: round.logTime).contains(where: { _ in true }) {
+            round.propose(ForgetPeople())
+        }
+    }
+}

@@ -26,6 +26,8 @@ extension IssuerFetchError: CustomStringConvertible {
             "\(url): the server's certificate is not issued by a trusted CA; pass the CA certificate with --issuer-ca"
         case .server(let url, let error): "\(url): \(error)"
         case .noDocument(let url): "\(url): the response is not an OpenID Connect discovery document"
+        case .otherIssuer(let name?, let url) where name.contains("{tenantid}"):
+            "the discovery document at \(url) serves many tenants; use the issuer URL with your tenant's ID"
         case .otherIssuer(let name?, let url):
             "the discovery document at \(url) names the issuer \"\(Self.visible(name))\"; use exactly that value as the issuer, because it is the iss of its tokens. If the document is not below that value, also pass its URL with --discovery-url"
         case .otherIssuer(nil, let url): "\(url): the discovery document has no issuer"

@@ -21,10 +21,11 @@ extension Member {
         guard freshness(of: view).isFresh else { throw .memberStale }
         guard let now = time.seconds else { throw .clockUnsure }
         let hash = ClientSecretHash.of(secret)
-        guard OAuthClientID.isValid(id), let record = view.state.oauthClients[id],
+        guard let record = view.state.oauthClient(withSubject: id),
             record.secretHashes(at: now).contains(where: { constantTimeEqual($0, hash) })
         else { throw .unknownClient }
-        uses.record(client: id, secretHash: hash, in: view.tokens, now: now)
+        guard view.state.isWithinItsRole(record) else { throw .roleChanged }
+        uses.record(client: record.id, secretHash: hash, in: view.tokens, now: now)
         return record
     }
 
@@ -44,10 +45,10 @@ extension Member {
             throw .refused(
                 CommandRefusal(
                     .requestReused,
-                    "an earlier attempt of this request generated a secret, which cannot be shown again; rotate the secret of the client \(committed.result.id)"
+                    "an earlier attempt of this request generated a secret, which cannot be shown again; rotate the secret of the client \(client.chosenID ?? committed.result.id)"
                 ))
         }
-        return grant
+        return ClientGrant(id: client.chosenID ?? grant.id, secret: grant.secret)
     }
 
     /// - Parameter overlapSeconds: How long the previous secret remains valid.
@@ -55,7 +56,7 @@ extension Member {
         ofClient id: String, overlapSeconds: Int64, expectedVersion: LogIndex? = nil, by actor: TrustStore.Actor,
         requestID: RequestID? = nil
     ) async throws(ProposeError) -> ClientGrant {
-        let grant = ClientGrant(id: id, secret: ClientSecret.make())
+        let grant = ClientGrant(id: view.state.oauthClients[id]?.subject ?? id, secret: ClientSecret.make())
         let hash = ClientSecretHash.of(grant.secret)
         var change = ChangeOAuthClient(id: id, secret: .init(hash: hash, formerSeconds: overlapSeconds))
         change.expectedVersion = expectedVersion

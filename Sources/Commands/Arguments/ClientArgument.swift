@@ -16,6 +16,7 @@ enum ClientArgument {
             "\(ClientCommand.path)?name=\(PercentEncoding.encode(text))", by: \.clientID)
         let ids: [String] = listed.map(\.clientID)
         guard let id: String = ids.first else {
+            if OAuthClientID.flaw(inChosen: text) == nil { return text }
             throw .notFound("there is no client with this name or ID; see `credence client list`")
         }
         guard ids.count == 1 else {

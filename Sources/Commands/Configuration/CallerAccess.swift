@@ -18,6 +18,9 @@ struct CallerAccess: Sendable {
     /// Whether the caller may be an administrator through this rule of the issuer.
     func depends(onRule rule: JSON, of issuer: ConfigurationEntry) -> Bool {
         guard depends(on: issuer), rule["scopes"]?.texts.contains("admin") == true else { return false }
+        if let names: [String] = sources["issuer_rules"]?.texts {
+            return names.contains(rule["name"]?.stringValue ?? "")
+        }
         guard let claims else { return true }
         return ConfigurationRules.issuerRule(rule).matches(claims)
     }
@@ -41,7 +44,10 @@ struct CallerAccess: Sendable {
         guard let claims else {
             // The claims of the original token are not known, so the new configuration must not take anything away.
             let removesAudience = !Set(old.texts("audiences")).isSubset(of: new.texts("audiences"))
-            return removesAudience || old.rules.contains { depends(onRule: $0, of: old) && !new.rules.contains($0) }
+            // A rule that only grows keeps its tokens. The member's rehearsal decides that.
+            let needsRehearsal: Bool = sources["issuer_rules"] != nil
+            let changesOwnRule: Bool = old.rules.contains { depends(onRule: $0, of: old) && !new.rules.contains($0) }
+            return removesAudience || (changesOwnRule && !needsRehearsal)
         }
         let changesAudiences = new.values["audiences"] != old.values["audiences"]
         let callerAudiences = Self.audiences(in: claims, fallbackClaim: new.text("audience_claim"))
@@ -64,7 +70,7 @@ struct CallerAccess: Sendable {
         case .roles, .certificates, .authorities: return false
         case .clients: return differs("audiences") || !Set(old.texts("scopes")).isSubset(of: new.texts("scopes"))
         case .issuers:
-            // A token that was exchanged for one of the issuer is rejected as soon as a rule changes.
+            // A token that was exchanged for one of the issuer may be rejected when a rule changes.
             if claims == nil, !new.rules.starts(with: old.rules) { return true }
             guard let before = old.values["keys"]?["keys"]?.arrayValue,
                 let after = new.values["keys"]?["keys"]?.arrayValue

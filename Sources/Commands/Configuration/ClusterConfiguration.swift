@@ -47,7 +47,7 @@ struct ClusterConfiguration: Sendable {
         if resource["type"] == "server" { return .ofMember }
         if resource["revoked"] == true { return .revoked }
         if resource["renewable"] == true { return .renewable }
-        if entry.kind == .certificates {
+        if entry.kind == .certificates || entry.kind == .clients {
             // `role` is set only while the role exists, but `role_id` stays after its removal.
             if resource["role"]?.stringValue != nil { return .ofRole }
             if resource["role_id"]?.stringValue != nil { return .ofRemovedRole }

@@ -163,7 +163,7 @@ struct ConfigurationPlan {
         return matches
     }
 
-    /// Each cluster assigns its own client IDs, so a client whose ID is unknown here is found by its name. An ambiguous
+    /// Each cluster assigns its own random IDs, so a client whose ID is unknown here is found by its name. An ambiguous
     /// name is reported as a problem.
     private mutating func matchClientsByName(
         _ wanted: [ConfigurationEntry], _ existing: [ConfigurationEntry], completing matches: inout [Int?]
@@ -218,7 +218,8 @@ struct ConfigurationPlan {
                     "\(other.label) has the same issuer URL; use that name, or remove that issuer first")
             }
         }
-        changes.append(.create(entry.kind == .clients ? entry.withoutClientID : entry))
+        changes.append(
+            .create(entry.kind == .clients && OAuthClientID.isValid(entry.id) ? entry.withoutClientID : entry))
     }
 
     private mutating func planUpdate(of old: ConfigurationEntry, to entry: ConfigurationEntry) {
@@ -226,6 +227,12 @@ struct ConfigurationPlan {
             return notices.append("\(old.label) is skipped, because it \(reason.rawValue)")
         }
         var new: ConfigurationEntry = entry.keepingOmittedGrants(of: old)
+        let hasChosenID: Bool = !entry.id.isEmpty && !OAuthClientID.isValid(entry.id)
+        if new.kind == .clients, hasChosenID, entry.id != old.id {
+            report(
+                new.line(of: "client_id"),
+                "the client_id of \(old.label) cannot be changed; add a client with another name")
+        }
         if new.kind == .clients { new.values["client_id"] = .string(old.id) }
         if new.kind == .issuers { new.values["rules"] = .array(rules(of: old, updatedBy: new)) }
         guard new.values != old.values else { return }
@@ -323,7 +330,7 @@ extension ConfigurationEntry {
         return .object(fields)
     }
 
-    /// The cluster assigns the ID of a new client.
+    /// A random ID belongs to the cluster that assigned it.
     fileprivate var withoutClientID: ConfigurationEntry {
         var fields: JSONObject = values
         fields["client_id"] = nil

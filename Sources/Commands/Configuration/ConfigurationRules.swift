@@ -81,9 +81,9 @@ enum ConfigurationRules {
         // The entry may have no ID yet, but the check of a change needs a valid one.
         let placeholderID: String = OAuthClientID.of(
             random: String(repeating: "0", count: 2 * OAuthClientID.randomByteCount))
-        try require(
-            entry.id.isEmpty || OAuthClientID.isValid(entry.id), "client_id",
-            "must be omitted, or be an ID that a cluster assigned")
+        let isChosen: Bool = !entry.id.isEmpty && !OAuthClientID.isValid(entry.id)
+        let idFlaw: String? = isChosen ? OAuthClientID.flaw(inChosen: entry.id) : nil
+        try require(idFlaw == nil, "client_id", idFlaw ?? "")
         try checkScopes(entry.texts("scopes"), "scopes")
         for field in ["audiences", "exchange_from"] { try checkPatterns(entry.texts(field), field) }
         let claimsFlaw: String? = entry.values["claims"]?.objectValue.flatMap { ClientClaims($0).flaw }

@@ -7,10 +7,22 @@ import SignIn
 struct DeviceSignIn {
     let provider: SignInProvider
 
-    func tokens(by client: ProviderClient, at document: ProviderDocument) async throws(CommandFailure) -> ProviderTokens
+    /// - Parameter isRequired: If false, the result is nil if the provider has turned this flow off for the client.
+    func tokens(by client: ProviderClient, at document: ProviderDocument, isRequired: Bool) async throws(CommandFailure)
+        -> ProviderTokens?
     {
+        let grant: DeviceGrant
         do throws(SignInError) {
-            let grant = try await client.device(at: document)
+            grant = try await client.device(at: document)
+        } catch {
+            guard case .refused("unauthorized_client", _) = error else {
+                throw ProviderSession.failure(error, at: provider)
+            }
+            guard isRequired else { return nil }
+            throw .refused(
+                "\(Table.printable(provider.name)) does not allow the device flow for this client; omit --device")
+        }
+        do throws(SignInError) {
             invite(grant)
             var poll = DevicePoll(grant, now: WallClock.nowSeconds())
             let waiting = Waiting("waiting for you to sign in", atMost: .seconds(grant.expiresInSeconds))

@@ -63,7 +63,7 @@ struct LoginCommand: Verb {
         let subject = TokenArgument.claims(granted.token)?["sub"]?.stringValue ?? provider.name
         let login = SignedIn(
             provider: provider, secret: secret,
-            user: IDToken.person(idToken).map { "\($0) (\(subject))" } ?? subject,
+            user: (server?.authEmail ?? IDToken.person(idToken)).map { "\($0) (\(subject))" } ?? subject,
             token: granted.token, endsAt: granted.endsAt, refreshToken: tokens.refreshToken,
             place: cluster.place.addingFingerprints(of: server?.environment))
         let store = LoginStore()
@@ -108,7 +108,13 @@ struct LoginCommand: Verb {
         }
         let isByDevice = usesDeviceFlow(document)
         if explain { SignInExplanation.show(SignInExplanation.request(to: provider, document, isByDevice: isByDevice)) }
-        guard !isByDevice else { return try await DeviceSignIn(provider: provider).tokens(by: client, at: document) }
+        if isByDevice {
+            let signIn = DeviceSignIn(provider: provider)
+            if let tokens = try await signIn.tokens(by: client, at: document, isRequired: device) { return tokens }
+            Terminal.error(
+                "The device flow is off for this client, so use a browser. For one on another machine, pass --port, and forward that port."
+            )
+        }
         return try await BrowserSignIn(provider: provider, port: port).tokens(by: client, at: document, on: loop)
     }
 

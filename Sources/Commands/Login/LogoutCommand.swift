@@ -33,8 +33,14 @@ struct LogoutCommand: Verb {
 
     private static func revokeRefreshToken(of login: SignedIn) async throws(CommandFailure) {
         guard let token = login.refreshToken else { return }
-        try await ProviderSession.with(login.provider, secret: login.secret) { (client) async throws(SignInError) in
+        let isRevoked: Bool = try await ProviderSession.with(login.provider, secret: login.secret) {
+            (client) async throws(SignInError) in
             try await client.revoke(refreshToken: token, at: try await client.document())
+        }
+        if !isRevoked {
+            Terminal.error(
+                "\(Table.printable(login.provider.name)) cannot revoke refresh tokens, so a copy of yours works until you sign out there"
+            )
         }
     }
 }

@@ -204,7 +204,7 @@ package struct Remote: Sendable {
         }
         if let login { return Self.afterRefusal(of: login, challenge) }
         if origin?.credential == .savedCertificate, let entry = origin?.entry {
-            return "; the cluster does not accept your client certificate, which may have expired or been removed or revoked; \(Self.adviceToAddAgain(entry))"
+            return "; you are not signed in, and the cluster does not accept your client certificate. With single sign-on, run `credence login`. Otherwise, the certificate may have expired or been removed or revoked; \(Self.adviceToAddAgain(entry))"
         }
         if token == nil {
             return "; pass --token, set CREDENCE_TOKEN, or run this command on a member's machine as root or as the user that runs the member"

@@ -87,7 +87,12 @@ extension ClientCommand {
                 Example:
                   credence client create billing --scope orders:read --audience api.example
                 """)
-        @Argument(help: "Display name of the client.") var name: String
+        @Argument(help: "Unique name of the client.") var name: String
+        @Option(
+            help:
+                "Client ID and subject of its tokens, such as shop/checkout. Default: a random ID, or the name if you act through a role."
+        )
+        var id: String?
         @Option(
             name: [.customLong("scope"), .customLong("scopes")],
             help:
@@ -112,6 +117,7 @@ extension ClientCommand {
             let format: Body<ClientTokenFormatFields> = try tokenFormat.body()
             let body = Body<NewOAuthClientFields> {
                 $0.name = name
+                $0.clientID = id
                 $0.scopes = ClientCommand.names(scopes)
                 $0.limits = limits.body
                 $0.format = format

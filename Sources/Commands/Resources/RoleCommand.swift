@@ -42,8 +42,9 @@ struct RoleCommand: Noun {
         else { return nil }
         var text = isDryRun ? "nothing was changed; this would invalidate " : "invalidated "
         text += "\(PlanText.counted(tokens, "stored token")) and \(PlanText.counted(enrollments, "enrollment token"))"
+        let verb = isDryRun ? "stop" : "stopped"
+        if let clients = effect.stoppedClients { text += ", and \(verb) \(PlanText.counted(clients, "OAuth client"))" }
         if let renewals = effect.stoppedRenewals {
-            let verb = isDryRun ? "stop" : "stopped"
             text += ", and \(verb) the renewal of \(PlanText.counted(renewals, "certificate"))"
         }
         return text + "; tokens without a name are not counted"
@@ -86,7 +87,7 @@ extension RoleCommand {
             body.limits = try limits.body()
             guard let allow = limits.permissions else {
                 throw .usage(
-                    "--allow is required; pass one or more of tokens, certificates, revoke, audit, backup and introspect"
+                    "--allow is required; pass one or more of tokens, certificates, clients, revoke, audit, backup and introspect"
                 )
             }
             body.name = name

@@ -5,7 +5,7 @@ import Bodies
 struct RoleLimitOptions: ParsableArguments {
     @Option(
         help:
-            "Permissions: tokens, certificates, revoke, audit, backup or introspect. Separate with commas or repeat the option."
+            "Permissions: tokens, certificates, clients, revoke, audit, backup or introspect. Separate with commas or repeat the option."
     )
     var allow: [String] = []
     @Option(

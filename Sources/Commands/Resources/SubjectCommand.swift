@@ -13,6 +13,7 @@ struct SubjectCommand: Noun {
             abstract: "Reject a subject's tokens and API keys, including later ones, until it is resumed.",
             discussion: """
                 OAuth clients and certificates of the same name keep working. The command lists them.
+                For a person, it also covers the unnamed tokens that they created, and lists what else they created.
 
                 Example:
                   credence subject suspend customer/42 --reason 'invoice overdue'
@@ -39,15 +40,16 @@ struct SubjectCommand: Noun {
                 try await connection.remote().list("/1.0/subjects/suspended", by: \SuspensionFields.subject),
                 columns: [
                     .init("SUBJECT", \.subject), .init("SUSPENDED", \.createdAt).shortened(to: .date),
-                    .init("BY", \.createdBy).optional(priority: 1),
-                    .init("ROLE", \.role).optional(), .init("REASON", \.reason),
+                    .init("BY") { .string($0.createdByName ?? $0.createdBy) }.optional(priority: 1),
+                    .init("ROLE", \.role).optional(), .init("REASON", \.reason), .init("EMAIL", \.email),
                 ])
         }
     }
 
     /// The arguments and the request that `suspend` and `resume` share.
     struct Request: ParsableArguments {
-        @Argument(help: "Subject (sub) of the tokens.") var subject: String
+        @Argument(help: "Subject (sub) of the tokens, or the address of a person who has signed in.") var subject:
+            String
         @Option(help: "Reason to store with the change.") var reason: String?
         @Flag(help: "Accept a subject that has no stored token.") var unseen: Bool = false
         @OptionGroup var connection: ConnectionOptions
@@ -68,10 +70,11 @@ struct SubjectCommand: Noun {
         }
 
         private static func conclusion(of result: Body<SuspensionResultFields>) -> String {
-            let name: String = Table.printable(result.subject)
+            let name: String = Table.printable(result.email.map { "\($0) (\(result.subject))" } ?? result.subject)
             guard result.suspended else { return "\(name) is not suspended on any member." }
             let text: String = "\(name) is suspended on every member."
             guard result.remainder.stillWorksCount != 0 else { return text }
+            guard result.email == nil else { return text + " Review the list above, which keeps working." }
             return text + " That covers its tokens and API keys, but no client or certificate."
         }
     }

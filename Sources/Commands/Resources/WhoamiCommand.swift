@@ -29,6 +29,8 @@ struct WhoamiCommand: Verb {
             "member": server.environment?[\.serverName] ?? .null,
         ]
         for field in added { result[field.name] = field.value.map(JSON.string) ?? .null }
+        result["email"] = server[\.authEmail]
+        result["roles"] = server[\.authRoles]
         connection.format.show(.object(result))
     }
 

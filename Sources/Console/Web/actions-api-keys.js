@@ -146,7 +146,8 @@ function suspensionDialog(subject, isSuspended, isUnseen) {
 
   return {
     title: `${button} ${subject}?`,
-    description: !isSuspended && 'Every member rejects all of its tokens and API keys, including later ones, until it is resumed.',
+    description: !isSuspended && 'Every member rejects all of its tokens and API keys, including later ones, until it is resumed. '
+      + 'For a person, that includes the unnamed tokens that they created.',
     fields: [reasonField],
     warning: () => unseen && 'No stored token that you can see has this subject. Check its spelling.',
     command: ({ reason }) => cli(`subject ${verb}`, { unseen, reason }, subject),

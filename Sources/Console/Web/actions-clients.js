@@ -7,6 +7,7 @@ import { h } from './dom.js';
 import { openEditDialog } from './edit-dialog.js';
 import { overlapField, overlapWarning } from './fields.js';
 import { lines, optional, parseJSON, seconds, words } from './input.js';
+import { limitHint } from './permissions.js';
 import { presentRoleWarnings, withRoleWarnings } from './role-warnings.js';
 import { presentSecret } from './secret.js';
 import { cleared, cli } from './shell.js';
@@ -46,13 +47,16 @@ const presentClientSecret = ({ client_id: id, client_secret: secret, notices, ..
 export const createClient = () => openDialog({
   title: 'Create a client',
   description: 'The client gets an ID and a secret for the OAuth 2.0 client credentials grant.',
-  fields: clientFields(),
-  command: ({ name, scopes, audiences, exchangeFrom, claims, tokenType }) => cli('client create', {
-    scope: words(scopes).join(','), audience: lines(audiences), 'exchange-from': lines(exchangeFrom), claims, 'token-type': unlessDefault(tokenType),
+  fields: clientFields().toSpliced(1, 0, {
+    name: 'id', label: 'Client ID',
+    hint: `Optional. Services see it as the subject, for example shop/checkout. ${limitHint('clients', 'subjects') ?? 'The default is a random ID.'}`,
+  }),
+  command: ({ name, id, scopes, audiences, exchangeFrom, claims, tokenType }) => cli('client create', {
+    id, scope: words(scopes).join(','), audience: lines(audiences), 'exchange-from': lines(exchangeFrom), claims, 'token-type': unlessDefault(tokenType),
   }, name),
   button: 'Create client',
-  submit: ({ name, scopes, audiences, exchangeFrom, claims, tokenType }, key) => withRoleWarnings(post('/clients', {
-    name, scopes: words(scopes), audiences: optional(lines(audiences)), exchange_from: optional(lines(exchangeFrom)),
+  submit: ({ name, id, scopes, audiences, exchangeFrom, claims, tokenType }, key) => withRoleWarnings(post('/clients', {
+    name, client_id: optional(id), scopes: words(scopes), audiences: optional(lines(audiences)), exchange_from: optional(lines(exchangeFrom)),
     claims: parseClaims(claims), token_type: unlessDefault(tokenType),
   }, key), words(scopes)),
   then: presentClientSecret,

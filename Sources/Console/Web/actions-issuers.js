@@ -85,22 +85,25 @@ function parseConditions(text) {
   return Object.fromEntries(conditions);
 }
 
+const conditionLines = match => Object.entries(match).flatMap(([claim, values]) => values.map(value => `${claim}=${value}`)).join('\n');
+
+const ruleFields = (rule = {}) => [
+  {
+    name: 'conditions', label: 'Conditions', type: 'textarea', value: conditionLines(rule.match ?? {}), required: true,
+    hint: 'One CLAIM=VALUE per line. Every claim must match; repeat a claim to allow several values. * matches anything except /, and ** matches anything.',
+  },
+  { name: 'scopes', label: 'Scopes', value: rule.scopes?.join(' '), required: true, hint: 'Separated by spaces.' },
+  {
+    name: 'audiences', label: 'Audiences', type: 'textarea', value: rule.audiences?.join('\n'),
+    hint: 'The audiences (aud) for which matching tokens may be exchanged, one per line. Use @cluster for this cluster’s API. Required with the scopes read, write and sign.',
+  },
+  { name: 'projects', label: 'Projects', value: rule.projects?.join(', '), hint: 'Optional. Restricts the tokens to these projects, separated by commas.' },
+];
+
 export const addRule = issuer => openDialog({
   title: `Add a rule to ${issuer.name}`,
   description: 'A token gets the scopes of every rule that it matches.',
-  fields: [
-    {
-      name: 'conditions', label: 'Conditions', type: 'textarea', required: true,
-      hint: 'One CLAIM=VALUE per line. Every claim must match; repeat a claim to allow several values. * matches anything except /, and ** matches anything.',
-    },
-    { name: 'scopes', label: 'Scopes', required: true, hint: 'Separated by spaces.' },
-    {
-      name: 'audiences', label: 'Audiences', type: 'textarea',
-      hint: 'The audiences (aud) for which matching tokens may be exchanged, one per line. Use @cluster for this cluster’s API. Required with the scopes read, write and sign.',
-    },
-    { name: 'projects', label: 'Projects', hint: 'Optional. Restricts the tokens to these projects, separated by commas.' },
-    { name: 'name', label: 'Name', hint: 'Optional. The default is a number.' },
-  ],
+  fields: [...ruleFields(), { name: 'name', label: 'Name', hint: 'Optional. The default is a number.' }],
   command: ({ conditions, scopes, audiences, projects, name }) => cli('issuer rule add', {
     match: lines(conditions), scope: words(scopes).join(','), audience: lines(audiences), project: commaList(projects), name,
   }, issuer.name),
@@ -110,6 +113,24 @@ export const addRule = issuer => openDialog({
     audiences: optional(lines(audiences)),
   }, key), words(scopes)),
   then: presentRoleWarnings,
+});
+
+/** The API replaces all rules together, so that the edited one keeps its place. */
+export const editRule = ({ name: issuerName }, { name }) => openEditDialog(path`/issuers/${issuerName}`, (issuer, save) => {
+  const stored = issuer.rules.find(rule => rule.name === name);
+  if (!stored) throw new Error(`The rule ${name} has been removed.`);
+  const edited = ({ conditions, scopes, audiences, projects }) => ({
+    ...stored, match: conditions === undefined ? stored.match : parseConditions(conditions), scopes: words(scopes) ?? stored.scopes,
+    audiences: lines(audiences) ?? stored.audiences, projects: commaList(projects) ?? stored.projects,
+  });
+  return {
+    title: `Edit rule ${name} of ${issuer.name}`,
+    description: 'If the rule grants less afterwards, the tokens that were obtained through it are rejected. Other tokens keep working.',
+    fields: ruleFields(stored),
+    submit: (values, key, changed) =>
+      withRoleWarnings(save({ rules: issuer.rules.map(rule => (rule === stored ? edited(changed) : rule)) }, key), words(values.scopes)),
+    then: presentRoleWarnings,
+  };
 });
 
 export const removeRule = (issuer, rule) => openDialog({

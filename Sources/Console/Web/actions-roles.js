@@ -12,6 +12,7 @@ const listedMax = 10;
 const permissions = {
   tokens: 'Issue tokens',
   certificates: 'Issue restricted certificates',
+  clients: 'Manage OAuth clients',
   revoke: 'Revoke subjects, tokens and certificates',
   audit: 'Read the audit log',
   backup: 'Download encrypted backups',
@@ -19,7 +20,7 @@ const permissions = {
 };
 
 const allowed = values => Object.keys(permissions).filter(name => values[name]);
-const issues = values => values.tokens || values.certificates;
+const issues = values => values.tokens || values.certificates || values.clients;
 const repeated = text => (text === '' ? cleared(text) : lines(text));
 
 const limitFields = (role = {}) => [
@@ -27,16 +28,16 @@ const limitFields = (role = {}) => [
   {
     name: 'subjects', label: 'Subjects', type: 'textarea', value: role.subjects?.join('\n'), required: true,
     when: values => issues(values) || values.revoke,
-    hint: 'Token subjects and certificate names, one pattern per line. * matches any characters except /, and ** matches any characters.',
+    hint: 'Token subjects, client IDs and certificate names, one pattern per line. * matches any characters except /, and ** matches any characters.',
   },
   {
-    name: 'scopes', label: 'Scopes', value: role.scopes?.join(' '), when: values => values.tokens,
+    name: 'scopes', label: 'Scopes', value: role.scopes?.join(' '), when: values => values.tokens || values.clients,
     hint: 'Patterns such as shop:*, separated by spaces.',
   },
   {
     name: 'audiences', label: 'Audiences', type: 'textarea', value: role.audiences?.join('\n'),
-    when: values => values.tokens || values.introspect,
-    hint: 'One pattern per line. Required to issue tokens. If this is empty, the role can introspect any token.',
+    when: values => values.tokens || values.clients || values.introspect,
+    hint: 'One pattern per line. Required for tokens and clients. If this is empty, the role can introspect any token.',
   },
   {
     name: 'projects', label: 'Projects', value: role.projects?.join(' '), when: values => values.certificates,
@@ -57,9 +58,10 @@ const limitsBody = (allow, { subjects, scopes, audiences, projects, lifetime }) 
 const changedPermissions = (values, changed) => (Object.keys(permissions).some(name => name in changed) ? allowed(values) : undefined);
 
 const preview = (name, body) => post(path`/roles/${name}/preview`, body);
-const invalidatesAny = effect => effect.invalidated_tokens > 0 || effect.invalidated_enrollment_tokens > 0;
+const invalidatesAny = effect => effect.invalidated_tokens > 0 || effect.invalidated_enrollment_tokens > 0 || effect.stopped_clients > 0;
 const effectText = (start, effect) => `${start} ${count(effect.invalidated_tokens, 'stored token')} and `
-  + `${count(effect.invalidated_enrollment_tokens, 'enrollment token')}. Tokens without a name are not counted.`;
+  + `${count(effect.invalidated_enrollment_tokens, 'enrollment token')}. Tokens without a name are not counted.`
+  + (effect.stopped_clients ? ` It also stops ${count(effect.stopped_clients, 'OAuth client')}.` : '');
 
 export const createRole = () => openDialog({
   title: 'Create a role',

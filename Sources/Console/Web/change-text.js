@@ -86,6 +86,8 @@ const sentences = {
   publish_cluster_list: 'published CRL number {number}',
   revise_cluster_list: 'updated the cluster’s CRL',
 
+  note_sign_in: 'signed in as {subject}',
+  forget_people: 'cleaned up the records of people who no longer sign in',
   add_oauth_client: 'created client {name}',
   change_oauth_client: 'changed client {client}',
   remove_oauth_client: 'removed client {client}',
@@ -115,7 +117,7 @@ const revocationSentences = {
 };
 
 const routineKinds = new Set([
-  'leader_began', 'disk_probe', 'voters_changed', 'note_issued_token', 'note_use', 'forget_revocations', 'forget_broad_revocations', 'forget_issued_certificates',
+  'leader_began', 'disk_probe', 'voters_changed', 'note_issued_token', 'note_use', 'note_sign_in', 'forget_people', 'forget_revocations', 'forget_broad_revocations', 'forget_issued_certificates',
   'publish_cluster_list', 'revise_cluster_list', 'begin_revocation_list', 'add_revoked_serials', 'revise_revoked_serials',
   'note_issuer_fetch', 'note_revocation_list_fetch', 'ask_for_issuer_keys', 'forget_verifiers', 'forget_api_keys', 'note_request',
 ]);

@@ -41,7 +41,7 @@ export function changeButtonIf(isAllowed, label, open, style = '') {
  * @param {import('./fields.js').Field[]} [options.fields]
  * @param {(values: object) => string | false} [options.warning] a consequence of the current values
  * @param {(values: object) => string | null} [options.confirmation] text that the user must type first
- * @param {(values: object, changed: object) => string} options.command
+ * @param {(values: object, changed: object) => string} [options.command] omitted if the CLI has no equivalent
  * @param {string} options.button
  * @param {boolean} [options.isDestructive]
  * @param {boolean} [options.keepsRows] the change adds no row to a list, so the user keeps their place in it
@@ -71,7 +71,7 @@ export function openDialog(options) {
       options.target && facts(options.target),
       [description].flat().filter(Boolean).map(part => (part instanceof Node ? part.cloneNode(true) : h('p', part))),
       fields.map(field => renderField(field, values, onFile)),
-      h('div.equivalent', h('p.small.muted', 'Equivalent command'), copyable(command(values, changed()))),
+      command && h('div.equivalent', h('p.small.muted', 'Equivalent command'), copyable(command(values, changed()))),
     ];
     const footer = [
       h('div', { role: 'status', hidden: !consequence }, consequence && notice('warn', consequence)),

@@ -33,7 +33,7 @@ function connectionText() {
   const name = h('strong', member.isTestCopy ? `${member.name} (test copy)` : member.name);
   if (member.lostAt) return [name, ` has not responded for ${duration(now() - member.lostAt)}.`];
   if (!isUpToDate()) return [name, ' cannot confirm that it is up to date. Its data may be stale, and changes are disabled.'];
-  return ['Connected to ', name];
+  return ['Connected to ', name, session.cluster && [' in ', h('strong', session.cluster)]];
 }
 
 /** Links only to members that were reachable and up to date in the last status. */

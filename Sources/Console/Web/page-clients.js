@@ -3,10 +3,11 @@
 import { revokeAccess } from './actions-access.js';
 import { createClient, editClient, removeClient, rotateClientSecret } from './actions-clients.js';
 import { get, path } from './api.js';
-import { changeButton } from './dialog.js';
+import { changeButtonIf } from './dialog.js';
 import { h, link } from './dom.js';
 import { lastUse, unusedField, unusedQuery, usedOn } from './last-use.js';
 import { table } from './listing.js';
+import { may } from './permissions.js';
 import { address } from './routes.js';
 import { emptyText, partialNote, searchPager, searchPages } from './scan.js';
 import { searchForm } from './search-form.js';
@@ -19,7 +20,7 @@ export default view => (view.id ? details(view) : all(view));
 async function all(view) {
   const found = await searchPages('/clients', view, ['client_id', 'name'], { order: 'newest', ...unusedQuery(view) });
   return [
-    pageHeader(view.title, 'Applications that get tokens with an OAuth 2.0 client ID and secret, newest first.', changeButton('Create client', createClient, 'primary')),
+    pageHeader(view.title, 'Applications that get tokens with an OAuth 2.0 client ID and secret, newest first.', changeButtonIf(may('clients'), 'Create client', createClient, 'primary')),
     panel(null, null,
       searchForm(view, { name: 'about', label: 'Search clients', placeholder: 'Name or client ID' }, unusedField),
       partialNote(view, found, 'after'),
@@ -27,9 +28,10 @@ async function all(view) {
         Name: client => link(address('clients', client.client_id), client.name),
         'Client ID': client => h('code', client.client_id),
         Scopes: client => tags(client.scopes),
+        Audiences: client => tags(client.audiences),
         'Secret created': client => timestamp(client.secret_since),
         'Last used': lastUse,
-        Actions: client => changeButton('Edit', () => editClient(client), 'small'),
+        Actions: client => changeButtonIf(may('clients'), 'Edit', () => editClient(client), 'small'),
       }, emptyText(view, found, 'clients', 'There are no clients yet.')),
       searchPager(view, found, 'after')),
   ];
@@ -39,12 +41,14 @@ async function details(view) {
   const client = await get(path`/clients/${view.id}`), overlapEnd = client.former_secret_until;
   return [
     detailsHeader(view, client.name, null,
-      changeButton('Edit', () => editClient(client)), changeButton('Rotate secret', () => rotateClientSecret(client)),
-      changeButton('Revoke access', () => revokeAccess(client.client_id)), changeButton('Remove', () => removeClient(client), 'danger')),
+      changeButtonIf(may('clients'), 'Edit', () => editClient(client)), changeButtonIf(may('clients'), 'Rotate secret', () => rotateClientSecret(client)),
+      changeButtonIf(may('revoke', client.client_id), 'Revoke access', () => revokeAccess(client.client_id)), changeButtonIf(may('clients'), 'Remove', () => removeClient(client), 'danger')),
     panel(null, null, facts({
       'Client ID': h('code', client.client_id),
       Scopes: tags(client.scopes),
       Audiences: tags(client.audiences, 'Not listed'),
+      Role: client.role,
+      Status: client.blocked_by && 'Stopped, because it exceeds its role',
       'Exchange from': client.exchange_from?.length > 0 && tags(client.exchange_from),
       'Fixed claims': client.claims && h('code', JSON.stringify(client.claims)),
       'Token type (typ)': client.token_type,

@@ -1,6 +1,6 @@
 // The external issuers whose tokens the cluster accepts, and their rules.
 
-import { addIssuer, addRule, editIssuer, removeIssuer, removeRule } from './actions-issuers.js';
+import { addIssuer, addRule, editIssuer, editRule, removeIssuer, removeRule } from './actions-issuers.js';
 import { revokeAccess } from './actions-access.js';
 import { get, path } from './api.js';
 import { changeButton } from './dialog.js';
@@ -59,7 +59,7 @@ async function details(view) {
       Scopes: rule => tags(rule.scopes),
       Audiences: rule => tags(rule.audiences, 'Only this cluster'),
       Projects: rule => (rule.projects.length ? tags(rule.projects) : none('Not restricted')),
-      Actions: rule => changeButton('Remove rule', () => removeRule(issuer, rule), 'small'),
+      Actions: rule => [changeButton('Edit rule', () => editRule(issuer, rule), 'small'), ' ', changeButton('Remove rule', () => removeRule(issuer, rule), 'small')],
     }, 'There are no rules, so all tokens from this issuer are rejected.')),
   ];
 }

@@ -30,6 +30,7 @@ async function all(view) {
         Permissions: role => tags(role.allow),
         Subjects: role => tags(role.subjects),
         Scopes: role => tags(role.scopes),
+        Audiences: role => tags(role.audiences),
         'Maximum lifetime': lifetime,
         Actions: role => changeButton('Edit', () => editRole(role), 'small'),
       }, emptyText(view, found, 'roles', 'There are no roles yet.')),

@@ -32,6 +32,7 @@ export default view => {
   return h('section.panel.sign-in',
     h('h1', 'Sign in'),
     h('p.muted', hasEnded ? 'Your session has expired or was revoked. Sign in again.' : `Console of ${location.host}`),
+    h('p.error', { role: 'alert', hidden: !problem }, problem),
     hasOtherMethods && h('div.methods',
       certificate && h('button.primary', { onclick: () => signIn('').then(enter, failWith) }, `Continue with certificate ${certificate.name}`),
       providers.map((name, i) =>
@@ -43,7 +44,6 @@ export default view => {
       h('div.field',
         h('label', { for: 'token' }, 'Token'),
         h('input', { id: 'token', name: 'token', type: 'password', autocomplete: 'current-password', required: true })),
-      h('p.error', { role: 'alert', hidden: !problem }, problem),
       h(hasOtherMethods ? 'button' : 'button.primary', 'Sign in')),
     h('footer',
       h('p.muted', 'Credence verifies and revokes client certificates, JWTs and API keys.'),

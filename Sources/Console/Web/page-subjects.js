@@ -43,8 +43,8 @@ export default async view => {
   ];
 };
 
-const suspensionNotice = ({ created_by: actor, created_at: time, reason }) => notice('warn', 'All tokens and API keys of this subject are rejected',
-  h('p', `${principal(actor)} suspended it on ${dateTime(time)} UTC.`, reason && ` Reason: “${reason}”.`),
+const suspensionNotice = ({ created_by: actor, created_by_name: name, created_at: time, reason }) => notice('warn', 'All tokens and API keys of this subject are rejected',
+  h('p', `${principal(actor, name)} suspended it on ${dateTime(time)} UTC.`, reason && ` Reason: “${reason}”.`),
   h('p', 'A suspension does not cover certificates or OAuth clients with this name. To stop them, revoke them.'));
 
 function tokenPanel(view, { items, next }) {

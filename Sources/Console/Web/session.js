@@ -7,7 +7,7 @@ const providerRenewalMs = 60_000;
 const standardScopes = ['read', 'write', 'sign', 'admin'];
 
 /** `signedOut` is the 401 error that explains why there is no user. */
-export const session = { user: null, scopes: [], roles: [], endsAt: 0, isRenewable: false, isLimited: false, signedOut: null };
+export const session = { user: null, cluster: '', scopes: [], roles: [], endsAt: 0, isRenewable: false, isLimited: false, signedOut: null };
 
 let token = null;
 let renewAt = 0;
@@ -45,7 +45,7 @@ async function adopt(requestGrant, isNewSession) {
   // Without a quorum, a new session gets no standard scope above read.
   if (isNewSession) session.isLimited = member.isStale && grant.scopes.includes('read');
   Object.assign(session, {
-    user: grant.user, scopes: grant.scopes, roles: grant.roles ?? [], endsAt: Date.parse(grant.ends_at), isRenewable: grant.renewable,
+    user: grant.user, cluster: grant.cluster, scopes: grant.scopes, roles: grant.roles ?? [], endsAt: Date.parse(grant.ends_at), isRenewable: grant.renewable,
     signedOut: null,
   });
   return grant;

@@ -15,6 +15,7 @@ export const tokenColumns = revoke => ({
   Name: token => [link(address('tokens', token.id), tokenName(token)), token.api_key && h('div.small.muted.key-hint', 'API key ', keyHint(token))],
   Subject: token => subjectLink(token.subject),
   Scopes: token => tags(token.scopes),
+  Audiences: token => tags(token.audience),
   Status: token => h('span', { 'data-status': true }, tokenStatus(token)),
   Expires: token => expiry(keyExpiry(token.expires_at)),
   'Last used': lastUse,

@@ -153,6 +153,9 @@ package struct AccessRevocation: Sendable {
     private func revocations(ofHolderIn graph: AccessGraph, _ view: TokenView) -> [Action] {
         var targets: [Revoke.Target]
         switch holder.kind {
+        // No token has the assigned ID of such a client as its subject, and its removal ends them all.
+        case .client where view.state.oauthClients[holder.id]?.chosenID != nil:
+            targets = []
         case .owner, .client:
             targets = graph.spellings.map { .subject($0, before: nil) }
         case .issuer:

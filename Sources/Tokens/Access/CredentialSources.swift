@@ -6,6 +6,8 @@ package import TrustStore
 package struct CredentialSources: Sendable, Equatable {
     /// Names of trusted issuers.
     package private(set) var issuers: [String] = []
+    /// The names of the issuer's rules, if the token came from an exchange and depends only on those.
+    package private(set) var issuerRules: [String] = []
     /// IDs of OAuth clients.
     package private(set) var clients: [String] = []
     /// Fingerprints of trust store entries.
@@ -27,8 +29,9 @@ package struct CredentialSources: Sendable, Equatable {
             authorities = [certificate.createdBy]
         }
         guard let token else { return }
-        clients = Set(token.secretClients).sorted()
+        clients = Set(token.secretClients.map { state.oauthClients[$0]?.subject ?? $0 }).sorted()
         issuers = [token.foreign?.issuer ?? token.lineage.issuer].compactMap(\.self)
+        issuerRules = token.lineage.keyIDs.first.flatMap(IssuerKeyName.init)?.ruleNames ?? []
         issuerClaims = token.foreign == nil ? nil : token.claims
     }
 }

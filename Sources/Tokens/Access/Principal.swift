@@ -45,7 +45,7 @@ extension TokenView {
             ids.append(certificate.firstFingerprint)
         } else if let client = state.oauthClients[id] {
             trace = completed(client.trace, createdBy: client.createdBy, at: client.createdAt)
-            names = client.previousNames + [client.name]
+            names = client.allNames
         }
         if let firstName = names.first, Principal.isTracedByName(firstName, trace: trace) { ids = [] }
         for name in ids + names { trace.add(step(of: name, at: now)) }

@@ -73,7 +73,7 @@ extension TokenView {
             return admitsClients && reaches(restrictedTo: [], through: nil, audience)
         case .role:
             guard let role: RoleRecord = state.roles[item.id] else { return false }
-            let issues: Bool = role.allows(.tokens) || role.allows(.certificates)
+            let issues: Bool = [.tokens, .certificates, .clients].contains(where: role.allows)
             return issues && RolePattern.matches(audience, anyOf: role.limits.audiences)
         case .importedKey: return !isOwnAudience(audience)
         case .certificate, .token, .issuer, .joinToken, .member: return false

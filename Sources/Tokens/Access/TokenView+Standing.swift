@@ -43,7 +43,7 @@ extension TokenView {
             .ancestorRevoked:
             return true
         case .clientRefused(_, .insufficientScope), .clientRefused(_, .audienceMismatch),
-            .clientRefused(_, .clientChanged), .clientRefused(_, .crlOverdue):
+            .clientRefused(_, .clientChanged), .clientRefused(_, .roleChanged), .clientRefused(_, .crlOverdue):
             // This can pass. But the check stopped here, so it has not looked at the other clients and at the parents.
             let hasLostClient: Bool = !token.secretClients.allSatisfy(isClient)
             return hasLostClient || TokenRules.parents(of: token, in: self, at: now) != nil

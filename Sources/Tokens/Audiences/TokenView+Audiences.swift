@@ -61,7 +61,7 @@ extension TokenView {
         return Array(defaults.filter { scopes(ofExternal: token, for: [$0]) != nil }.prefix(1))
     }
 
-    private func matchingRules(of token: VerifiedToken) -> [IssuerRule] {
+    func matchingRules(of token: VerifiedToken) -> [IssuerRule] {
         guard let origin = token.foreign, let names = origin.grant?.rules else { return [] }
         return state.issuers[origin.issuer]?.rules.filter { names.contains($0.name) } ?? []
     }

@@ -67,6 +67,7 @@ extension RuleWords {
                 "is not allowed the token's audience",
                 "request a token for one of the audiences in `credence client show`"
             )
+        case .roleChanged: ("exceeds the role through which it was created", "narrow the client, or widen the role")
         case .clientChanged: ("no longer has all of the token's fixed claims", "request a new token")
         case .insufficientScope: ("is no longer allowed all of the token's scopes", "request a new token")
         case .unknownCertificate:

@@ -35,9 +35,11 @@ extension RuleWords {
                 .keyDisabled, "the key was disabled", view.state.namedTokens[token.tokenID]?.apiKey?.disabled,
                 remedy: .enable(key: token.tokenID))
         case .subjectSuspended?:
+            let suspension: SuspensionRecord? = view.suspension(of: token)
+            let subject: String = suspension?.subject ?? token.subject
             failReversibly(
-                .subjectSuspended, "its subject was suspended", view.state.suspension(of: token.subject)?.hold,
-                remedy: .resume(subject: token.subject))
+                .subjectSuspended, subject == token.subject ? "its subject was suspended" : "its creator was suspended",
+                suspension?.hold, remedy: .resume(subject: subject))
         // The only remaining fault of this check is `everythingRevoked`.
         case .some: failBroadly(.tokenRevoked, revocationOfEverything)
         }

@@ -36,6 +36,8 @@ package struct MintRequest: Sendable, Equatable {
     package var trace = IssuanceTrace()
     /// The role through which the caller issues the token.
     package var roleID: String?
+    /// See `TokenLineage.person`.
+    package var person: String?
 
     /// The header's `typ`. There are programs that take only the one, and some that take only the other.
     package enum TokenType: String, Sendable, CaseIterable {
@@ -47,6 +49,8 @@ package struct MintRequest: Sendable, Equatable {
     /// Who asked for the token (RFC 9068 §2.2), and what it was made from.
     package struct Client: Sendable, Equatable {
         package var id: String
+        /// The ID that the token shows instead, if the client's creator chose one.
+        package var chosenID: String?
         /// The ids of the token that this one narrows and of those that it came from, the first first: when one of them is
         /// revoked this one is refused.
         package var parentTokenIDs: [String]
@@ -67,6 +71,8 @@ package struct MintRequest: Sendable, Equatable {
         var parentHeldRoleIDs: [String]?
         /// `VerifiedToken.audiencesByClient` of the token that this one narrows.
         var parentAudiences = JSONObject()
+        /// The person as whom the token that this one narrows acts.
+        var parentPerson: String?
 
         /// Exchanges in one line.
         package static let parentsMax = 8
@@ -84,6 +90,7 @@ package struct MintRequest: Sendable, Equatable {
             parentKeyIDs = token.lineage.keyIDs + [token.foreign?.key.text ?? token.keyID]
             parentClients = token.lineage.clients
             parentTrace = token.trace
+            parentPerson = token.lineage.person
             parentAudiences = token.audiencesByClient
             parentRoleID = token.roles?.issuedThrough
             parentHeldRoleIDs = token.holdableRoleIDs
@@ -104,7 +111,7 @@ package struct MintRequest: Sendable, Equatable {
 
 extension MintRequest {
     /// The claims that only the minter writes.
-    package static let reservedClaims = ["iss", "sub", "aud", "exp", "nbf", "iat", "jti", "scope", "Allow", "cnf", "client_id", "act", "parent_jti", "parent_kid", "parent_client", "parent_iat", "status", Principal.traceClaim, AuthorityClient.claim, TokenRoles.issuedClaim, TokenRoles.heldClaim, VerifiedToken.parentAudiencesClaim]
+    package static let reservedClaims = ["iss", "sub", "aud", "exp", "nbf", "iat", "jti", "scope", "Allow", "cnf", "client_id", "act", "parent_jti", "parent_kid", "parent_client", "parent_iat", "status", Principal.traceClaim, AuthorityClient.claim, TokenRoles.issuedClaim, TokenRoles.heldClaim, VerifiedToken.parentAudiencesClaim, TokenLineage.personClaim, TokenIdentity.clientClaim]
 
     /// The rules that hold whoever made the request.
     func check(lifetimeSecondsMax: Int64) throws(JSONFieldError) {

@@ -95,10 +95,12 @@ package enum TokenMinter {
         claims["Allow"] = .strings(request.scopes)
         if let thumbprint { claims["cnf"] = ["x5t#S256": .string(Base64URL.encode(thumbprint))] }
         if let client = request.client {
-            claims["client_id"] = .string(client.id)
+            let clientID: String = client.chosenID ?? client.id
+            claims["client_id"] = .string(clientID)
+            if client.chosenID != nil { claims[TokenIdentity.clientClaim] = .string(client.id) }
             claims[AuthorityClient.claim] = client.certificates
             // RFC 8693 §4.1: who acts for the subject, where that is somebody else.
-            if client.id != request.subject { claims["act"] = ["sub": .string(client.id)] }
+            if clientID != request.subject { claims["act"] = ["sub": .string(clientID)] }
             if !client.parentTokenIDs.isEmpty {
                 claims["parent_jti"] = .strings(client.parentTokenIDs)
                 claims["parent_kid"] = .strings(client.parentKeyIDs)
@@ -108,6 +110,8 @@ package enum TokenMinter {
                 if !changed.isEmpty { claims[VerifiedToken.parentAudiencesClaim] = .object(JSONObject(uniqueMembers: changed)) }
             }
         }
+        let person: String? = request.person ?? request.client?.parentPerson
+        if let person { claims[TokenLineage.personClaim] = .string(person) }
         if isAccessToken, request.client == nil { claims["client_id"] = .string(request.subject) }
         // Merging takes quadratic time, so claims that cannot fit after base64 encoding are rejected first.
         guard request.claims.isEmpty || JSON.object(request.claims).encoded().count <= tokenBytesMax / 4 * 3 else { throw .tooLarge }
@@ -120,7 +124,7 @@ package enum TokenMinter {
         return TokenDraft(
             claims: claims, type: request.type.rawValue, key: key, id: id, subject: request.subject,
             scopes: request.scopes, issuedAt: issuedAt, expiresAt: expiresAt, certificateFingerprint: thumbprint.map(Hex.encode),
-            audiences: audiences, trace: trace, hasOrigin: request.client != nil)
+            audiences: audiences, trace: trace, hasOrigin: request.client != nil || person != nil)
     }
 
     /// - Parameters:

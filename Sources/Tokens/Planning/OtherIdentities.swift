@@ -30,8 +30,10 @@ struct OtherIdentities {
         let ownIssuer: String? = state.issuer(ofPrefixedSubject: holder.id)?.name
         let otherIssuers: [String] = state.issuers.keys.filter { $0 != ownIssuer }.sorted()
         let resolver = Resolver(in: view, at: now, roles: revocation.roles)
-        for subject in Self.subjects(like: holder.id, of: ownIssuer, at: otherIssuers)
-        where resolver.hasAccess(owner: subject) {
+        let address: String = state.person(holder.id)?.email ?? holder.id
+        let sameAddress: [String] = [address] + state.people(withAddress: address).map(\.subject)
+        for subject in Self.subjects(like: holder.id, of: ownIssuer, at: otherIssuers) + sameAddress
+        where subject != holder.id && resolver.hasAccess(owner: subject) {
             entries.append(
                 PlanEntry(
                     kind: "owner", id: subject, summary: "The credentials of \(subject), who may be the same person",

@@ -89,7 +89,8 @@ package struct RevocationPlan: Sendable {
     private static func isRevoked(_ holder: Match, in view: TokenView, at now: Int64) -> Bool {
         let state: TrustState = view.state
         return switch holder.kind {
-        case .owner, .client: state.broadRevocations[RevocationTarget.name(ofSubject: holder.id)] != nil
+        case .owner: state.broadRevocations[RevocationTarget.name(ofSubject: holder.id)] != nil
+        case .client: state.oauthClients[holder.id] == nil
         case .token: state.revokedTokens.contains(holder.id) || hasExpired(token: holder, in: view, at: now)
         case .certificate: view.revocation(ofCertificate: holder.id) != nil
         case .key: isRemovedOrRetired(key: holder.id, in: state, at: now)
@@ -127,7 +128,9 @@ package struct RevocationPlan: Sendable {
             state.tokens(boundTo: $0) + state.tokens(ofSubject: $0)
         }
         // Only a token that a client obtained has origin claims. A subject that equals the client's ID is not enough.
-        tokens += clients.flatMap { state.tokens(ofSubject: $0).filter { $0.originClaims != nil } }
+        tokens += clients.flatMap {
+            state.tokens(ofSubject: state.oauthClients[$0]?.subject ?? $0).filter { $0.originClaims != nil }
+        }
         var seenIDs: Set<String> = []
         return tokens.filter { seenIDs.insert($0.id).inserted }
             .map { view.judged(view.item(of: $0), at: now) }
@@ -145,7 +148,8 @@ package struct RevocationPlan: Sendable {
             entries.append(PlanEntry(kind: kind, id: holder.id, summary: summary))
         }
         switch holder.kind {
-        case .owner, .client: add("subject_tokens", "All tokens issued so far with the subject \(holder.id)")
+        case .owner, .client:
+            add("subject_tokens", "All tokens issued so far with the subject \(holder.tokenSubject(in: state))")
         case .key: add("key_tokens", "All tokens signed with the key \(holder.id)")
         case .issuer: add("issuer_tokens", "All tokens that the issuer \(holder.id) has issued so far")
         // If `stopping` already lists the token, it needs no second entry.

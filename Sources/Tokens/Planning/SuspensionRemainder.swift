@@ -12,8 +12,10 @@ package struct SuspensionRemainder: Sendable {
         let plan = RevocationPlan(of: revocation, in: view, at: now, isApplied: true)
         stillWorks = plan.stillWorks.filter { entry in
             guard entry.kind == AccessItem.Kind.token.rawValue else { return true }
+            guard let record: NamedTokenRecord = view.state.namedTokens[entry.id] else { return true }
+            let person: String? = StoredTokenRules.token(of: record, in: view, at: now)?.lineage.person
             // A suspension compares bytes, so it misses another Unicode normalization of the subject.
-            return view.state.namedTokens[entry.id]?.subject.hasSameBytes(as: subject) != true
+            return !record.subject.hasSameBytes(as: subject) && person != Principal.digest(of: subject)
         }
         warnings = plan.identityWarnings
     }

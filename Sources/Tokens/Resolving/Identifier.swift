@@ -6,7 +6,7 @@ package import TrustStore
 ///
 /// Swift's `==` treats Unicode normalizations as equal. That is intended here, because users cannot see the difference.
 package struct Identifier: Sendable {
-    let text: String
+    package let text: String
     /// The text without the quotes or markup that surround a copied ID.
     let id: String
     /// Set if the text is a fingerprint or the beginning of one.
@@ -81,6 +81,7 @@ package struct Identifier: Sendable {
     /// Whether the text identifies this actor of the audit log.
     package func matches(actor: String, in state: TrustState) -> Bool {
         if actor == text || actor == Self.actorLabels[text] { return true }
+        if state.person(actor)?.email?.lowercased() == text.lowercased() { return true }
         if let issuer = IssuerName.prefix(ofSubject: actor), state.issuers[issuer] != nil {
             return actor == "\(issuer):\(text)"
         }
@@ -114,7 +115,7 @@ package struct Identifier: Sendable {
 
     /// The names of a certificate or a client, beginning with its first one.
     static func names(ofID id: String, in state: TrustState) -> [String] {
-        if let client = state.oauthClients[id] { return client.previousNames + [client.name] }
+        if let client = state.oauthClients[id] { return client.allNames }
         var names: [String] = []
         if let entry = state.certificates[id] { names = entry.previousNames + [entry.name] }
         if let issued = state.issuedCertificates[id] { names.append(issued.subject) }

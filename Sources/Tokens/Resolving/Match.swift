@@ -24,6 +24,8 @@ package struct Match: Sendable {
         case fingerprintPrefix = "fingerprint_prefix"
         case name
         case subjectWithoutIssuer = "subject_without_issuer"
+        /// The verified address of a person who has signed in.
+        case address
         /// The text has the format of an ID, but the cluster has no record of it.
         case format
 
@@ -71,7 +73,7 @@ package struct Match: Sendable {
             case (.certificate, .certificate):
                 return earlier.contains(item.id) || identifier.wayByID(to: item, in: state) != nil
             case (.certificate, .token), (.client, .token):
-                return item.subject == id
+                return item.subject == tokenSubject(in: state)
             case (.key, .token):
                 return state.namedTokens[item.id]?.keyID == id
             case (.issuer, .token):
@@ -81,6 +83,8 @@ package struct Match: Sendable {
             }
         }
     }
+
+    func tokenSubject(in state: TrustState) -> String { kind == .client ? state.oauthClients[id]?.subject ?? id : id }
 
     /// The fingerprints that a certificate had before its renewals. They count as the holder's own, because other
     /// software accepts a replaced certificate until it is in the cluster's CRL.
@@ -99,7 +103,7 @@ package struct Match: Sendable {
     /// The stored tokens among which `owns` can find one.
     func candidateTokens(in state: TrustState) -> AnySequence<NamedTokenRecord> {
         switch kind {
-        case .owner, .certificate, .client: state.tokens(ofSubject: id)
+        case .owner, .certificate, .client: state.tokens(ofSubject: tokenSubject(in: state))
         case .token: AnySequence(state.namedTokens[id].map { [$0] } ?? [])
         case .key, .issuer: state.signedTokens()
         case .addToken, .joinToken: AnySequence([])

@@ -16,7 +16,9 @@ extension Resolver {
         // A way is unique if users cannot choose the text, as with a secret or an ID.
         if !found.contains(where: \.way.isUnique) { found += tracedClient(identifier) }
         if let owner: Match = owner(text, way: .name) { found.append(owner) }
-        found += view.state.issuers.keys.compactMap { issuer in owner("\(issuer):\(text)", way: .subjectWithoutIssuer) }
+        let people: [Match] = people(withAddress: text)
+        let users: [Match] = view.state.issuers.keys.compactMap { owner("\($0):\(text)", way: .subjectWithoutIssuer) }
+        found += people + users.filter { user in !people.contains { $0.id == user.id } }
         return found.filter { kind == nil || $0.kind == kind }.sorted {
             ($0.kind.rawValue, $0.id) < ($1.kind.rawValue, $1.id)
         }

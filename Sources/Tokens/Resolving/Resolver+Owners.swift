@@ -22,7 +22,7 @@ extension Resolver {
         let hasImportedKey: Bool = view.state.importedKeys.keys.contains {
             VerifiedToken.importedSubject(keyID: $0) == name
         }
-        if hasImportedKey { return match(.works) }
+        if hasImportedKey || view.state.person(name) != nil { return match(.works) }
         // All of the owner's stored credentials have ended. This counts as revoked even if they have only expired.
         if !own.isEmpty { return match(.revoked) }
         return identifier.fingerprint == nil && isTraced(name) ? match(.works) : nil

@@ -63,7 +63,14 @@ package struct Resolver: Sendable {
             return found.isEmpty ? [] : found + [unseen]
         }
 
-        if kind == .owner {
+        if kind == .owner, acceptsUnseen, found.count(where: { $0.way == .address }) == 1 {
+            // Revoking only the literal subject would report success while the person is still signed in.
+            found.removeAll { $0.way != .address }
+            if isVisible(text) { found.append(Match(kind: .owner, id: text, name: text, way: .format)) }
+            for position in found.indices { found[position].isJoint = true }
+            return found
+        }
+        if kind == .owner, !found.contains(where: { $0.way == .address }) {
             // The exact name wins over the same name at an issuer.
             let takesTextLiterally = acceptsUnseen || found.contains { $0.way == .name }
             if takesTextLiterally { found.removeAll { $0.way != .name } }
@@ -134,7 +141,8 @@ package struct Resolver: Sendable {
             case .token: !item.isDeleted && RolePattern.matches(item.owner, anyOf: role.limits.subjects)
             case .certificate: RolePattern.matches(item.owner, anyOf: role.limits.subjects)
             case .addToken: state.addTokens[item.id]?.roleID == role.id && role.allows(.certificates)
-            case .oauthClient, .joinToken, .authority, .issuer, .importedKey, .member, .role: false
+            case .oauthClient: state.oauthClients[item.id].map(role.mayRevoke) ?? false
+            case .joinToken, .authority, .issuer, .importedKey, .member, .role: false
             }
         }
     }

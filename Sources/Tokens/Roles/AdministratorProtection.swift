@@ -33,7 +33,7 @@ extension TokenView {
 
     private func administers(subject: String, at now: Int64) -> Bool {
         if state.certificateEntry(everNamed: subject)?.access == .administrator { return true }
-        if state.oauthClients[subject]?.scopes.contains(BuiltInScopes.admin) == true { return true }
+        if state.oauthClient(withSubject: subject)?.scopes.contains(BuiltInScopes.admin) == true { return true }
         let isOfSecret: Bool = state.importedKeys.values.contains {
             $0.administers && VerifiedToken.importedSubject(keyID: $0.id) == subject
         }

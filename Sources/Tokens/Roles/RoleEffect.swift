@@ -9,6 +9,7 @@ package struct RoleEffect: Sendable, Equatable {
     package let enrollmentTokenCount: Int
     /// The certificates that stay trusted, but can no longer be renewed.
     package let renewalCount: Int
+    package let clientCount: Int
 
     /// - Parameters:
     ///   - changed: the role after the change, or nil if it is removed.
@@ -34,6 +35,9 @@ package struct RoleEffect: Sendable, Equatable {
         enrollmentTokenCount = before.state.addTokens.values.count { token in
             guard token.roleID == id, !before.standing(of: token, at: now).hasEnded else { return false }
             return isAffected { $0.allows(token) }
+        }
+        clientCount = before.state.oauthClients.values.count { client in
+            client.roleID == id && isAffected { $0.covers(client) }
         }
         renewalCount = before.state.certificates.values.count { record in
             guard record.roleID == id, record.isRenewedThroughRole, !before.isRevoked(record, at: now) else {

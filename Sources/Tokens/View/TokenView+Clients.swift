@@ -23,6 +23,7 @@ extension TokenView {
     /// A token must stay within its client's current scopes, claims and audiences.
     private func refusal(ofClient id: String, of token: VerifiedToken) -> RejectionReason? {
         guard let client = state.oauthClients[id] else { return .unknownClient }
+        guard state.isWithinItsRole(client) else { return .roleChanged }
         let permitted = ScopeSet(client.scopes)
         guard token.scopes.names.allSatisfy(permitted.permits) else { return .insufficientScope }
         let keepsClaims: Bool = token.clientClaims.allSatisfy { client.claims?.contains($0) == true }

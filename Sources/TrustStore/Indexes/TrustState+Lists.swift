@@ -3,7 +3,8 @@ import HashTreeCollections
 // The indexes of OAuth clients and certificates, and the ordered lists that they provide. The sequences are lazy.
 
 extension OAuthClientRecord {
-    static let indexes: [TableIndex<Self>] = [byCreation]
+    static let indexes: [TableIndex<Self>] = [byCreation, byChosenID]
+    static let byChosenID = TableIndex<Self>("clients by chosen ID") { $0.chosenID.map(IndexRank.init(hashing:)) }
     static let byCreation = TableIndex<Self>("clients by creation") { IndexRank($0.createdAt) }
 }
 

@@ -36,7 +36,7 @@ package struct AddIssuerRule: AppliedChange, ConditionalChange {
         }
         record.rules.append(rule)
         record.version = step.index
-        step.put(record)
+        step.putConfigured(record)
         return step.done(rule.name)
     }
 }

@@ -103,10 +103,9 @@ package struct ChangeIssuer: AppliedChange, ConditionalChange {
         record.version = step.index
         // The new `sourceVersion` rejects the result of a fetch that is in progress.
         record.sourceVersion = step.index
-        // Tokens that were derived from the issuer's tokens before `narrowedVersion` are rejected.
         if record.reducesAccess(comparedWith: former) { record.narrowedVersion = step.index }
         record.fetch = IssuerFetch()
-        step.put(record)
+        step.putConfigured(record)
         return step.done(name)
     }
 
@@ -141,10 +140,13 @@ extension IssuerRecord {
     /// Whether the audiences, rules or substitute claims may give a token less access than under `former`.
     /// Appending a rule does not count.
     package func reducesAccess(comparedWith former: IssuerRecord) -> Bool {
+        hasNarrowerSettings(than: former) || !rules.starts(with: former.rules)
+    }
+
+    func hasNarrowerSettings(than former: IssuerRecord) -> Bool {
         let dropsAudience = !Set(former.audiences).isSubset(of: audiences)
-        let changesExistingRules = !rules.starts(with: former.rules)
         let changesAudienceClaim = former.audienceClaim != nil && former.audienceClaim != audienceClaim
         let changesSubjectClaim = former.subjectClaim != nil && former.subjectClaim != subjectClaim
-        return dropsAudience || changesExistingRules || changesAudienceClaim || changesSubjectClaim
+        return dropsAudience || changesAudienceClaim || changesSubjectClaim
     }
 }

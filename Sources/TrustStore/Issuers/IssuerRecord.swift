@@ -21,9 +21,10 @@ package struct IssuerRecord: Sendable, Equatable {
     package var sourceVersion = LogIndex.zero
     /// The index of the log entry that last changed the issuer's keys, rules or configuration.
     package var version = LogIndex.zero
-    /// The index of the log entry that created the issuer or last reduced the access of its tokens. Tokens that were
-    /// derived from its tokens before that entry are rejected.
+    /// The index of the log entry that created the issuer or last reduced the access of its tokens. Earlier tokens from
+    /// an exchange are rejected, unless they carry `versions` instead.
     package var narrowedVersion = LogIndex.zero
+    package internal(set) var versions: IssuerVersions = IssuerVersions()
 
     package var name: String { settings.name }
     package var issuer: String { settings.issuer }
@@ -66,6 +67,7 @@ extension IssuerRecord: TableRow {
         visit("source_version", &sourceVersion)
         visit("version", &version)
         visit("narrowed_version", &narrowedVersion)
+        visit("versions", &versions, absent: IssuerVersions())
     }
 }
 

@@ -110,7 +110,7 @@ package struct NewIssuer: AppliedChange {
         let record = IssuerRecord(
             settings: self, fetchedAt: keys.isEmpty ? nil : step.now, createdAt: step.now, createdBy: step.author,
             trace: step.trace, sourceVersion: step.index, version: step.index, narrowedVersion: step.index)
-        step.put(record)
+        step.putConfigured(record)
         try step.carryOverRevocations(to: self)
         return step.done(name)
     }

@@ -1,6 +1,6 @@
 package import Raft
 
-/// Removes a rule. Tokens that were derived from the issuer's tokens before this change are then rejected.
+/// Removes a rule. The tokens that were obtained through it are then rejected.
 package struct RemoveIssuerRule: AppliedChange, ConditionalChange {
     static let kind = ChangeKind("remove_issuer_rule", event: "issuer-updated")
     var facts: ChangeFacts { ChangeFacts(access: .removed, trust: .recorded(.issuer)) }
@@ -33,7 +33,7 @@ package struct RemoveIssuerRule: AppliedChange, ConditionalChange {
         record.rules.removeAll { $0.name == name }
         record.version = step.index
         record.narrowedVersion = step.index
-        step.put(record)
+        step.putConfigured(record)
         return step.done(name)
     }
 }

@@ -138,6 +138,33 @@ extension RemoveCertificate: DelegableChange {
     }
 }
 
+extension NewOAuthClient: DelegableChange {
+    func check(against role: RoleRecord, in state: TrustState, _ context: RoleContext) throws(CommandRefusal) {
+        try role.checkClientSettings(name: name, exchangeFrom: exchangeFrom, claims: claims)
+        try role.checkCovers(self)
+    }
+
+    func additions(in state: TrustState) -> [RoleQuota.Addition] { [RoleQuota.Addition(to: .clients)] }
+}
+
+extension ChangeOAuthClient: DelegableChange {
+    func check(against role: RoleRecord, in state: TrustState, _ context: RoleContext) throws(CommandRefusal) {
+        let record: OAuthClientRecord = try role.ownClient(id, in: state)
+        try role.checkClientSettings(name: name, exchangeFrom: exchangeFrom, claims: claims)
+        try role.checkCovers(edited(record.client))
+    }
+
+    func additions(in state: TrustState) -> [RoleQuota.Addition] { [] }
+}
+
+extension RemoveOAuthClient: DelegableChange {
+    func check(against role: RoleRecord, in state: TrustState, _ context: RoleContext) throws(CommandRefusal) {
+        if state.oauthClients[id].map(role.mayRevoke) != true { _ = try role.ownClient(id, in: state) }
+    }
+
+    func additions(in state: TrustState) -> [RoleQuota.Addition] { [] }
+}
+
 extension RevokeToken: DelegableChange {
     func check(against role: RoleRecord, in state: TrustState, _ context: RoleContext) throws(CommandRefusal) {
         try role.checkRevocation(ofToken: tokenID, verifiedSubject: verifiedSubject, in: state)

@@ -42,7 +42,7 @@ package struct PutRole: AppliedChange {
         visit("name", &name, .roleName, shown: true)
         visit("new_id", &newID, .key, shown: "role_id")
         visit("expected_version", &expectedVersion)
-        visit("allow", &allow, shown: true)
+        visit("allow", &allow, shown: true, since: allow?.contains(.clients) == true ? Feature.teamClients.level : 1)
         visit("subjects", &subjects, .rolePatterns, shown: true)
         visit("scopes", &scopes, .roleScopePatterns, shown: true)
         visit("audiences", &audiences, .rolePatterns, shown: true)
@@ -109,7 +109,7 @@ package struct PutRole: AppliedChange {
     }
 }
 
-/// Removes a role and its unused enrollment tokens. Its tokens are rejected from then on, and its certificates stay.
+/// Removes a role, its OAuth clients and its unused enrollment tokens. Its tokens are rejected from then on, and its certificates stay.
 package struct RemoveRole: AppliedChange {
     static let kind = ChangeKind("remove_role", event: "role-deleted")
     var facts: ChangeFacts { .removal }
@@ -136,6 +136,7 @@ package struct RemoveRole: AppliedChange {
         let id: String = try step.role(named: name, expecting: expectedVersion).id
         step.remove(RoleRecord.self, id)
         step.removeAll(AddTokenRecord.self) { $0.roleID == id }
+        step.removeAll(OAuthClientRecord.self) { $0.roleID == id }
         return step.done(id)
     }
 }

@@ -53,13 +53,13 @@ extension RoleLimits: Record {
         guard !allow.isEmpty, Set(allow).count == allow.count else {
             throw .invalid("allow", "must list one or more permissions, each at most once")
         }
-        for permission in [RolePermission.tokens, .certificates, .revoke] where allow.contains(permission) {
+        for permission in [RolePermission.tokens, .certificates, .revoke, .clients] where allow.contains(permission) {
             guard !subjects.isEmpty else {
                 throw .invalid("subjects", "must not be empty for a role that allows \(permission.rawValue)")
             }
         }
-        if allow.contains(.tokens), audiences.isEmpty {
-            throw .invalid("audiences", "must not be empty for a role that allows tokens")
+        for permission in [RolePermission.tokens, .clients] where allow.contains(permission) && audiences.isEmpty {
+            throw .invalid("audiences", "must not be empty for a role that allows \(permission.rawValue)")
         }
     }
 }

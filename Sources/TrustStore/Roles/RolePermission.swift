@@ -14,6 +14,8 @@ package enum RolePermission: String, Sendable, CaseIterable {
     case backup
     /// Introspect tokens (RFC 7662).
     case introspect
+    /// Create OAuth clients, and list, edit, rotate and remove those that the role created.
+    case clients
 
     package static var namesText: String { allCases.map(\.rawValue).joined(separator: ", ") }
 }

@@ -12,6 +12,7 @@ extension RoleQuota.Table {
         case .broadRevocations: state.broadRevocationsMax
         case .suspensions: SuspensionRecord.countMax
         case .clusterList: state.clusterListBytesMax
+        case .clients: StateLimits.oauthClientsMax
         }
     }
 
@@ -26,6 +27,7 @@ extension RoleQuota.Table {
         case .storedTokens: .tokens
         case .certificates, .issuedCertificates, .addTokens: .certificates
         case .revokedTokens, .roleRevocations, .broadRevocations, .clusterList, .suspensions: .revoke
+        case .clients: .clients
         }
     }
 
@@ -33,7 +35,7 @@ extension RoleQuota.Table {
     var remedy: String {
         switch self {
         case .storedTokens: "Delete the tokens and API keys that are no longer needed, with DELETE /1.0/tokens/ID."
-        case .certificates, .addTokens: "Remove those that are no longer needed."
+        case .certificates, .addTokens, .clients: "Remove those that are no longer needed."
         case .issuedCertificates, .clusterList: "Issue certificates with shorter lifetimes."
         case .revokedTokens, .roleRevocations:
             "Issue JWTs with shorter lifetimes, so that their revocations expire sooner."
@@ -54,6 +56,7 @@ extension RoleQuota.Table {
         case .broadRevocations: state.broadRevocations.count
         case .suspensions: state.suspensions.count
         case .clusterList: state.clusterList?.usedBytes ?? 0
+        case .clients: state.oauthClients.count
         }
     }
 

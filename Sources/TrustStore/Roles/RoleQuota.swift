@@ -16,6 +16,7 @@ package enum RoleQuota {
         case broadRevocations = "subject and certificate revocations"
         case suspensions = "suspended subjects"
         case clusterList = "bytes in the cluster's CRL"
+        case clients = "OAuth clients"
     }
 
     /// The entries that one change adds to one table.

@@ -14,6 +14,11 @@ extension RoleRecord {
         subject: String, scopes: [String], audiences: [String], seconds: Int64
     ) throws(CommandRefusal) {
         try require(.tokens)
+        try checkGrant(subject: subject, scopes: scopes, audiences: audiences)
+        try checkLifetime(seconds)
+    }
+
+    func checkGrant(subject: String, scopes: [String], audiences: [String]) throws(CommandRefusal) {
         try check(subject, among: limits.subjects, "subject")
         for scope in scopes {
             guard !RoleScope.isNeverDelegated(scope) else {
@@ -25,7 +30,6 @@ extension RoleRecord {
             throw refusal("an audience is required, and must be among \(Self.text(of: limits.audiences))")
         }
         for audience in audiences { try check(audience, among: limits.audiences, "audience") }
-        try checkLifetime(seconds)
     }
 
     func checkToken(_ record: NamedTokenRecord) throws(CommandRefusal) {

@@ -44,6 +44,7 @@ package enum RoleShare {
         case .certificates: return count(TrustedCertificateRecord.byRole) { $0.roleID == id }
         case .issuedCertificates: return count(IssuedCertificateRecord.byRole) { $0.roleID == id }
         case .addTokens: return state.addTokens.values.count { $0.roleID == id && !$0.isExpired(at: now) }
+        case .clients: return state.oauthClients.values.count { $0.roleID == id }
         case .revokedTokens, .roleRevocations: return count(RoleRevocationRecord.byRole) { $0.roleID == id }
         case .broadRevocations:
             // Reading a quarter of a million records would stall every member.

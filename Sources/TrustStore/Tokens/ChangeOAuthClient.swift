@@ -71,26 +71,38 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("clients", id) }
 
+    func tokenSubjects(in state: TrustState) -> [String] { [state.oauthClients[id]?.chosenID].compactMap(\.self) }
+
     var recordsTrace: Bool { secret != nil }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         var record: OAuthClientRecord = try step.oauthClient(withID: id)
         try checkVersion(record.version)
         if let name {
+            if name != record.name { try step.checkIsFree(name, forClient: id) }
             record.previousNames = PreviousNames.updated(
                 record.previousNames, renaming: record.name, to: name, in: step.state)
-            record.client.name = name
         }
-        if let scopes { record.client.scopes = scopes }
-        if let audiences { record.client.audiences = audiences.isEmpty ? nil : audiences }
-        if let exchangeFrom { record.client.exchangeFrom = exchangeFrom.isEmpty ? nil : exchangeFrom }
-        if let claims { record.client.claims = claims.unlessEmpty }
-        if let tokenType { record.client.tokenType = tokenType.unlessDefault }
+        let role: RoleRecord? = record.roleID.flatMap { step.state.roles[$0] }
+        // An administrator's edit beyond the role would stop the client.
+        if let role, role.covers(record) { try role.checkCovers(edited(record.client)) }
+        record.client = edited(record.client)
         try record.client.checkWhole()
         if let secret { try Self.rotate(&record, to: secret, in: step) }
         record.version = step.index
         step.put(record)
         return step.done(id)
+    }
+
+    func edited(_ old: NewOAuthClient) -> NewOAuthClient {
+        var client: NewOAuthClient = old
+        if let name { client.name = name }
+        if let scopes { client.scopes = scopes }
+        if let audiences { client.audiences = audiences.isEmpty ? nil : audiences }
+        if let exchangeFrom { client.exchangeFrom = exchangeFrom.isEmpty ? nil : exchangeFrom }
+        if let claims { client.claims = claims.unlessEmpty }
+        if let tokenType { client.tokenType = tokenType.unlessDefault }
+        return client
     }
 
     /// Replaces the client's secret. With an overlap, the replaced secret stays valid for that long. Without one, all

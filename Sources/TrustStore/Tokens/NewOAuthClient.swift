@@ -7,7 +7,9 @@ package struct NewOAuthClient: AppliedChange {
     var recordsTrace: Bool { true }
 
     package var id = ""
-    /// Display name. Two clients may have the same name.
+    /// Replaces `id` in the API and in tokens.
+    package var chosenID: String?
+    /// Display name. Before `Feature.teamClients`, two clients could get the same name.
     package var name = ""
     /// The scopes that the client's tokens may have. An existing token with other scopes is rejected.
     package var scopes: [String] = []
@@ -41,9 +43,11 @@ package struct NewOAuthClient: AppliedChange {
         visit("exchange_from", &exchangeFrom, .rolePatterns, shown: true)
         visit("claims", &claims, .clientClaims, shown: true)
         visit("token_type", &tokenType, shown: true)
+        visit("chosen_id", &chosenID, shown: "subject", since: Feature.teamClients.level)
     }
 
     func checkWhole() throws(CommandRefusal) {
+        if let flaw: String = chosenID.flatMap(OAuthClientID.flaw) { throw .invalid("client_id", flaw) }
         try Audiences.check(audiences: audiences, exchangeFrom: exchangeFrom)
     }
 
@@ -53,11 +57,12 @@ package struct NewOAuthClient: AppliedChange {
         guard step.state.oauthClients[id] == nil else {
             throw CommandRefusal(.clientExists, "a client with this id exists")
         }
+        for text in [name, chosenID].compactMap(\.self) { try step.checkIsFree(text, forClient: id) }
         try step.checkRoom(step.state.oauthClients.count, below: StateLimits.oauthClientsMax, "clients with a secret")
         step.put(
             OAuthClientRecord(
                 client: self, secretSince: step.now, createdAt: step.now, createdBy: step.author,
-                trace: step.trace, version: step.index))
+                roleID: step.roleID, trace: step.trace, version: step.index))
         return step.done(id)
     }
 }

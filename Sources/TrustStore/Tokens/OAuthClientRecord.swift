@@ -27,13 +27,20 @@ package struct OAuthClientRecord: Sendable, Equatable {
     package var lastUsedOn: UTCDay?
     package var createdAt: Int64 = 0
     package var createdBy = ""
+    /// The role through which the client was created.
+    package var roleID: String?
     package var trace = IssuanceTrace()
     package var previousNames: [String] = []
     /// The index of the log entry that last changed the record.
     package var version = LogIndex.zero
 
     package var id: String { client.id }
+    package var chosenID: String? { client.chosenID }
+    /// The ID with which the client authenticates, and the subject of its tokens.
+    package var subject: String { chosenID ?? id }
     package var name: String { client.name }
+    /// It begins with the client's first name.
+    package var allNames: [String] { previousNames + [name] + [chosenID].compactMap { $0 == name ? nil : $0 } }
     package var scopes: [String] { client.scopes }
     package var secretHash: [UInt8] { client.secretHash }
     package var audiences: [String]? { client.audiences }
@@ -68,10 +75,28 @@ extension OAuthClientRecord: TableRow {
         visit("trace", &trace, absent: IssuanceTrace())
         visit("previous_names", &previousNames, absent: [], max: PreviousNames.countMax)
         visit("version", &version)
+        visit("role_id", &roleID)
+    }
+}
+
+extension TrustState {
+    /// Finds a client by the ID with which it authenticates.
+    package func oauthClient(withSubject id: String) -> OAuthClientRecord? {
+        if let record: OAuthClientRecord = oauthClients[id], record.chosenID == nil { return record }
+        return records(OAuthClientRecord.byChosenID, at: IndexRank(hashing: id)).first { $0.chosenID == id }
     }
 }
 
 extension Step {
+    /// Commands accept a name or an ID, so neither may be that of another client.
+    func checkIsFree(_ text: String, forClient id: String) throws(CommandRefusal) {
+        guard state.supports(.teamClients) else { return }
+        let isTaken: Bool = state.oauthClients.values.contains {
+            $0.id != id && ($0.name.utf8.elementsEqual(text.utf8) || $0.subject.utf8.elementsEqual(text.utf8))
+        }
+        if isTaken { throw CommandRefusal(.clientNameTaken) }
+    }
+
     func oauthClient(withID id: String) throws(CommandRefusal) -> OAuthClientRecord {
         guard let record: OAuthClientRecord = state.oauthClients[id] else {
             throw CommandRefusal(.clientUnknown, "there is no client with this id")

@@ -9,6 +9,8 @@ package struct RemoveOAuthClient: AppliedChange, ConditionalChange {
     package var id = ""
     /// The change is rejected if the client has another version. Nil skips the check.
     package var expectedVersion: LogIndex?
+    /// For the audit log.
+    private var chosenID: String?
 
     init() {}
 
@@ -17,7 +19,10 @@ package struct RemoveOAuthClient: AppliedChange, ConditionalChange {
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("id", &id, .clientID, shown: "client")
         visit("expected_version", &expectedVersion)
+        visit("chosen_id", &chosenID, .text, shown: "subject", since: Feature.teamClients.level)
     }
+
+    mutating func nameSubject(in state: TrustState) { chosenID = state.oauthClients[id]?.chosenID }
 
     /// The record that keeps the client identifiable after its deletion. Only a client with the admin scope or a role's
     /// scope leaves one behind.

@@ -9,10 +9,13 @@ package struct SuspendSubject: AppliedChange {
     private var reason: String?
     /// True if the proposer knows that the hold exists. The entry then has no event, and serves only a restore.
     package var isRepetition: Bool?
+    /// See `SuspensionRecord.person`.
+    private var person: String?
 
     init() {}
 
-    package init(_ subject: String, reason: String?) {
+    package init(_ subject: String, reason: String?, person: String? = nil) {
+        self.person = person
         self.subject = subject
         self.reason = reason
     }
@@ -21,6 +24,7 @@ package struct SuspendSubject: AppliedChange {
         visit("subject", &subject, .text, shown: true)
         visit("reason", &reason, .text, shown: true)
         visit("is_repetition", &isRepetition, shown: true)
+        visit("person", &person, .key, since: Feature.people.level)
     }
 
     private func narrows(from before: TrustState, to after: TrustState) -> Bool {
@@ -41,6 +45,7 @@ package struct SuspendSubject: AppliedChange {
             try step.checkRoom(record.holds.count, below: SuspensionRecord.rolesMax, "suspensions of this subject")
         }
         record.holds.append(hold)
+        record.person = person ?? record.person
         step.put(record)
         return step.done("")
     }

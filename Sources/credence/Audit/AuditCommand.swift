@@ -49,6 +49,9 @@ extension AuditCommand {
                 missing.warn(after: isFull ? newest[0].index : 0)
             }
             if isCut { Terminal.error("Only the newest \(newest.count) entries are shown. Raise --limit to see more.") }
+            if newest.isEmpty, filter.isOnlyAddress, try await pages.remote.get("/1.0/providers") != [] {
+                throw .notFound("no entry has this address; a person is found only if they have signed in, and the provider has verified the address")
+            }
             if newest.isEmpty, filter.actor != nil { Terminal.error("No entry has this actor. If it was renamed or deleted, try its ID or fingerprint.") }
         }
 
@@ -103,9 +106,15 @@ struct AuditFilter: ParsableArguments {
     @Option(help: "Show only entries from this time on: today, yesterday, 2026-01-31, 2026-01-31T12:00:00Z, Unix seconds, or an age such as 12h.")
     var since: String?
     @Option(help: "Show only entries up to this time, in the same formats as --since. A date includes the whole day.") var until: String?
-    @Option(help: "Show only changes by this actor: a subject, or the name or fingerprint of a trusted certificate.") var actor: String?
-    @Option(help: "Show only entries about this subject and its tokens, or about the certificate or CA with this name or fingerprint.") var subject: String?
+    @Option(help: "Show only changes by this actor: a subject, a person's address, or the name or fingerprint of a trusted certificate.") var actor: String?
+    @Option(help: "Show only entries about this subject or person and their tokens, or about the certificate or CA with this name or fingerprint.") var subject: String?
     @Option(help: "Show only entries of this kind (revoke_token), or of all kinds that start with this word (revoke). Separate several with commas.") var kind: String?
+
+    /// Each sign-in is an entry, so this filter finds something for every known person.
+    var isOnlyAddress: Bool {
+        let values: [String] = [since, until, actor, subject, kind].compactMap(\.self)
+        return values.count == 1 && (actor ?? subject)?.contains("@") == true
+    }
 
     /// - Parameter now: Unix seconds.
     func query(now: Int64) throws(CommandFailure) -> String {

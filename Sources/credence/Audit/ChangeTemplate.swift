@@ -106,6 +106,8 @@ enum ChangeTemplate {
         "publish_cluster_list": "published CRL number {number}",
         "revise_cluster_list": "updated the cluster’s CRL",
 
+        "note_sign_in": "signed in as {subject}",
+        "forget_people": "cleaned up the records of people who no longer sign in",
         "add_oauth_client": "created client {name}",
         "change_oauth_client": "changed client {client}",
         "remove_oauth_client": "removed client {client}",

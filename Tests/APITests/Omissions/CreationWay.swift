@@ -30,6 +30,8 @@ struct CreationWay: Sendable, CustomTestStringConvertible {
     let operationID: String
     let kind: Kind
     let create: @Sendable (_ name: String, ServedMember, _ audiences: [String?], Send) async throws -> Holder?
+    /// The role through which the request is made, instead of by an administrator.
+    var role: JSONObject?
 
     var isImport: Bool { operationID == "importAPIKeys" }
 
@@ -40,7 +42,8 @@ struct CreationWay: Sendable, CustomTestStringConvertible {
     static let all: [CreationWay] = [
         token("a JWT", [:]), token("an access token", ["type": "at+jwt"]),
         token("an API key", ["api_key": true, "scopes": ["orders"]]),
-        importedKey, client, certificate, issuedCertificate, enrollment, authority, nodeSecret, rule,
+        importedKey, client("a client"), client("a role's client", isThroughRole: true), certificate, issuedCertificate,
+        enrollment, authority, nodeSecret, rule,
     ]
 
     private static func token(_ title: String, _ more: JSONObject) -> CreationWay {
@@ -67,8 +70,18 @@ struct CreationWay: Sendable, CustomTestStringConvertible {
         return Holder(id: stored?["id"]?.stringValue, tokens: [secret])
     }
 
-    private static let client = CreationWay(testDescription: "a client", operationID: "createClient", kind: .client) {
-        name, _, _, send in
+    private static func client(_ title: String, isThroughRole: Bool = false) -> CreationWay {
+        var way = CreationWay(testDescription: title, operationID: "createClient", kind: .client, create: createClient)
+        // The role allows more than the request names.
+        if isThroughRole {
+            way.role = [
+                "name": "team", "allow": ["clients"], "subjects": ["**"], "scopes": scopes, "audiences": ["**"],
+            ]
+        }
+        return way
+    }
+
+    private static func createClient(name: String, _: ServedMember, _: [String?], send: Send) async throws -> Holder? {
         let body: JSONObject = ["name": .string(name), "scopes": scopes, "audiences": audiences]
         guard let created = try await send("/1.0/clients", body)?.metadata else { return nil }
         let id = try #require(created["client_id"]?.stringValue)

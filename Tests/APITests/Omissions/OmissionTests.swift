@@ -67,6 +67,9 @@ struct OmissionTests {
             _ = try await served.operate(
                 "POST", "/1.0/certificates", ["certificate": .string(accomplice.pem), "restricted": true])
 
+            var roleToken: String?
+            if let role = way.role { roleToken = try await RoleKit(served: served).holder(of: role) }
+
             for (number, variant) in try Self.variants(of: way).enumerated() {
                 var request = JSON.null
                 let created = try await way.create("c\(number)", served, audiences) { path, complete in
@@ -74,9 +77,12 @@ struct OmissionTests {
                     for (name, value) in variant { body[name] = value }
                     request = .object(body)
                     let sent: JSON = way.isImport ? ["keys": [request]] : request
-                    let response = try await served.send("POST", path, sent, over: ServedMember.root)
+                    let response = try await served.send(
+                        "POST", path, sent, token: roleToken, over: roleToken == nil ? ServedMember.root : .tls)
+                    let isBeyondRole = roleToken != nil && response.status == 403
                     // Any other failure would let a variant pass without being tried.
-                    try #require(response.status < 300 || response.status == 400, "\(variant): \(response)")
+                    try #require(
+                        response.status < 300 || response.status == 400 || isBeyondRole, "\(variant): \(response)")
                     return response.status < 300 ? response : nil
                 }
                 guard let created else {

@@ -59,7 +59,9 @@ struct AuditItem {
     }
 
     private func targetName(_ state: TrustState) -> String? {
-        guard let fingerprint: String = command?.change.certificateMention?.fingerprints.last else { return nil }
+        guard let fingerprint: String = command?.change.certificateMention?.fingerprints.last else {
+            return summary["subject"]?.stringValue.flatMap(state.person)?.label
+        }
         return state.name(ofCertificate: fingerprint)
     }
 
@@ -85,7 +87,7 @@ struct AuditItem {
         guard let actor = command?.actor else { return nil }
         return Body {
             $0.id = actor.id
-            $0.name = state.certificateEntry(everNamed: actor.id)?.name
+            $0.name = state.name(ofActor: actor.id)
             $0.method = actor.method
             $0.address = actor.address
             $0.role = actor.role?.name

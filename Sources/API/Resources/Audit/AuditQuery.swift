@@ -81,6 +81,14 @@ struct AuditQuery: Sendable {
         waitSeconds = 0
     }
 
+    /// Lets `subject` select a person by their address. Throws if either filter has the address of several people.
+    mutating func resolveAddresses(in state: TrustState) throws(Problem) {
+        if let actor { _ = try PersonAddress(actor.text, in: state, roles: nil).subject() }
+        if let text: String = subject?.text {
+            subject?.person = try PersonAddress(text, in: state, roles: nil).subject()
+        }
+    }
+
     private static func time(
         _ query: QueryParameters, _ name: String, _ now: Int64
     ) throws(Problem) -> ClosedRange<Int64>? {
@@ -163,7 +171,7 @@ extension EndpointDocument.Parameter {
         Self(
             name: "subject",
             summary:
-                "Return only entries about exactly this subject, its tokens and its API keys, and about the certificates and trusted CAs with this name or fingerprint."
+                "Return only entries about exactly this subject or the person with this address, its tokens and its API keys, and about the certificates and trusted CAs with this name or fingerprint."
         ),
         Self(
             name: "limit", schema: .integer,
@@ -173,7 +181,7 @@ extension EndpointDocument.Parameter {
         Self(
             name: "actor",
             summary:
-                "Return only entries by this actor: a subject, or the name, ID or fingerprint of a certificate or client."
+                "Return only entries by this actor: a subject, a person's address, or the name, ID or fingerprint of a certificate or client."
         ),
         Self(
             name: "kind",

@@ -16,6 +16,8 @@ struct AuditSubject: Sendable {
     static let fingerprintsMax: Int = 1_000
 
     let text: String
+    /// The subject of the person whose address the text is. It is selected too.
+    var person: String?
     /// Set if the text is a fingerprint or the beginning of one.
     private let digits: String?
     private var selection: Selection = .everything(fingerprints: [])
@@ -29,7 +31,7 @@ struct AuditSubject: Sendable {
         let nameKey: String = CertificateMention.indexKey(ofName: text)
         guard case .everything(let fingerprints) = selection else { return [nameKey] }
         let all: [String] = fingerprints + [digits].compactMap(\.self)
-        return [text, nameKey] + all.map(CertificateMention.indexKey(ofFingerprint:))
+        return Set([text, person ?? text]).sorted() + [nameKey] + all.map(CertificateMention.indexKey(ofFingerprint:))
     }
 
     func selects(_ item: AuditItem, _ state: TrustState) -> Bool {
@@ -39,7 +41,7 @@ struct AuditSubject: Sendable {
         for fingerprint in mention?.fingerprints ?? [] {
             if fingerprints.contains(fingerprint) || digits.map(fingerprint.hasPrefix) == true { return true }
         }
-        return item.subjects(state).contains(where: isText)
+        return item.subjects(state).contains { isText($0) || $0.hasSameBytes(as: person ?? text) }
     }
 
     /// Subjects with different bytes are distinct, even if Unicode considers them equivalent.

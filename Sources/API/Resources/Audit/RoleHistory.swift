@@ -9,7 +9,7 @@ import TrustStore
 /// own subjects.
 struct RoleHistory: Sendable {
     /// The permissions with which a role reads the whole audit log or its own part.
-    static let requirement = RoleRequirement.anyOf(.audit, .tokens, .revoke)
+    static let requirement = RoleRequirement.anyOf(.audit, .tokens, .revoke, .clients)
     /// The kinds of entries that apply to a whole subject, and so to the tokens of every role.
     private static let subjectKinds: Set<String> = ["suspend_subject", "resume_subject", "revoke"]
 

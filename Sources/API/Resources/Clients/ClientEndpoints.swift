@@ -16,7 +16,8 @@ enum ClientEndpoints {
         .getWaiting(
             path,
             EndpointDocument(
-                id: "listClients", tag: .clients, access: .read, result: .array(OAuthClientFields.schema),
+                id: "listClients", tag: .clients, access: .read, role: .clients,
+                result: .array(OAuthClientFields.schema),
                 summary: "List OAuth clients that authenticate with a secret",
                 query: EndpointDocument.Parameter.page + [.order]
                     + CredentialFilter.Parameter.ofClients.map(\.document),
@@ -25,14 +26,17 @@ enum ClientEndpoints {
             (exchange) async throws(Problem) in
             let page = try Page(exchange.query)
             let state = exchange.state
-            let previous = try page.previous { state.oauthClients[$0] }
+            let visible: VisibleRoles = RoleAccess(exchange: exchange).visibleRoles(.clients, unless: .read)
+            let previous = try page.previous { id in
+                state.oauthClient(withSubject: id).flatMap { visible.includes($0.roleID) ? $0 : nil }
+            }
             let newestFirst = try Page.isNewestFirst(exchange.query)
             let filter = try CredentialFilter(
                 exchange.query, supporting: CredentialFilter.Parameter.ofClients, state: state,
                 now: exchange.member.time.roughSeconds)
             return try await exchange.list {
                 let clients = state.clientsByCreation(after: previous, newestFirst: newestFirst).lazy.filter {
-                    filter.admits($0)
+                    visible.includes($0.roleID) && filter.admits($0)
                 }
                 return .array(
                     clients.prefix(page.limit).map { json($0, in: state, at: exchange.member.time.roughSeconds) })
@@ -41,7 +45,7 @@ enum ClientEndpoints {
         .get(
             path + "/{id}",
             EndpointDocument(
-                id: "getClient", tag: .clients, access: .read, result: OAuthClientFields.schema,
+                id: "getClient", tag: .clients, access: .read, role: .clients, result: OAuthClientFields.schema,
                 summary: "Get an OAuth client")
         ) { (exchange) throws(Problem) in
             let client = try named(exchange)
@@ -57,9 +61,14 @@ enum ClientEndpoints {
             client.exchangeFrom = body.limits.exchangeFrom?.unlessEmpty
             client.claims = body.format.clientClaims?.unlessEmpty
             client.tokenType = body.format.clientTokenType?.unlessDefault
+            let access = RoleAccess(exchange: exchange)
+            // A role's subjects limit the ID, so its clients need a chosen one.
+            client.chosenID = body.clientID ?? (access.isAdministrator ? nil : body.name)
+            let acting: Exchange = try await access.acting(.clients, making: [client])
+            if let id: String = client.chosenID { try await checkIsNoOtherSubject(id, exchange) }
             let grant: ClientGrant = try await exchange.member.createClient(
-                client, into: exchange.destination, by: exchange.actor, requestID: requestID)
-            return Answer.created(describe(grant).json, location: "\(path)/\(grant.id)")
+                client, into: exchange.destination, by: acting.actor, requestID: requestID)
+            return Answer.created(describe(grant).json, location: "\(path)/\(PercentEncoding.encode(grant.id))")
         },
         .patch(path + "/{id}", change, reading: OAuthClientChangeFields.self) {
             (exchange, body) async throws(Problem) in
@@ -73,7 +82,8 @@ enum ClientEndpoints {
             change.claims = body.format.clientClaims
             change.tokenType = body.format.clientTokenType
             if change != ChangeOAuthClient(id: client.id) {
-                _ = try await exchange.propose(condition.applied(to: change))
+                _ = try await RoleAccess(exchange: exchange).acting(.clients, making: [change]).propose(
+                    condition.applied(to: change))
             }
             let state = exchange.member.view.state
             let changed: JSON? = state.oauthClients[client.id].map {
@@ -87,10 +97,12 @@ enum ClientEndpoints {
             let condition = try VersionCondition(exchange, version: client.version)
             let requestID: RequestID? = try exchange.requestID
             let now: Int64 = exchange.member.time.roughSeconds
+            let acting = try await RoleAccess(exchange: exchange).acting(
+                .clients, making: [ChangeOAuthClient(id: client.id)])
             var result: Body<OAuthClientSecretFields> = describe(
                 try await exchange.member.rotateSecret(
                     ofClient: client.id, overlapSeconds: body.overlapSeconds,
-                    expectedVersion: condition.expected, by: exchange.actor,
+                    expectedVersion: condition.expected, by: acting.actor,
                     requestID: requestID))
             result.rotation.previousSecrets = exchange.member.view.state.oauthClients[client.id].map {
                 previousSecrets(of: $0, at: now)
@@ -100,33 +112,37 @@ enum ClientEndpoints {
         .delete(
             path + "/{id}",
             EndpointDocument(
-                id: "deleteClient", tag: .clients, access: .admin, canBeRehearsed: true, result: .empty,
+                id: "deleteClient", tag: .clients, access: .admin, role: .clients, canBeRehearsed: true, result: .empty,
                 summary: "Delete an OAuth client. The tokens issued to it are rejected from then on",
                 statuses: [200, 412])
         ) {
             (exchange) async throws(Problem) in
             let client = try named(exchange)
             let condition = try VersionCondition(exchange, version: client.version)
-            _ = try await exchange.propose(condition.applied(to: RemoveOAuthClient(id: client.id)))
+            let removal = RemoveOAuthClient(id: client.id)
+            _ = try await RoleAccess(exchange: exchange).acting(.clients, making: [removal]).propose(
+                condition.applied(to: removal))
             return .sync(.object([:]))
         },
     ]
 
     private static let creation = EndpointDocument(
-        id: "createClient", tag: .clients, access: .admin, canBeRehearsed: true, result: OAuthClientSecretFields.schema,
+        id: "createClient", tag: .clients, access: .admin, role: .clients, canBeRehearsed: true,
+        result: OAuthClientSecretFields.schema,
         summary:
             "Create an OAuth client that authenticates with an ID and a secret. The secret is returned only in this response and is not stored",
         statuses: [201, 409],
         exceptions: [.effect: "It takes no access away."])
 
     private static let change = EndpointDocument(
-        id: "updateClient", tag: .clients, access: .admin, canBeRehearsed: true, result: OAuthClientFields.schema,
+        id: "updateClient", tag: .clients, access: .admin, role: .clients, canBeRehearsed: true,
+        result: OAuthClientFields.schema,
         summary:
             "Update an OAuth client. Existing tokens with a scope, a claim or an audience that the client no longer has are rejected",
         statuses: [200, 412])
 
     private static let rotation = EndpointDocument(
-        id: "rotateClientSecret", tag: .clients, access: .admin, result: OAuthClientSecretFields.schema,
+        id: "rotateClientSecret", tag: .clients, access: .admin, role: .clients, result: OAuthClientSecretFields.schema,
         summary: "Rotate an OAuth client's secret", statuses: [200, 412], effect: .added(defaultWait: .everywhere))
 
     private static func stored(audiences: [String], in state: TrustState) throws(Problem) -> [String] {
@@ -139,9 +155,27 @@ enum ClientEndpoints {
         return state.stored(audiences: audiences)
     }
 
+    /// A service could not tell the client's tokens from those of an existing subject with the same name.
+    private static func checkIsNoOtherSubject(_ id: String, _ exchange: Exchange) async throws(Problem) {
+        let view: TokenView = exchange.rehearsal == nil ? try await exchange.latestView() : exchange.newestView.tokens
+        guard view.state.oauthClient(withSubject: id) == nil else { return }
+        let now: Int64 = exchange.member.time.roughSeconds
+        let isInUse: Bool = try await exchange.offLoop {
+            view.state.tokens(ofSubject: id).contains { !view.standing(of: $0, at: now).hasEnded }
+                || !view.state.fingerprints(named: id).isEmpty
+        }
+        guard !isInUse else {
+            throw .conflict(
+                "this client ID is the subject of a stored token, or the name of a certificate; choose another ID")
+        }
+    }
+
     private static func named(_ exchange: Exchange) throws(Problem) -> OAuthClientRecord {
-        guard let client = exchange.state.oauthClients[exchange.parameter("id")] else {
-            throw .notFound("there is no client with this id")
+        let id: String = exchange.parameter("id")
+        guard let client = exchange.state.oauthClients[id] ?? exchange.state.oauthClient(withSubject: id),
+            RoleAccess(exchange: exchange).visibleRoles(.clients, unless: .read).includes(client.roleID)
+        else {
+            throw .notFound("there is no client with this name or ID; see `credence client list`")
         }
         return client
     }
@@ -165,7 +199,7 @@ enum ClientEndpoints {
 
     private static func json(_ client: OAuthClientRecord, in state: TrustState, at now: Int64) -> JSON {
         Body<OAuthClientFields> {
-            $0.clientID = client.id
+            $0.clientID = client.subject
             $0.name = client.name
             $0.scopes = client.scopes
             $0.secretSince = client.secretSince
@@ -178,6 +212,9 @@ enum ClientEndpoints {
             $0.exchangeFrom = client.exchangeFrom ?? []
             $0.format.claims = client.claims?.object
             $0.format.tokenType = client.tokenType?.rawValue
+            $0.role = client.roleID.flatMap { state.roles[$0]?.name }
+            $0.createdByName = state.name(ofActor: client.createdBy)
+            if !state.isWithinItsRole(client) { $0.blockedBy = RejectionReason.roleChanged.rawValue }
         }.json
     }
 }

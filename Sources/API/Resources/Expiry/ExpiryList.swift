@@ -96,7 +96,8 @@ struct ExpiryList: Sendable {
         }
         let clients = state.oauthClients.values.map { record in
             ExpiringItem(
-                kind: .client, id: record.id, name: record.name, may: record.scopes.joined(separator: " "), endsAt: nil)
+                kind: .client, id: record.subject, name: record.name, may: record.scopes.joined(separator: " "),
+                endsAt: nil)
         }
         let enrollmentTokens = state.addTokens.values.map { record in
             ExpiringItem(

@@ -175,6 +175,7 @@ enum RoleEndpoints {
         body.invalidatedTokens = Int64(effect.tokenCount)
         body.invalidatedEnrollmentTokens = Int64(effect.enrollmentTokenCount)
         if effect.renewalCount > 0 { body.stoppedRenewals = Int64(effect.renewalCount) }
+        if effect.clientCount > 0 { body.stoppedClients = Int64(effect.clientCount) }
         return body
     }
 

@@ -18,6 +18,7 @@ enum CallerSources {
             $0.certificates = sources.certificates
             $0.authorities = sources.authorities
             $0.issuerClaims = sources.issuerClaims
+            $0.issuerRules = sources.issuerRules.unlessEmpty
         }
     }
 }

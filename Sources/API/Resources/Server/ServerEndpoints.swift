@@ -67,6 +67,8 @@ enum ServerEndpoints {
         server.environment = environment(exchange, try await asked(exchange))
         server.authEntryName = exchange.caller.entryName(in: exchange.state)
         server.cluster = ClusterSummary.describe(to: exchange)
+        server.authEmail = exchange.state.person(exchange.caller.id)?.email
+        server.authRoles = exchange.caller.roles(in: exchange.view.tokens).map(\.name).unlessEmpty
         return server
     }
 

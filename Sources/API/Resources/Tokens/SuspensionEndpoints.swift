@@ -43,21 +43,24 @@ enum SuspensionEndpoints {
         async throws(Problem) -> Answer
     {
         let view: TokenView = try await exchange.latestView()
-        let subject: String = body.subject
-        guard !view.isAPIKey(subject), !PastedToken.isWhole(in: subject) else {
+        guard !view.isAPIKey(body.subject), !PastedToken.isWhole(in: body.subject) else {
             throw body.problem(\.subject, "is a credential and not its subject, so nothing was changed")
         }
-        if case .token(let own) = exchange.caller, isSuspended, own.subject.hasSameBytes(as: subject) {
+        let subject: String = try PersonAddress(body.subject, in: view.state, roles: RevokeEndpoint.roles(of: exchange))
+            .subjectToSuspend(isLiteral: body.unseen)
+        if case .token(let own) = exchange.caller, isSuspended, own.acts(as: subject) {
             throw .conflict("this is your own subject, and you could not resume it; use another credential")
         }
         var change: any Change =
-            isSuspended ? SuspendSubject(subject, reason: body.reason) : ResumeSubject(subject, reason: body.reason)
+            isSuspended ? view.suspending(subject, reason: body.reason) : ResumeSubject(subject, reason: body.reason)
         let acting: Exchange = try await RoleAccess(exchange: exchange).acting(.revoke, making: [change])
         let holds: [Hold] = view.state.suspension(of: subject)?.holds ?? []
         let isKnown: Bool =
-            !holds.isEmpty || view.state.tokens(ofSubject: subject).contains { $0.subject.hasSameBytes(as: subject) }
+            !holds.isEmpty || view.state.person(subject) != nil
+            || view.state.tokens(ofSubject: subject).contains { $0.subject.hasSameBytes(as: subject) }
         // With `unseen`, the caller confirms a subject of which the cluster has no record.
         guard isKnown || body.unseen else {
+            if Resolver.mayBeAddress(subject, in: view.state) { throw .notFound(Resolver.unknownAddress) }
             throw .notFound(
                 "no stored token has this subject, so nothing was changed; check the spelling, or add --unseen")
         }
@@ -85,6 +88,7 @@ enum SuspensionEndpoints {
             result.warnings.append(
                 "The subject was also revoked, so its older tokens stay rejected. See `credence revoke list`.")
         }
+        result.email = view.state.person(subject)?.email
         result.effect = await exchange.effect(wait: body.wait, default: .everywhere)
         if isSuspended { await addRemainder(to: &result, exchange) }
         return .sync(result.json)
@@ -155,6 +159,8 @@ enum SuspensionEndpoints {
             $0.createdBy = record.hold.createdBy
             $0.role = record.hold.roleID.flatMap { state.roles[$0]?.name }
             $0.reason = record.hold.reason
+            $0.email = state.person(record.subject)?.email
+            $0.createdByName = state.name(ofActor: record.hold.createdBy)
         }
     }
 }

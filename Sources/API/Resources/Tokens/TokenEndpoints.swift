@@ -69,7 +69,7 @@ enum TokenEndpoints {
             $0.keyID = token.keyID
             $0.createdAt = token.createdAt
             $0.createdBy = token.createdBy
-            $0.createdByName = view.state.certificates[token.createdBy]?.name
+            $0.createdByName = view.state.name(ofActor: token.createdBy)
             $0.expiresAt = token.expiresAt
             $0.role = token.roleID.flatMap { view.state.roles[$0]?.name }
             let standing = view.standing(of: token, at: now)
@@ -157,7 +157,9 @@ private struct TokenIssuance {
         if isAPIKey { return try await APIKeyEndpoints.create(body, exchange) }
         await RoleAccess(exchange: exchange).learnRoles(namedIn: request.scopes)
         let requestID = try exchange.requestID
-        let token: MintedToken = try await exchange.member.mint(request, by: exchange.actor, requestID: requestID)
+        var mint: MintRequest = request
+        mint.person = exchange.caller.presentedToken.flatMap { exchange.member.view.tokens.person(behind: request, createdWith: $0) }
+        let token: MintedToken = try await exchange.member.mint(mint, by: exchange.actor, requestID: requestID)
         // The log remembers that this key was used, and not the token's text. Another token must not
         // leave here: it would be in nobody's list.
         if request.name != nil, exchange.member.view.tokens.state.namedTokens[token.id] == nil {

@@ -26,7 +26,11 @@ extension Body<ClientUseFields> {
         case "token": self.current = Body<LastUseFields>(state.namedTokens[id].flatMap { tracking?.lastUse(of: $0) })
         case "certificate":
             self.current = Body<LastUseFields>(state.certificates[id].flatMap { tracking?.lastUse(of: $0) })
-        case "client": self = Self(ofClient: state.oauthClients[id].flatMap { tracking?.lastUse(of: $0) })
+        case "client":
+            self = Self(
+                ofClient: (state.oauthClients[id] ?? state.oauthClient(withSubject: id)).flatMap {
+                    tracking?.lastUse(of: $0)
+                })
         default: break
         }
     }

@@ -153,7 +153,8 @@ extension RevocationComparison {
             }
             let suspension = MissingRevocation(
                 "the subject \(record.subject) was suspended",
-                change: SuspendSubject(record.subject, reason: record.hold.reason))
+                change: SuspendSubject(
+                    record.subject, reason: record.hold.reason, person: target.supports(.people) ? record.person : nil))
             return suspension.made(by: record.hold.createdBy, at: record.hold.createdAt)
         }
     }

@@ -1,0 +1,136 @@
+import Cluster
+import EventLoop
+import JOSE
+import Raft
+import Testing
+import TrustStore
+
+@Suite("People who sign in", .timeLimit(.minutes(10)))
+struct PeopleTests {
+    @Test("the audit log and the lists show the address, also for earlier entries")
+    func shown() async throws {
+        try await StaffKit.with { kit in
+            let session = try await kit.signIn("pat", ["email": .null])
+            _ = try await kit.create(by: session, ["name": "reports"])
+            #expect(try await kit.send("GET", "/1.0/people").metadata == [])
+            try await kit.signIn("pat")
+            let page = try await kit.send("GET", "/1.0/audit?actor=PAT@example.com&subject=shop/alice").metadata
+            #expect(page["entries"]?.arrayValue?.map { $0["actor"]?["name"] } == ["pat@example.com"])
+            let tokens = try await kit.send("GET", "/1.0/tokens?subject=shop/alice").metadata.arrayValue
+            #expect(tokens?.map { $0["created_by_name"] } == ["pat@example.com"])
+            #expect(
+                try await kit.served.send("GET", "/1.0", token: session).metadata["auth_email"] == "pat@example.com")
+        }
+    }
+
+    @Test("a repeated sign-in, an older ID token and a CI job write nothing")
+    func writes() async throws {
+        try await StaffKit.with { kit in
+            try await kit.setRules([["name": "all", "match": ["sub": "*"], "scopes": ["deploy"], "audiences": ["api"]]])
+            try await kit.signIn("pat")
+            let before = kit.served.member.view.state.lastCommandIndex
+            try await kit.signIn("pat")
+            try await kit.signIn("pat", ["email": "old@example.com", "iat": .integer(WallClock.nowSeconds() - 100)])
+            try await kit.signIn("job", ["aud": "credence.example"])
+            #expect(
+                try await kit.send("GET", "/1.0/audit?kind=note_sign_in&after=\(before.rawValue)").metadata["entries"]
+                    == [])
+            try await kit.signIn("pat", ["email": "new@example.com"])
+            #expect(
+                try await kit.send("GET", "/1.0/people").metadata.arrayValue?.map { $0["email"] } == ["new@example.com"]
+            )
+        }
+    }
+
+    @Test("an unverified address and a name identify no one", arguments: [JSON.null, false, "false"])
+    func unverified(claim: JSON) async throws {
+        try await StaffKit.with { kit in
+            try await kit.signIn(
+                "eve", ["email": "pat@example.com", "email_verified": claim, "name": "pat@example.com"])
+            for (path, field) in [("/1.0/revoke", "text"), ("/1.0/subjects/suspend", "subject")] {
+                let response = try await kit.send("POST", path, .object([field: "pat@example.com", "unseen": false]))
+                #expect(response.status == 404 && !response.error.contains("--unseen"), "\(response)")
+            }
+            let entries = try await kit.send("GET", "/1.0/audit?kind=note_sign_in").metadata["entries"]?.arrayValue
+            #expect(entries?.map { $0["actor"]?["name"] } == ["corp:eve (pat@example.com)"])
+        }
+    }
+
+    @Test(
+        "an address ends the session, in any letter case",
+        arguments: [[:], ["kind": "owner", "unseen": true]] as [JSONObject])
+    func revocation(options: JSONObject) async throws {
+        try await StaffKit.with { kit in
+            let sessions = [try await kit.signIn("pat"), try await kit.signIn("sam")]
+            let response = try await kit.send(
+                "POST", "/1.0/revoke", MockTokenIssuer.merged(options, ["text": "Pat@Example.com"]))
+            #expect(response.metadata["outcome"] == "revoked", "\(response)")
+            #expect(try await kit.working(sessions[0], sessions[1]) == [false, true])
+        }
+    }
+
+    @Test("a reused address gets the choices")
+    func reused() async throws {
+        try await StaffKit.with { kit in
+            let sessions = [try await kit.signIn("pat"), try await kit.signIn("pat2", ["email": "PAT@example.com"])]
+            let responses = [
+                try await kit.send("POST", "/1.0/revoke", ["text": "pat@example.com"]),
+                try await kit.send(
+                    "POST", "/1.0/revoke", ["text": "pat@example.com", "kind": "owner", "unseen": true]),
+                try await kit.send("POST", "/1.0/subjects/suspend", ["subject": "pat@example.com", "unseen": false]),
+                try await kit.send("GET", "/1.0/audit?actor=pat@example.com"),
+            ]
+            for response in responses {
+                #expect(response.status == 409 && response.error.contains("corp:pat2"), "\(response)")
+            }
+            #expect(try await kit.working(sessions[0], sessions[1]) == [true, true])
+        }
+    }
+
+    @Test("a suspension covers what acts as the person, and lists what they created for others")
+    func leaver() async throws {
+        try await StaffKit.with { kit in
+            let session = try await kit.signIn("pat")
+            let administrator = try await kit.create(
+                by: session, ["subject": "pat", "scopes": ["admin"], "audience": .null])
+            let own = [
+                try await kit.create(by: session), try await kit.create(by: administrator),
+                try await kit.create(by: session, ["name": "laptop", "subject": "pat@example.com"]),
+            ]
+            let backend = try await kit.create(
+                by: session, ["name": "backend", "scopes": ["admin"], "audience": .null])
+            let key = try await kit.create(by: session, ["name": "reports", "api_key": true])
+            let ofBackend = try await kit.create(by: backend)
+            let ofColleague = try await kit.create(by: kit.signIn("sam"))
+
+            let request: JSON = ["subject": "PAT@example.com", "unseen": false]
+            let result = try await kit.send("POST", "/1.0/subjects/suspend", request).metadata
+            #expect(try await kit.working(session, administrator, own[0], own[1], own[2]).allSatisfy { !$0 })
+            #expect(try await kit.working(backend, key, ofBackend, ofColleague).allSatisfy { $0 })
+            let listed = result["still_works"]?.arrayValue?.filter { $0["kind"] == "token" }.compactMap {
+                $0["summary"]?.stringValue
+            }
+            #expect(listed?.sorted() == [#"Token "backend" of shop/alice"#, #"Token "reports" of shop/alice"#])
+            let idToken = try kit.provider.token(["aud": "credence", "sub": "pat", "groups": ["operators"]])
+            #expect(try await MockTokenIssuer.exchange(idToken, kit.served).status == 400)
+
+            _ = try await kit.send("POST", "/1.0/subjects/resume", request)
+            #expect(try await kit.working(session, own[0]) == [true, true])
+        }
+    }
+
+    @Test("a role finds only the people among its subjects")
+    func role() async throws {
+        try await StaffKit.with { kit in
+            try await kit.signIn("pat")
+            let holder = try await RoleKit(served: kit.served).holder(of: RoleKit.shop)
+            let responses = [
+                try await kit.served.send("POST", "/1.0/revoke", ["text": "pat@example.com"], token: holder),
+                try await kit.served.send(
+                    "POST", "/1.0/subjects/suspend", ["subject": "pat@example.com"], token: holder),
+                try await kit.served.send("GET", "/1.0/people", token: holder),
+            ]
+            for response in responses { #expect(response.status >= 400 && !"\(response)".contains("corp:pat")) }
+        }
+    }
+}
