@@ -135,7 +135,7 @@ struct KeyMoveTests {
         }
     }
 
-    @Test("an ended secret does not outlast the current line, in whichever order the lines arrive", arguments: 0..<4)
+    @Test("an ended secret does not outlast the current line, in whichever order the lines arrive", arguments: 0..<3)
     func endedSecret(order: Int) async throws {
         try await KeyKit.withTwo { source, target in
             let first = try await source.create()
@@ -143,11 +143,23 @@ struct KeyMoveTests {
             let ended = try await source.export()[1]
             let second = try await source.rotate(first, overlap: 0)
             let current = try await source.export()[0]
-            let withoutOverlaps = current.replacing(/,"overlaps":\[.*\]/, with: "")
             let requests = [
                 [[ended], [current]], [[ended, current]], [[current, ended]], [[ended], [withoutOverlaps]],
             ]
             for lines in requests[order] { try await target.importLines(lines) }
+            #expect(try await target.working([first, second]) == [false, true])
+        }
+    }
+
+    @Test("a current line without overlaps ends an imported overlap only after a confirmation")
+    func unnamedOverlap() async throws {
+        try await KeyKit.withTwo { source, target in
+            let first = try await source.create()
+            let second = try await source.rotate(first, overlap: Self.hour)
+            let lines = try await source.export().map { $0.replacing(/,"overlaps":\[.*\]/, with: "") }
+            try await target.importLines([lines[1]])
+            #expect(try await target.refusesLine(lines[0]))
+            try await target.importLines([lines[0]], latest: true)
             #expect(try await target.working([first, second]) == [false, true])
         }
     }

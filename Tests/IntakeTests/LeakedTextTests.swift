@@ -109,13 +109,18 @@ struct LeakedTextTests {
 
     @Test("a JWT that is cut short is reported, unless the text also has all of it")
     func cutJWT() {
-        for missing in 1...43 {
-            let line = "GET /?token=\(Self.jwt.dropLast(missing))... 200"
-            let expected = missing <= 27 ? 1 : 0
-            #expect(LeakedText(line).cutJWTs.map { $0["a"] } == Array(repeating: 1, count: expected), "\(missing)")
-            #expect(LeakedText(line + "\nBearer " + Self.jwt).cutJWTs.isEmpty, "\(missing)")
-            let other = Self.jwt.replacing(".eyJh", with: ".eyJi")
-            #expect(LeakedText(line + "\nBearer " + other).cutJWTs.count == expected, "\(missing)")
+        let payload = Base64URL.encode(Array(#"{"sub":"customer/42","scope":"orders:read"}"#.utf8))
+        let signed = Self.jwt.prefix { $0 != "." } + "." + payload
+        let jwt = signed + "." + String(repeating: "aB", count: 21) + "A"
+        for (text, claims) in [(jwt.dropLast(), JSON.string("customer/42")), (signed.dropLast(), nil)] {
+            let line = "GET /?token=\(text)... 200"
+            #expect(LeakedText(line).cutJWTs.map { $0["sub"] } == [claims])
+            #expect(LeakedText(line + "\nBearer " + jwt).cutJWTs.isEmpty)
+            #expect(LeakedText(line + "\nBearer " + Self.jwt).cutJWTs.count == 1)
+        }
+        for harmless in [signed, signed + ".[REDACTED]", signed + ".SIGNATURE_WAS_REDACTED", signed.prefix(40) + "..."]
+        {
+            #expect(LeakedText("Bearer " + harmless).cutJWTs.isEmpty, "\(harmless)")
         }
     }
 
@@ -127,7 +132,8 @@ struct LeakedTextTests {
 
     @Test("a PKCS #12 file in base64 is reported")
     func pkcs12() {
-        let der: [UInt8] = [0x30, 0x82, 4, 0, 2, 1, 3, 0x30, 0x82] + (0..<60).map { $0 &* 37 }
+        let der: [UInt8] =
+            [0x30, 0x82, 4, 0, 0x2A, 0x86, 0x48, 0x86, 0xF7, 0x0D, 1, 12, 10, 1, 2] + (0..<60).map { $0 &* 37 }
         #expect(LeakedText("P12=" + Base64.encode(der)).hasUnreadableKey)
     }
 

@@ -2,6 +2,7 @@ import Bodies
 import EventLoop
 import Intake
 import JOSE
+import Tokens
 
 /// Divides the candidates of a leak among requests, and keeps the requests that contain a secret.
 struct LeakBatches {
@@ -77,11 +78,13 @@ struct LeakBatches {
         }
         let cut: [JSON] = unexpiredCutJWTs(in: leak)
         warnings += cut.prefix(namedJWTsMax).map { claims in
-            let names: [String] = ["jti", "sub"].compactMap { name in
-                claims[name]?.stringValue.map { ", \(name) \(QuotedText.quoted($0))" }
+            let subject: String = claims["sub"]?.stringValue.map { " of \(QuotedText.quoted($0))" } ?? ""
+            let fact: String = "A JWT\(subject) in the input is cut short or split, so it could not be verified."
+            guard let id: String = claims["jti"]?.stringValue else {
+                return fact + " Pass the whole token, or revoke its subject."
             }
-            return
-                "A JWT in the input is cut short\(names.joined()). It could not be verified, so revoke it by its ID or subject."
+            return fact
+                + " If this cluster issued it, run `\(Remedy.revoke(id, kind: .token, options: ["--unseen"]).command)`."
         }
         if cut.count > namedJWTsMax { warnings.append("The input has \(cut.count - namedJWTsMax) more such JWTs.") }
         return warnings

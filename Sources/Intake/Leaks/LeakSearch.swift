@@ -41,14 +41,17 @@ struct LeakSearch {
         }
     }
 
-    /// The header and payload of each JWT whose signature is incomplete, and that was not found whole elsewhere.
+    /// The elements of `jwtStarts` with which no whole JWT begins.
     var cutJWTs: [ArraySlice<UInt8>] {
         guard !jwtStarts.isEmpty else { return [] }
-        func signedPart(_ jwt: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
-            jwt[..<(jwt.lastIndex(of: UInt8(ascii: ".")) ?? jwt.endIndex)]
+        var cut: [ArraySlice<UInt8>] = []
+        // If any secret continues a text, the first one after it in sorted order does.
+        var following: ArraySlice<UInt8> = []
+        for text in jwtStarts.union(secrets).sorted(by: { $1.lexicographicallyPrecedes($0) }) {
+            if secrets.contains(text) { following = text }
+            if !following.starts(with: text) { cut.append(text) }
         }
-        let whole = Set<ArraySlice<UInt8>>(secrets.map(signedPart))
-        return Set(jwtStarts.map(signedPart)).subtracting(whole).sorted { $0.lexicographicallyPrecedes($1) }
+        return cut
     }
 
     private mutating func search(_ layer: Layer) {
@@ -63,6 +66,11 @@ struct LeakSearch {
 
         for line in wrapped.lines { addAsForm(line, depth: layer.depth + 1) }
 
+        searchJoinedLines(wrapped, of: layer)
+        if wrapped.mayBeMail { searchJoinedLines(wrapped.asMail, of: layer) }
+    }
+
+    private mutating func searchJoinedLines(_ wrapped: WrappedLines, of layer: Layer) {
         for word in wrapped.wordsJoinedPastPrefixes where !seenWords.contains(word) {
             searchFormats(in: word, depth: layer.depth)
         }

@@ -67,7 +67,7 @@ struct LeakedPEM {
         // This is how the tag of a DER sequence begins.
         guard digits.first == UInt8(ascii: "M"), digits.count > Self.privatePartLengthMin else { return }
         let der: [UInt8] = EmbeddedBase64.decode(digits)
-        if Self.isPKCS12(der) { hasUnsupportedKey = true }
+        if Self.hasKeyBag(der) { hasUnsupportedKey = true }
         guard let block: PEM.Block = PrivateKey.block(ofDER: der) else { return }
         let isDigest: Bool = PrivateKey.isEncrypted(block) && block.bytes.count <= Self.digestInfoBytesMax
         guard !isDigest, !add(digits, label: block.label, isKey: true) else { return }
@@ -75,9 +75,9 @@ struct LeakedPEM {
         unreadBodies.append(digits)
     }
 
-    /// Such a file is a sequence of version 3 and a sequence of PKCS #7 (RFC 7292, section 4), with lengths of two bytes.
-    private static func isPKCS12(_ der: [UInt8]) -> Bool {
-        der.starts(with: [0x30, 0x82]) && der.dropFirst(4).starts(with: [2, 1, 3, 0x30, 0x82])
+    /// A PKCS #12 file has a key if it has the object identifier of an encrypted key bag (RFC 7292, appendix D).
+    private static func hasKeyBag(_ der: [UInt8]) -> Bool {
+        der.contains([0x2A, 0x86, 0x48, 0x86, 0xF7, 0x0D, 1, 12, 10, 1, 2])
     }
 
     var publicKeys: [String] { Set(keys.map { PEM.encode(label: "PUBLIC KEY", $0.spki) }).sorted() }

@@ -19,7 +19,7 @@ package struct LeakedText: Sendable {
     package let publicKeys: [String]
     /// Whether a private key is encrypted, damaged or in an unsupported format.
     package let hasUnreadableKey: Bool
-    /// The claims of each JWT that lacks the end of its signature, so that no member can verify it.
+    /// The claims of each JWT that is cut short, so that no member can verify it. Null if they are incomplete.
     package let cutJWTs: [JSON]
     /// False if the text has so many nested encodings that the search stopped early.
     package let isComplete: Bool
@@ -53,9 +53,9 @@ package struct LeakedText: Sendable {
         skippedCertificatesWarning = Self.warning(about: search.pem.certificates(besides: Set(certificates)))
         publicKeys = search.pem.publicKeys
         hasUnreadableKey = search.pem.hasUnreadableKey
-        cutJWTs = search.cutJWTs.compactMap { signed in
+        cutJWTs = search.cutJWTs.map { signed in
             let payload: ArraySlice<UInt8> = signed.drop { $0 != UInt8(ascii: ".") }.dropFirst()
-            return try? JSON(parsing: EmbeddedBase64.decode(payload))
+            return (try? JSON(parsing: EmbeddedBase64.decode(payload))) ?? .null
         }
         isComplete = search.isComplete
     }

@@ -10,6 +10,9 @@ enum SecretFormats {
     /// The most places before a JWT's first period at which its header is looked for.
     private static let headerStartsMax: Int = 8
 
+    /// Documentation abbreviates a JWT to less than this.
+    private static let cutPayloadBytesMin: Int = 32
+
     static func randomSecrets(in word: ArraySlice<UInt8>) -> [ArraySlice<UInt8>] {
         ByteClass.lowercaseHex.runs(in: word, lengthMin: randomSecretLength).flatMap { run in
             let starts: ClosedRange<Int> = run.startIndex...(run.endIndex - randomSecretLength)
@@ -31,17 +34,31 @@ enum SecretFormats {
         return tokens
     }
 
-    /// The JWTs that end inside their signature. Without a signature, as in a redacted log, a JWT is not a secret.
+    /// The header and payload of each JWT that ends inside its payload or its signature. One whose signature was removed or
+    /// replaced, as in a redacted log, is not a secret.
     static func cutJWTs(in line: ArraySlice<UInt8>) -> [ArraySlice<UInt8>] {
         ByteClass.compactJWS.runs(in: line, lengthMin: LeakSearch.wordBytesMin).flatMap { run in
             let parts: [ArraySlice<UInt8>] = run.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
-            return zip(parts, parts.dropFirst(2)).flatMap { (header, signature) -> [ArraySlice<UInt8>] in
-                guard signature.count >= LeakSearch.wordBytesMin else { return [] }
-                return headers(in: header)
-                    .filter { PastedToken.signatureLengths(of: $0.algorithm).allSatisfy { signature.count < $0 } }
-                    .map { run[$0.start..<signature.endIndex] }
+            return parts.indices.dropLast().flatMap { (position: Int) -> [ArraySlice<UInt8>] in
+                let payload: ArraySlice<UInt8> = parts[position + 1]
+                let signature: ArraySlice<UInt8> = parts.dropFirst(position + 2).first ?? []
+                return headers(in: parts[position])
+                    .filter { isCut(payload: payload) || isCut(signature: signature, algorithm: $0.algorithm) }
+                    .map { run[$0.start..<payload.endIndex] }
             }
         }
+    }
+
+    private static func isCut(payload: ArraySlice<UInt8>) -> Bool {
+        payload.count >= cutPayloadBytesMin && payload.starts(with: PastedToken.encodedObjectPrefix.utf8)
+            && (try? JSON(parsing: EmbeddedBase64.decode(payload))) == nil
+    }
+
+    private static func isCut(signature: ArraySlice<UInt8>, algorithm: String) -> Bool {
+        let text = String(decoding: signature, as: UTF8.self)
+        let isPlaceholder: Bool =
+            signature.count < LeakSearch.wordBytesMin || text == text.lowercased() || text == text.uppercased()
+        return !isPlaceholder && PastedToken.signatureLengths(of: algorithm).allSatisfy { signature.count < $0 }
     }
 
     /// The places in a part at which a JOSE header begins that ends with the part.

@@ -4,15 +4,14 @@
 struct WrappedLines {
     /// The widths at which programs and terminals wrap.
     private static let widths: ClosedRange<Int> = 8...1_024
-    private static let mailWidths: ClosedRange<Int> = 70...78
     /// Indentation, and the marks of quoted mail and of tables.
     private static let leadingMarks = ByteClass(" \t>|")
 
     private static let signs = ByteClass("+-")
 
     let lines: [ArraySlice<UInt8>]
-    /// A shell continues a line with a backslash. Quoted-printable mail uses `=`, and encodes that character as `=3D`.
-    private let trailingMarks: ByteClass
+    /// A shell continues a line with a backslash. Quoted-printable mail uses `=`.
+    private var trailingMarks: ByteClass = Self.shellMarks
 
     private static let shellMarks = ByteClass(" \t\\|")
     private static let mailMarks = ByteClass(" \t\\|=")
@@ -21,9 +20,15 @@ struct WrappedLines {
         lines = text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map { line in
             line.last == UInt8(ascii: "\r") ? line.dropLast() : line
         }
-        let hasSoftBreak: Bool = lines.contains { Self.mailWidths.contains($0.count) && $0.last == UInt8(ascii: "=") }
-        let isQuotedPrintable: Bool = lines.count > 1 && (hasSoftBreak || !text.positions(of: "=3D").isEmpty)
-        trailingMarks = isQuotedPrintable ? Self.mailMarks : Self.shellMarks
+    }
+
+    var mayBeMail: Bool { lines.dropLast().contains { $0.last == UInt8(ascii: "=") } }
+
+    /// The same lines, read as quoted-printable mail.
+    var asMail: WrappedLines {
+        var mail: WrappedLines = self
+        mail.trailingMarks = Self.mailMarks
+        return mail
     }
 
     /// Each word that would span line breaks if they were removed. It may have a foreign beginning or end.

@@ -8,10 +8,13 @@ package enum ImportedSecret: Sendable {
     case newer
     /// The secret must not work again, because this cluster has revoked it or has rotated the key itself.
     case outdated
-    /// Both secrets come from rotations in another cluster, and nothing shows which one is newer.
+    /// Both secrets come from rotations in another cluster, and nothing shows which one is newer, or which overlaps remain.
     case unordered
 
-    package init(of key: ImportAPIKeys.Key, comparedWith record: NamedTokenRecord, in state: TrustState) {
+    /// - Parameter namesOverlaps: Whether `key` has all its replaced secrets, even if their lines are in another request.
+    package init(
+        of key: ImportAPIKeys.Key, namesOverlaps: Bool, comparedWith record: NamedTokenRecord, in state: TrustState
+    ) {
         guard let stored: StoredAPIKey = record.apiKey, state.apiKey(withHash: key.hash) == nil else {
             self = .known
             return
@@ -24,7 +27,10 @@ package enum ImportedSecret: Sendable {
         if wasRotatedHere || isFirstSecret || state.revokedTokens.contains(key.hash.tokenID) {
             self = .outdated
         } else {
-            self = followsStoredSecret ? .newer : .unordered
+            // Nothing shows whether the stored overlaps have ended, or are only in another part of the same export.
+            let leavesOverlapsOpen: Bool =
+                stored.awaitsCurrentSecret && !namesOverlaps && !stored.hashes.allSatisfy(key.secret.hashes.contains)
+            self = followsStoredSecret && !leavesOverlapsOpen ? .newer : .unordered
         }
     }
 }

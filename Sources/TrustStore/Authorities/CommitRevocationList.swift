@@ -1,6 +1,6 @@
 import HashTreeCollections
 
-/// Activates a CRL whose upload is complete, or whose changes fit into this log entry.
+/// Activates or stages a CRL whose upload is complete, or whose changes fit into this log entry.
 package struct CommitRevocationList: AppliedChange {
     static let kind = ChangeKind("commit_revocation_list", event: "crl-updated")
     var facts: ChangeFacts { ChangeFacts(access: .edited(narrows: narrows), trust: .unchanged) }

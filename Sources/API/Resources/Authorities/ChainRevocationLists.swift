@@ -150,7 +150,7 @@ struct ChainRevocationLists {
         return true
     }
 
-    /// Stores the CRLs before any CA is added.
+    /// Steps 5.1 to 5.3. The CRLs are stored before any CA is added.
     func commit(in exchange: Exchange) async throws(Problem) -> [AuthorityWarning] {
         var intake = RevocationListIntake(exchange: exchange)
         intake.importer.additions = additions

@@ -216,7 +216,8 @@ struct ImportPlan: Sendable {
         let key: ImportAPIKeys.Key = entry.key
         let found: NamedTokenRecord? = state.apiKey(withHash: key.hash) ?? state.namedTokens[key.id]
         guard let record: NamedTokenRecord = found, record.apiKey != nil else { return count(key, as: .alreadyStored) }
-        let secret = ImportedSecret(of: key, comparedWith: record, in: state)
+        let namesOverlaps: Bool = entry.json["overlaps"]?.arrayValue != nil
+        let secret = ImportedSecret(of: key, namesOverlaps: namesOverlaps, comparedWith: record, in: state)
         guard secret != .outdated else {
             differences.noteOutdatedSecret(of: record)
             return count(key, as: .revoked)
@@ -265,7 +266,8 @@ struct ImportPlan: Sendable {
     /// Why the request cannot give a stored key a new secret. Nil if it can, or if the secret is not new.
     private func obstacle(to secret: ImportedSecret, with edit: APIKeyEdit) -> String? {
         if secret == .unordered, !isLatest {
-            return "the secret may be older than the stored one (if no export is newer, pass --latest)"
+            return
+                "the secret may be older than the stored one (if no export is newer, import all of the key's lines with --latest)"
         }
         guard secret == .newer, !updates else { return nil }
         let option: String = edit.givesAccess(in: state) ? "--latest" : "--update"
