@@ -20,7 +20,7 @@ package enum Feature: Sendable {
     /// Roles can own OAuth clients, a client can have a chosen ID, and new names of clients are unique.
     case teamClients
 
-    var level: Int64 {
+    package var level: Int64 {
         switch self {
         case .namedAccess, .lastingRevocations, .endedCredentials, .authenticatedBackups, .promptSuccessors: 9
         case .ruleDependence, .people, .teamClients: 9

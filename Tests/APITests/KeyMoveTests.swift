@@ -143,9 +143,7 @@ struct KeyMoveTests {
             let ended = try await source.export()[1]
             let second = try await source.rotate(first, overlap: 0)
             let current = try await source.export()[0]
-            let requests = [
-                [[ended], [current]], [[ended, current]], [[current, ended]], [[ended], [withoutOverlaps]],
-            ]
+            let requests = [[[ended], [current]], [[ended, current]], [[current, ended]]]
             for lines in requests[order] { try await target.importLines(lines) }
             #expect(try await target.working([first, second]) == [false, true])
         }

@@ -3,6 +3,7 @@ import EventLoop
 import JOSE
 import Raft
 import Testing
+import Tokens
 import TrustStore
 
 @Suite("People who sign in", .timeLimit(.minutes(10)))
@@ -62,10 +63,11 @@ struct PeopleTests {
     func revocation(options: JSONObject) async throws {
         try await StaffKit.with { kit in
             let sessions = [try await kit.signIn("pat"), try await kit.signIn("sam")]
+            let ofAddress = try await kit.served.mint("pat@example.com", ["orders"])
             let response = try await kit.send(
                 "POST", "/1.0/revoke", MockTokenIssuer.merged(options, ["text": "Pat@Example.com"]))
             #expect(response.metadata["outcome"] == "revoked", "\(response)")
-            #expect(try await kit.working(sessions[0], sessions[1]) == [false, true])
+            #expect(try await kit.working(sessions[0], sessions[1], ofAddress) == [false, true, false])
         }
     }
 
@@ -79,6 +81,7 @@ struct PeopleTests {
                     "POST", "/1.0/revoke", ["text": "pat@example.com", "kind": "owner", "unseen": true]),
                 try await kit.send("POST", "/1.0/subjects/suspend", ["subject": "pat@example.com", "unseen": false]),
                 try await kit.send("GET", "/1.0/audit?actor=pat@example.com"),
+                try await kit.send("GET", "/1.0/access?of=pat@example.com"),
             ]
             for response in responses {
                 #expect(response.status == 409 && response.error.contains("corp:pat2"), "\(response)")
@@ -97,25 +100,50 @@ struct PeopleTests {
                 try await kit.create(by: session), try await kit.create(by: administrator),
                 try await kit.create(by: session, ["name": "laptop", "subject": "pat@example.com"]),
             ]
+            let ownKey = try await kit.create(
+                by: session, ["name": "mine", "subject": "pat@example.com", "api_key": true])
             let backend = try await kit.create(
                 by: session, ["name": "backend", "scopes": ["admin"], "audience": .null])
             let key = try await kit.create(by: session, ["name": "reports", "api_key": true])
             let ofBackend = try await kit.create(by: backend)
             let ofColleague = try await kit.create(by: kit.signIn("sam"))
 
-            let request: JSON = ["subject": "PAT@example.com", "unseen": false]
+            let request: JSON = ["subject": "PAT@example.com"]
             let result = try await kit.send("POST", "/1.0/subjects/suspend", request).metadata
-            #expect(try await kit.working(session, administrator, own[0], own[1], own[2]).allSatisfy { !$0 })
+            #expect(try await kit.working(session, administrator, own[0], own[1], own[2], ownKey).allSatisfy { !$0 })
             #expect(try await kit.working(backend, key, ofBackend, ofColleague).allSatisfy { $0 })
             let listed = result["still_works"]?.arrayValue?.filter { $0["kind"] == "token" }.compactMap {
                 $0["summary"]?.stringValue
             }
-            #expect(listed?.sorted() == [#"Token "backend" of shop/alice"#, #"Token "reports" of shop/alice"#])
+            #expect(
+                listed?.sorted() == [
+                    #"Token "backend" of shop/alice, with the admin scope"#, #"Token "reports" of shop/alice"#,
+                ])
             let idToken = try kit.provider.token(["aud": "credence", "sub": "pat", "groups": ["operators"]])
             #expect(try await MockTokenIssuer.exchange(idToken, kit.served).status == 400)
 
             _ = try await kit.send("POST", "/1.0/subjects/resume", request)
-            #expect(try await kit.working(session, own[0]) == [true, true])
+            #expect(try await kit.working(session, own[0], ownKey) == [true, true, true])
+        }
+    }
+
+    @Test("a suspension covers an unnamed token that only its trace ties to the person")
+    func earlierToken() async throws {
+        try await StaffKit.with { kit in
+            try await kit.signIn("pat")
+            let member = kit.served.member
+            let trace = member.view.tokens.trace(ofCaller: "corp:pat", at: WallClock.nowSeconds())
+            var tokens: [String] = []
+            for name in [nil, "reports"] {
+                var request = MintRequest(subject: "pat", scopes: ["orders"])
+                request.name = name
+                tokens.append(
+                    try await member.mint(
+                        request, by: Actor(id: "corp:pat", method: "token", address: nil, trace: trace)
+                    ).token)
+            }
+            _ = try await kit.send("POST", "/1.0/subjects/suspend", ["subject": "corp:pat"])
+            #expect(try await kit.working(tokens[0], tokens[1]) == [false, true])
         }
     }
 
@@ -130,7 +158,14 @@ struct PeopleTests {
                     "POST", "/1.0/subjects/suspend", ["subject": "pat@example.com"], token: holder),
                 try await kit.served.send("GET", "/1.0/people", token: holder),
             ]
-            for response in responses { #expect(response.status >= 400 && !"\(response)".contains("corp:pat")) }
+            #expect(responses.map(\.status) == [404, 403, 403] && !"\(responses)".contains("corp:pat"))
+
+            try await kit.setRules([["name": "all", "match": ["sub": "*"], "scopes": ["deploy"], "audiences": ["api"]]])
+            let staff = try await RoleKit(served: kit.served).holder(
+                of: RoleKit.shop, ["name": "staff", "subjects": ["corp:*"]])
+            let suspended = try await kit.served.send(
+                "POST", "/1.0/subjects/suspend", ["subject": "pat@example.com"], token: staff)
+            #expect(suspended.metadata["subject"] == "corp:pat", "\(suspended)")
         }
     }
 }

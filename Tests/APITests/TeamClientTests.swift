@@ -93,6 +93,8 @@ struct TeamClientTests {
                 _ = try await served.operate("PATCH", "/1.0/roles/shop", original)
                 #expect(try await team.kit.reason(token) == nil)
             }
+            _ = try await served.operate("PATCH", "/1.0/roles/shop", ["expires_in_max": 30])
+            #expect(try await team.kit.reason(token) == "role_changed")
             _ = try await served.operate("DELETE", "/1.0/roles/shop")
             #expect(try await served.operate("GET", "/1.0/clients") == [])
         }
@@ -120,6 +122,21 @@ struct TeamClientTests {
             #expect(response.metadata["outcome"] == "revoked", "\(response)")
             #expect(try await team.kit.reason(token) != nil)
             #expect(try await team.grant(to: client)["error"] == "invalid_client")
+        }
+    }
+
+    @Test("a role cannot remove an administrator's client that exceeds it, and `apply` can edit that client")
+    func administratorsClient() async throws {
+        try await ServedMember.with { served async throws in
+            let team = try await Team(served)
+            _ = try await served.operate(
+                "POST", "/1.0/clients",
+                ["name": "n", "client_id": "shop/checkout", "scopes": ["billing"], "audiences": ["shop.example"]])
+            _ = try await team.send("POST", "/revoke", ["text": "shop/checkout"])
+            #expect(try await team.create().status == 409)
+            let step: JSON = ["method": "PATCH", "target": .string("/1.0" + Self.path), "body": ["scopes": []]]
+            let rehearsal = try await served.operate("POST", "/1.0/rehearsals", ["steps": [step]])
+            #expect(rehearsal["failures"] == [], "\(rehearsal)")
         }
     }
 

@@ -1,7 +1,7 @@
 """The list of flows. A flow is one thing that a user does with the console, named by the result that it checks."""
 
 FLOWS = []
-PAGES = ["", "tokens", "certificates", "authorities", "clients", "roles", "keys", "issuers", "revocations", "debugger", "audit", "members", "metrics", "settings"]
+PAGES = ["", "tokens", "certificates", "authorities", "clients", "people", "roles", "keys", "issuers", "revocations", "debugger", "audit", "members", "metrics", "settings"]
 IN_EFFECT = "In effect on every member"
 
 

@@ -319,6 +319,9 @@ def issuers(desk, cluster):
         page.fill("Token", token)
         page.sees("Subject: corp:248289761001. Scopes: deploy.")
         desk.go(page, "issuers/corp")
+        page.open_dialog("Edit rule")
+        page.submit("Save", {"Scopes": "deploy release"})
+        assert verify(cluster, token)["scopes"] == ["deploy", "release"]
         page.open_dialog("Remove rule")
         page.submit("Remove")
         assert not verify(cluster, token)["valid"]

@@ -82,6 +82,25 @@ def provider_sign_in(desk, cluster):
         page.sees("Continue with corp")
 
 
+@flow("an administrator finds a person by their address, and suspends them", may_fail=True)
+def people(desk, cluster):
+    with identity_provider(desk, cluster, seconds=600):
+        own = desk.page("people")
+        own.press("Continue with corp")
+        own.sees("Last sign-in")
+        page = desk.admin("people")
+        page.press("alice@example.org")
+        page.sees("Issued by this person")
+        page.open_dialog("Suspend")
+        page.submit("Suspend")
+        try:
+            assert [person["suspended"] for person in cluster.members[0].get("/1.0/people")] == [True]
+            own.send("Page.reload")
+            own.sees("Continue with corp")
+        finally:
+            cluster.members[0].command("subject", "resume", "Alice@example.org")
+
+
 @flow("a user signs in with the browser's client certificate", long=True)
 def certificate_sign_in(desk, cluster):
     with tempfile.TemporaryDirectory() as folder:

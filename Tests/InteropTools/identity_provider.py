@@ -59,7 +59,7 @@ def tokens(nonce=None, signed_in_at=None):
     signed_in_at = signed_in_at or now
     claims = {
         "iss": steered.get("iss", issuer), "sub": "248289761001", "aud": steered.get("aud", client_id), "iat": now, "auth_time": signed_in_at, "exp": now + seconds,
-        "jti": secrets.token_urlsafe(16), "email": "alice@example.org", "preferred_username": "alice", "groups": ["staff", "admins"],
+        "jti": secrets.token_urlsafe(16), "email": "alice@example.org", "email_verified": True, "preferred_username": "alice", "groups": ["staff", "admins"],
     }
     if nonce:
         claims["nonce"] = steered.get("nonce", nonce)

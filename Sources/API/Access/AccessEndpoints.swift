@@ -102,9 +102,12 @@ enum AccessEndpoints {
         }
         let view = exchange.view.tokens
         let now = exchange.member.time.roughSeconds
+        let address = PersonAddress(holder, in: view.state)
+        let owners: [String] = try address.onlyPerson().map { [$0.subject] + address.spellings } ?? [holder]
         return try await exchange.lookUp {
-            var items = items(of: holder, since: since, in: view, at: now)
-            items.removeAll(where: \.isDeleted)
+            var items = owners.flatMap { Self.items(of: $0, since: since, in: view, at: now) }
+            var seenIDs: Set<String> = []
+            items.removeAll { $0.isDeleted || !seenIDs.insert($0.id).inserted }
             let warning = AccessReport.untracedWarning(since: since, in: view, at: now)
             var access = Body<OwnerAccessFields>()
             access.of = holder

@@ -1,6 +1,6 @@
 package struct SuspensionRequestFields: Fields {
     package let subject = Field(
-        "subject", .text, "A subject. With unseen set to false, it can be a person's verified address.")
+        "subject", .text, "A subject, or a person's verified address.")
     package let reason = OptionalField("reason", .text, "The reason, for the audit log and for explanations.")
     package let unseen = Field(
         "unseen", .boolean, "Set to false to get the status 404 for a subject that has no stored token.", absent: true)

@@ -6,6 +6,7 @@ import HTTP
 import HTTPTypes
 import JOSE
 import SignIn
+import TrustStore
 
 /// `credence login`. It exchanges the provider's ID token for a cluster token, and stores the sign-in.
 struct LoginCommand: Verb {
@@ -69,6 +70,12 @@ struct LoginCommand: Verb {
         let store = LoginStore()
         try await store.locked { () throws(CommandFailure) in try store.put(login) }
         report(login, granted)
+        let recordsPeople: Bool = (server?.cluster?.featureLevel ?? 0) >= Feature.people.level
+        if recordsPeople, server?.authEmail == nil, IDToken.claims(idToken)?["email"] != nil {
+            Terminal.error(
+                "The provider has not verified your address, so the cluster knows you only as \(Table.printable(subject))."
+            )
+        }
     }
 
     private func provider(at remote: Remote) async throws(CommandFailure) -> SignInProvider {

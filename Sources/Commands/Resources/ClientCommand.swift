@@ -144,6 +144,11 @@ extension ClientCommand {
                         to: .date
                     ).optional(priority: 1),
                     .lastUse().optional(priority: 2), .init("AUDIENCES", \.audiences).optional(priority: 1),
+                    .init("ROLE") { client in
+                        client.role.map {
+                            .string($0 + (client.blockedBy == nil ? "" : " (exceeded, so the client is stopped)"))
+                        }
+                    }.optional(priority: 3),
                 ])
         }
     }
@@ -207,9 +212,12 @@ extension ClientCommand {
             let response: JSON = try await remote.post(ClientArgument.target(id, remote) + "/secret", body.object)
             try ClientCommand.show(response, connection)
             let grant: Body<OAuthClientSecretFields> = try response.decoded(as: OAuthClientSecretFields.self)
-            Terminal.error(
-                "Tokens that the client has obtained stay valid. After a leak, end its own tokens with `credence revoke --kind owner --unseen \(Table.printable(grant.clientID))`, or remove the client to end exchanged ones too."
-            )
+            // A chosen ID is also an owner's name, whose revocation removes the client.
+            let advice: String =
+                OAuthClientID.isValid(grant.clientID)
+                ? "end its own tokens with `credence revoke --kind owner --unseen \(grant.clientID)`, or remove the client to end exchanged ones too"
+                : "remove the client and create it again with the same ID, which ends all of them"
+            Terminal.error("Tokens that the client has obtained stay valid. After a leak, \(advice).")
             try grant.rotation.report()
         }
     }

@@ -10,6 +10,7 @@ import { lines, optional, parseJSON, seconds, words } from './input.js';
 import { limitHint } from './permissions.js';
 import { presentRoleWarnings, withRoleWarnings } from './role-warnings.js';
 import { presentSecret } from './secret.js';
+import { hasScope } from './session.js';
 import { cleared, cli } from './shell.js';
 
 const defaultTokenType = 'at+jwt';
@@ -25,11 +26,11 @@ const clientFields = (client = {}) => [
     hint: 'The audiences (aud) that this client’s tokens may have, one pattern per line. Use @cluster for this cluster’s API. Required unless the client has the admin scope or a role.',
   },
   {
-    name: 'exchangeFrom', label: 'Exchange from', type: 'textarea', value: client.exchange_from?.join('\n'),
+    name: 'exchangeFrom', label: 'Exchange from', type: 'textarea', value: client.exchange_from?.join('\n'), when: () => hasScope('admin'),
     hint: 'Optional. The client may exchange a token with one of these audiences for a token with its own audiences. One per line.',
   },
   {
-    name: 'claims', label: 'Fixed claims', value: client.claims && JSON.stringify(client.claims),
+    name: 'claims', label: 'Fixed claims', value: client.claims && JSON.stringify(client.claims), when: () => hasScope('admin'),
     hint: 'Optional. A JSON object that is added to the client’s new tokens, such as {"policy": "readonly"}.',
   },
   { name: 'tokenType', label: 'Token type (typ)', value: client.token_type ?? defaultTokenType, options: [defaultTokenType, 'JWT'].map(type => [type, type]) },

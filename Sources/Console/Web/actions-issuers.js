@@ -127,6 +127,8 @@ export const editRule = ({ name: issuerName }, { name }) => openEditDialog(path`
     title: `Edit rule ${name} of ${issuer.name}`,
     description: 'If the rule grants less afterwards, the tokens that were obtained through it are rejected. Other tokens keep working.',
     fields: ruleFields(stored),
+    // A mistake in such a rule signs out its administrators, who then cannot correct it.
+    confirmation: () => stored.scopes.includes('admin') && name,
     submit: (values, key, changed) =>
       withRoleWarnings(save({ rules: issuer.rules.map(rule => (rule === stored ? edited(changed) : rule)) }, key), words(values.scopes)),
     then: presentRoleWarnings,

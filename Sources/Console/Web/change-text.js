@@ -198,7 +198,9 @@ export function describeEntry(entry, names) {
     const value = summary[name];
     const isCertificate = name === 'fingerprint' || name === 'authority';
     if (isCertificate && targetName) return [h('span.name', targetName), value && h('span.muted.detail', ' (', h('code', shortId(value)), ')')];
-    if (value && name === 'subject') return subjectLink(value);
+    const isOtherPerson = entry.target_name && !summary.fingerprint && value !== entry.actor?.id && !entry.target_name.startsWith(value);
+    if (value && name === 'subject') return [subjectLink(value), isOtherPerson && ` (${entry.target_name})`];
+    if (name === 'client' && summary.subject) return h('span.name', summary.subject);
     const isStored = entry.token_subject != null;
     if (value && name === 'token_id' && isStored) return tokenLink(value, tokenName);
     if (name === 'token_id' && tokenName) return h('span.name', tokenName);

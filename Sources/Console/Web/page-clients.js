@@ -12,7 +12,7 @@ import { address } from './routes.js';
 import { emptyText, partialNote, searchPager, searchPages } from './scan.js';
 import { searchForm } from './search-form.js';
 import { msUntil, principal } from './text.js';
-import { detailsHeader, facts, pageHeader, panel, tags, timestamp } from './widgets.js';
+import { badge, detailsHeader, facts, pageHeader, panel, tags, timestamp } from './widgets.js';
 
 /** @param {import('./router.js').View} view */
 export default view => (view.id ? details(view) : all(view));
@@ -25,7 +25,7 @@ async function all(view) {
       searchForm(view, { name: 'about', label: 'Search clients', placeholder: 'Name or client ID' }, unusedField),
       partialNote(view, found, 'after'),
       table(found.items, client => client.client_id, {
-        Name: client => link(address('clients', client.client_id), client.name),
+        Name: client => [link(address('clients', client.client_id), client.name), client.blocked_by && [' ', badge('warn', 'Exceeds its role')]],
         'Client ID': client => h('code', client.client_id),
         Scopes: client => tags(client.scopes),
         Audiences: client => tags(client.audiences),

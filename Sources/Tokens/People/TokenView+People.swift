@@ -1,15 +1,16 @@
 internal import HashTreeCollections
+internal import JOSE
 package import TrustStore
 
-/// A JWT acts as the person who creates it if it has no name, or if its subject is their address. No list shows which of
-/// the unnamed ones are the person's own, so their suspension covers all of them.
+/// A JWT acts as the issuer's user who creates it if it has no name, or if its subject is their address. No list shows which
+/// of the unnamed ones are the user's own, so their suspension covers all of them.
 extension TokenView {
     /// The value of `MintRequest.person` for a token that this caller creates.
     package func person(behind request: MintRequest, createdWith caller: VerifiedToken) -> String? {
-        let signedIn: PersonRecord? = caller.issuerRevocationName == nil ? nil : state.person(caller.subject)
-        guard let digest: String = signedIn.map({ Principal.digest(of: $0.subject) }) ?? caller.lineage.person else {
-            return nil
-        }
+        let isUser: Bool = caller.issuerRevocationName != nil
+        guard state.supports(.people),
+            let digest: String = isUser ? Principal.digest(of: caller.subject) : caller.lineage.person
+        else { return nil }
         let hasOwnAddress: Bool = state.people(withAddress: request.subject).contains {
             Principal.digest(of: $0.subject) == digest
         }
@@ -25,6 +26,28 @@ extension TokenView {
 
     /// The suspension of the token's subject, or of the person as whom it acts.
     func suspension(of token: VerifiedToken) -> SuspensionRecord? {
-        state.suspensions[token.subjectRevocationName] ?? token.lineage.person.flatMap(state.suspension(ofPerson:))
+        if let record: SuspensionRecord = state.suspensions[token.subjectRevocationName] { return record }
+        guard let record: SuspensionRecord = creator(of: token).flatMap(state.suspension(ofPerson:)) else { return nil }
+        return actsAsCreator(token) ? record : nil
+    }
+
+    /// Whether a suspension of this subject covers the token.
+    package func token(_ token: VerifiedToken, actsAs subject: String) -> Bool {
+        if token.subject.hasSameBytes(as: subject) { return true }
+        let isUser: Bool = state.supports(.people) && state.issuer(ofPrefixedSubject: subject) != nil
+        return isUser && creator(of: token) == Principal.digest(of: subject) && actsAsCreator(token)
+    }
+
+    /// A token from before `Feature.people` has no claim for this, but its trace shows who created it directly.
+    private func creator(of token: VerifiedToken) -> String? {
+        guard !token.isAPIKey else { return nil }
+        return token.lineage.person ?? (token.trace.steps.count == 1 ? token.trace.steps[0].principal : nil)
+    }
+
+    private func actsAsCreator(_ token: VerifiedToken) -> Bool {
+        guard token.lineage.person == nil, let record: NamedTokenRecord = state.namedTokens[token.tokenID] else {
+            return true
+        }
+        return record.name == MintRequest.administratorName
     }
 }

@@ -18,11 +18,6 @@ extension VerifiedToken {
             scopes: Array(scopes.names.prefix(StateLimits.scopesMax)), signedInAt: max(0, min(issuedAt ?? now, now)))
     }
 
-    /// Whether a suspension of this subject covers the token.
-    package func acts(as other: String) -> Bool {
-        subject.hasSameBytes(as: other) || lineage.person == Principal.digest(of: other)
-    }
-
     /// Nil unless the claim can be stored and shown as it is.
     private func personText(_ claim: String) -> String? {
         guard let text: String = claims[claim]?.stringValue, (1...Self.personTextBytesMax).contains(text.utf8.count)

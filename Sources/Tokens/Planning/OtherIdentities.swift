@@ -31,7 +31,7 @@ struct OtherIdentities {
         let otherIssuers: [String] = state.issuers.keys.filter { $0 != ownIssuer }.sorted()
         let resolver = Resolver(in: view, at: now, roles: revocation.roles)
         let address: String = state.person(holder.id)?.email ?? holder.id
-        let sameAddress: [String] = [address] + state.people(withAddress: address).map(\.subject)
+        let sameAddress: [String] = [address] + PersonAddress(address, in: state).people.map(\.subject)
         for subject in Self.subjects(like: holder.id, of: ownIssuer, at: otherIssuers) + sameAddress
         where subject != holder.id && resolver.hasAccess(owner: subject) {
             entries.append(

@@ -1,3 +1,4 @@
+internal import HashTreeCollections
 internal import JOSE
 package import TrustStore
 
@@ -10,13 +11,32 @@ package struct SuspensionRemainder: Sendable {
     package init(of subject: String, roles: [RoleRecord]?, in view: TokenView, at now: Int64) {
         let revocation = AccessRevocation(of: .holder(subject), extent: .own, roles: roles)
         let plan = RevocationPlan(of: revocation, in: view, at: now, isApplied: true)
-        stillWorks = plan.stillWorks.filter { entry in
-            guard entry.kind == AccessItem.Kind.token.rawValue else { return true }
-            guard let record: NamedTokenRecord = view.state.namedTokens[entry.id] else { return true }
-            let person: String? = StoredTokenRules.token(of: record, in: view, at: now)?.lineage.person
-            // A suspension compares bytes, so it misses another Unicode normalization of the subject.
-            return !record.subject.hasSameBytes(as: subject) && person != Principal.digest(of: subject)
+        stillWorks = plan.stillWorks.compactMap { entry in
+            switch AccessItem.Kind(rawValue: entry.kind) {
+            case .token: return Self.unlessCovered(token: entry, by: subject, in: view, at: now)
+            // Others depend on it, so its removal is no advice for an ordinary departure.
+            case let kind? where kind.isShared: return PlanEntry(kind: entry.kind, id: entry.id, summary: entry.summary)
+            default:
+                let isSuspendedOwner: Bool =
+                    entry.kind == Match.Kind.owner.rawValue && view.state.suspension(of: entry.id) != nil
+                return isSuspendedOwner ? nil : entry
+            }
         }
         warnings = plan.identityWarnings
+    }
+
+    /// Nil if a suspension rejects the token. An admin token is marked as such.
+    private static func unlessCovered(token entry: PlanEntry, by subject: String, in view: TokenView, at now: Int64)
+        -> PlanEntry?
+    {
+        guard let record: NamedTokenRecord = view.state.namedTokens[entry.id],
+            let token: VerifiedToken = StoredTokenRules.token(of: record, in: view, at: now)
+        else { return entry }
+        // A suspension compares bytes, so it misses another Unicode normalization of the subject.
+        let isOfAddress: Bool = view.state.person(subject) != nil && view.state.suspension(of: record.subject) != nil
+        guard !view.token(token, actsAs: subject), !isOfAddress else { return nil }
+        guard record.scopes.contains(ScopeSet.administration) else { return entry }
+        return PlanEntry(
+            kind: entry.kind, id: entry.id, summary: entry.summary + ", with the admin scope", remedy: entry.remedy)
     }
 }

@@ -81,7 +81,6 @@ package struct Identifier: Sendable {
     /// Whether the text identifies this actor of the audit log.
     package func matches(actor: String, in state: TrustState) -> Bool {
         if actor == text || actor == Self.actorLabels[text] { return true }
-        if state.person(actor)?.email?.lowercased() == text.lowercased() { return true }
         if let issuer = IssuerName.prefix(ofSubject: actor), state.issuers[issuer] != nil {
             return actor == "\(issuer):\(text)"
         }

@@ -42,7 +42,7 @@ package struct Match: Sendable {
     package internal(set) var standing: CredentialStanding = .works
     /// The subject of a token, if it is known.
     package internal(set) var subject: String?
-    /// True if the text was a whole certificate or a key in PEM format. Such a text means all of its matches together, so
+    /// True if the text was an address, a whole certificate or a key in PEM format. Such a text means all of its matches together, so
     /// they are not ambiguous. If a restore lost a certificate's renewal, it matches both itself and its entry.
     var isJoint: Bool = false
     /// Set if the text was a whole certificate.

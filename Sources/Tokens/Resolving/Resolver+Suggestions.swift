@@ -69,7 +69,7 @@ extension Resolver {
         if PastedToken.isWhole(in: identifier.text) {
             return "Run `credence token explain` to see why this token is not recognized."
         }
-        if Self.mayBeAddress(identifier.text, in: view.state) { return Self.unknownAddress }
+        if let advice: String = PersonAddress(identifier.text, in: view.state).adviceIfUnknown { return advice }
         let subject: String = view.state.issuers.isEmpty ? "SUBJECT" : "[ISSUER:]SUBJECT"
         var advice =
             "For a subject that has only unnamed tokens, use `credence revoke --kind owner --unseen \(subject)`."

@@ -63,13 +63,7 @@ package struct Resolver: Sendable {
             return found.isEmpty ? [] : found + [unseen]
         }
 
-        if kind == .owner, acceptsUnseen, found.count(where: { $0.way == .address }) == 1 {
-            // Revoking only the literal subject would report success while the person is still signed in.
-            found.removeAll { $0.way != .address }
-            if isVisible(text) { found.append(Match(kind: .owner, id: text, name: text, way: .format)) }
-            for position in found.indices { found[position].isJoint = true }
-            return found
-        }
+        if let owners: [Match] = ownersOfAddress(text, among: found) { return owners }
         if kind == .owner, !found.contains(where: { $0.way == .address }) {
             // The exact name wins over the same name at an issuer.
             let takesTextLiterally = acceptsUnseen || found.contains { $0.way == .name }

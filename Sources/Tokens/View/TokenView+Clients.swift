@@ -23,7 +23,12 @@ extension TokenView {
     /// A token must stay within its client's current scopes, claims and audiences.
     private func refusal(ofClient id: String, of token: VerifiedToken) -> RejectionReason? {
         guard let client = state.oauthClients[id] else { return .unknownClient }
-        guard state.isWithinItsRole(client) else { return .roleChanged }
+        if let roleID: String = client.roleID {
+            let lifetime: Int64 = (token.expiresAt ?? 0) - (token.issuedAt ?? 0)
+            guard state.isWithinItsRole(client), state.roles[roleID]?.lifetime(default: lifetime) == lifetime else {
+                return .roleChanged
+            }
+        }
         let permitted = ScopeSet(client.scopes)
         guard token.scopes.names.allSatisfy(permitted.permits) else { return .insufficientScope }
         let keepsClaims: Bool = token.clientClaims.allSatisfy { client.claims?.contains($0) == true }

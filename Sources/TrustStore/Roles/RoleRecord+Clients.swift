@@ -16,11 +16,11 @@ extension RoleRecord {
 
     package func covers(_ record: OAuthClientRecord) -> Bool { (try? checkCovers(record.client)) != nil }
 
-    /// Whether the role may remove a client after a leak, even if it did not create the client.
+    /// Whether the role may remove a client after a leak. It need not have created one that is within its limits.
     package func mayRevoke(_ record: OAuthClientRecord) -> Bool {
         guard allows(.revoke), let id: String = record.chosenID else { return false }
-        return RolePattern.matches(id, anyOf: limits.subjects)
-            && !record.scopes.contains(where: RoleScope.isNeverDelegated)
+        let fits: Void? = try? checkGrant(subject: id, scopes: record.scopes, audiences: record.audiences ?? [])
+        return record.roleID == self.id || fits != nil
     }
 
     /// The rule for the values that a role sets. Nil stands for a value that it leaves alone.

@@ -40,6 +40,8 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
     package var tokenType: ClientTokenType?
     /// The change is rejected if the client has another version. Nil skips the check.
     package var expectedVersion: LogIndex?
+    /// For the audit log.
+    private var chosenID: String?
 
     init() {}
 
@@ -60,6 +62,7 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
         visit("exchange_from", &exchangeFrom, .rolePatterns, shown: true)
         visit("claims", &claims, .clientClaims, shown: true)
         visit("token_type", &tokenType, shown: true)
+        visit("chosen_id", &chosenID, .text, shown: "subject", since: Feature.teamClients.level)
     }
 
     /// Whether the update may have removed access. Any change to the audience patterns or to the claims counts.
@@ -71,7 +74,7 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("clients", id) }
 
-    func tokenSubjects(in state: TrustState) -> [String] { [state.oauthClients[id]?.chosenID].compactMap(\.self) }
+    mutating func nameSubject(in state: TrustState) { chosenID = state.oauthClients[id]?.chosenID }
 
     var recordsTrace: Bool { secret != nil }
 

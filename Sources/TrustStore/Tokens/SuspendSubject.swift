@@ -37,6 +37,11 @@ package struct SuspendSubject: AppliedChange {
         var record: SuspensionRecord = step.state.suspension(of: subject) ?? SuspensionRecord(subject: subject)
         let hold: Hold = step.hold(reason: reason)
         let isAlreadyHeld: Bool = record.holds.contains { $0.roleID == hold.roleID }
+        if let person, record.person == nil {
+            record.person = person
+            // A suspension from before `Feature.people` grows when it is repeated.
+            if isAlreadyHeld { step.put(record) }
+        }
         guard !isAlreadyHeld else { return step.done("") }
         if record.holds.isEmpty {
             try step.checkRoom(step.state.suspensions.count, below: SuspensionRecord.countMax, "suspended subjects")
@@ -45,7 +50,6 @@ package struct SuspendSubject: AppliedChange {
             try step.checkRoom(record.holds.count, below: SuspensionRecord.rolesMax, "suspensions of this subject")
         }
         record.holds.append(hold)
-        record.person = person ?? record.person
         step.put(record)
         return step.done("")
     }

@@ -51,6 +51,15 @@ struct ChangeText {
         if let name: String = summary["authority"]?.stringValue.flatMap({ namesByID[$0] }) {
             summary["authority"] = .string(name)
         }
+        if let subject: JSON = summary["subject"], summary["client"] != nil {
+            summary["client"] = subject
+            summary["subject"] = nil
+        }
+        if let subject: String = summary["subject"]?.stringValue, let person: String = entry.targetName,
+            CertificateMention(summary: summary).fingerprints.isEmpty, entry.actor?.id != subject
+        {
+            summary["subject"] = .string(person.hasPrefix(subject) ? person : "\(subject) (\(person))")
+        }
         if summary["count"] == nil, let ids = summary["token_ids"]?.arrayValue {
             summary["count"] = .integer(Int64(ids.count))
         }

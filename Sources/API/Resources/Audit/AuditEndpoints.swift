@@ -14,8 +14,8 @@ enum AuditEndpoints {
             var query = try AuditQuery(exchange.query, now: exchange.member.time.roughSeconds)
             query.history = RoleHistory(exchange)
             try query.history?.check(query, exchange)
+            if let actor = query.actor { query.otherActors = try await exchange.offLoop { actor.deletedActors(in: exchange.state) } }
             if query.history == nil { try query.resolveAddresses(in: exchange.state) }
-            if let actor = query.actor { query.deletedActors = try await exchange.offLoop { actor.deletedActors(in: exchange.state) } }
             let gaps: AuditGaps = try await exchange.member.auditHead().gaps
             if query.history == nil { query.subject = try await query.subject?.findingCertificates(gaps: gaps, exchange) }
             var page: Body<AuditPageFields>

@@ -34,9 +34,9 @@ struct AuditQuery: Sendable {
     var subject: AuditSubject?
     let limit: Int
     let actor: Identifier?
-    /// The IDs of the deleted clients and certificates that had the name in `actor`. The endpoint sets them after
-    /// parsing.
-    var deletedActors: Set<String> = []
+    /// The IDs of the deleted clients and certificates that had the name in `actor`, and the subject of the person
+    /// with that address. The endpoint sets them after parsing.
+    var otherActors: Set<String> = []
     /// Limits the entries to those that the caller's roles may see. The endpoint sets it after parsing.
     var history: RoleHistory?
     let kinds: [Substring]?
@@ -81,11 +81,13 @@ struct AuditQuery: Sendable {
         waitSeconds = 0
     }
 
-    /// Lets `subject` select a person by their address. Throws if either filter has the address of several people.
+    /// Lets `actor` and `subject` select a person by their address. Throws if several people have it.
     mutating func resolveAddresses(in state: TrustState) throws(Problem) {
-        if let actor { _ = try PersonAddress(actor.text, in: state, roles: nil).subject() }
+        if let actor, let person = try PersonAddress(actor.text, in: state).onlyPerson() {
+            otherActors.insert(person.subject)
+        }
         if let text: String = subject?.text {
-            subject?.person = try PersonAddress(text, in: state, roles: nil).subject()
+            subject?.person = try PersonAddress(text, in: state).onlyPerson()?.subject
         }
     }
 
@@ -136,7 +138,7 @@ struct AuditQuery: Sendable {
     /// - Parameter state: Resolves names, such as a certificate's name, to actors.
     func takes(_ item: AuditItem, _ state: TrustState) -> Bool {
         if let actor {
-            guard let id = item.command?.actor.id, deletedActors.contains(id) || actor.matches(actor: id, in: state)
+            guard let id = item.command?.actor.id, otherActors.contains(id) || actor.matches(actor: id, in: state)
             else { return false }
         }
         guard takes(kind: item.kind) else { return false }

@@ -102,8 +102,9 @@ enum RehearsalEndpoint {
 
     private static func route(of step: Body<RehearsalStepFields>) throws(Problem) -> EndpointTable.Route {
         guard let method = HTTPRequest.Method(step.method),
+            let path = try? PathSegments(ArraySlice(step.target.utf8)),
             let route = try? EndpointTable.all.route(
-                method, path: step.target.split(separator: "/").map(String.init), inClear: false),
+                method, path: path.segments.filter { !$0.isEmpty }, inClear: false),
             route.endpoint.document.canBeRehearsed
         else {
             throw step.problem(

@@ -46,38 +46,40 @@ enum SuspensionEndpoints {
         guard !view.isAPIKey(body.subject), !PastedToken.isWhole(in: body.subject) else {
             throw body.problem(\.subject, "is a credential and not its subject, so nothing was changed")
         }
-        let subject: String = try PersonAddress(body.subject, in: view.state, roles: RevokeEndpoint.roles(of: exchange))
-            .subjectToSuspend(isLiteral: body.unseen)
-        if case .token(let own) = exchange.caller, isSuspended, own.acts(as: subject) {
+        let subjects: [String] = try subjects(meantBy: body.subject, isSuspended: isSuspended, in: view.state, exchange)
+        let subject: String = subjects[0]
+        if case .token(let own) = exchange.caller, isSuspended,
+            subjects.contains(where: { view.token(own, actsAs: $0) })
+        {
             throw .conflict("this is your own subject, and you could not resume it; use another credential")
         }
-        var change: any Change =
-            isSuspended ? view.suspending(subject, reason: body.reason) : ResumeSubject(subject, reason: body.reason)
-        let acting: Exchange = try await RoleAccess(exchange: exchange).acting(.revoke, making: [change])
-        let holds: [Hold] = view.state.suspension(of: subject)?.holds ?? []
-        let isKnown: Bool =
-            !holds.isEmpty || view.state.person(subject) != nil
-            || view.state.tokens(ofSubject: subject).contains { $0.subject.hasSameBytes(as: subject) }
+        let requested: [any Change] = subjects.map { subject in
+            guard isSuspended else { return ResumeSubject(subject, reason: body.reason) }
+            return view.suspending(subject, reason: body.reason)
+        }
+        let acting: Exchange = try await RoleAccess(exchange: exchange).acting(.revoke, making: requested)
+        let isKnown: Bool = isKnown(subject, in: view.state)
         // With `unseen`, the caller confirms a subject of which the cluster has no record.
         guard isKnown || body.unseen else {
-            if Resolver.mayBeAddress(subject, in: view.state) { throw .notFound(Resolver.unknownAddress) }
             throw .notFound(
-                "no stored token has this subject, so nothing was changed; check the spelling, or add --unseen")
+                PersonAddress(subject, in: view.state).adviceIfUnknown
+                    ?? "no stored token has this subject, so nothing was changed; check the spelling, or add --unseen")
         }
-        // Each role has its own hold on a subject, and so do the administrators.
-        let isHeld: Bool = holds.contains { $0.roleID == acting.caller.actingRole?.id }
-        var needsChange: Bool = isSuspended ? !isHeld : !holds.isEmpty
-        if isHeld, var repetition = change as? SuspendSubject {
-            repetition.isRepetition = true
-            change = repetition
-            needsChange = true
+        let changes: [any Change] = zip(subjects, requested).compactMap { subject, change in
+            let holds: [Hold] = view.state.suspension(of: subject)?.holds ?? []
+            guard var suspension = change as? SuspendSubject else { return holds.isEmpty ? nil : change }
+            // Each role has its own hold on a subject, and so do the administrators.
+            if holds.contains(where: { $0.roleID == acting.caller.actingRole?.id }) { suspension.isRepetition = true }
+            return suspension
         }
         let isRetry: Bool = try await exchange.earlierResult() != nil
         if !isRetry {
             // Without the note, a retry would reverse what another caller has done since.
-            if needsChange { _ = try await acting.propose(change) } else { await exchange.noteCompletion() }
+            if changes.isEmpty { await exchange.noteCompletion() } else { try await acting.propose(inOrder: changes) }
         }
-        try require(subject, isSuspended: isSuspended, isRetry: isRetry, in: exchange.member.view.state)
+        for subject in subjects {
+            try require(subject, isSuspended: isSuspended, isRetry: isRetry, in: exchange.member.view.state)
+        }
         var result = Body<SuspensionResultFields> {
             $0.subject = subject
             $0.suspended = isSuspended
@@ -92,6 +94,26 @@ enum SuspensionEndpoints {
         result.effect = await exchange.effect(wait: body.wait, default: .everywhere)
         if isSuspended { await addRemainder(to: &result, exchange) }
         return .sync(result.json)
+    }
+
+    /// The subject in a request. For a person, who may be given by their address, the subjects that equal that address follow.
+    private static func subjects(meantBy text: String, isSuspended: Bool, in state: TrustState, _ exchange: Exchange)
+        throws(Problem) -> [String]
+    {
+        let roles: [RoleRecord]? = RevokeEndpoint.roles(of: exchange)
+        var person: PersonRecord? = state.person(text)
+        let address = PersonAddress(person?.email ?? text, in: state, roles: roles)
+        if person == nil { person = try address.onlyPerson() }
+        guard let subject: String = person?.subject else { return [text] }
+        // The tokens of a reused address may belong to its new owner.
+        let isShared: Bool = address.people.count > 1
+        return [subject] + (isShared && isSuspended ? [] : address.spellings.filter { $0 != subject })
+    }
+
+    private static func isKnown(_ subject: String, in state: TrustState) -> Bool {
+        state.suspension(of: subject) != nil || state.person(subject) != nil
+            || state.oauthClient(withSubject: subject)?.chosenID != nil
+            || state.tokens(ofSubject: subject).contains { $0.subject.hasSameBytes(as: subject) }
     }
 
     /// The suspension is committed, so a busy member must not turn the response into an error.

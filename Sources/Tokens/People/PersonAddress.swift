@@ -1,0 +1,43 @@
+internal import HashTreeCollections
+package import TrustStore
+
+/// Reads a text as a verified address. It stands for the person who has it, and for the subject that equals it, because
+/// people often give their own tokens that subject.
+package struct PersonAddress: Sendable {
+    /// Several if the address was reused, or if one person signs in at several issuers.
+    package let people: [PersonRecord]
+    private let text: String
+    private let state: TrustState
+    private let roles: [RoleRecord]?
+
+    /// - Parameter roles: They limit the subjects that the caller can find. Nil for a caller that may see all.
+    package init(_ text: String, in state: TrustState, roles: [RoleRecord]? = nil) {
+        self.text = text
+        self.state = state
+        self.roles = roles
+        people = state.people(withAddress: text).filter { Self.isVisible($0.subject, to: roles) }
+    }
+
+    /// The subjects that equal the address: as providers write it, in lower case, and as given if that is in use.
+    package var spellings: [String] {
+        let stored: [String] = people.compactMap(\.email).flatMap { [$0, $0.lowercased()] }
+        let isInUse: Bool = state.suspension(of: text) != nil || state.tokens(ofSubject: text).contains { _ in true }
+        return Set(stored + (isInUse ? [text] : [])).filter { Self.isVisible($0, to: roles) }.sorted()
+    }
+
+    /// What to tell a user whose text has matched nothing. Nil unless it could be the address of a person who signs in.
+    package var adviceIfUnknown: String? {
+        let isPrefixedSubject: Bool = text.contains(":")
+        let hasSignIn: Bool = state.issuers.values.contains { $0.clientID != nil }
+        guard text.contains("@"), !isPrefixedSubject, hasSignIn else { return nil }
+        let cause: String =
+            state.supports(.people)
+            ? "No one who has signed in has this verified address."
+            : "The cluster records addresses only from feature level 9."
+        return cause + " Look for the person's subject in `credence audit list`."
+    }
+
+    private static func isVisible(_ subject: String, to roles: [RoleRecord]?) -> Bool {
+        roles?.contains { RolePattern.matches(subject, anyOf: $0.limits.subjects) } ?? true
+    }
+}
