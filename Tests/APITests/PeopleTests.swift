@@ -90,6 +90,20 @@ struct PeopleTests {
         }
     }
 
+    @Test("the new owner of an address cannot resume the tokens of the previous one")
+    func reusedAfterSuspension() async throws {
+        try await StaffKit.with { kit in
+            let key = try await kit.create(
+                by: kit.signIn("pat"), ["name": "mine", "subject": "pat@example.com", "api_key": true])
+            _ = try await kit.send("POST", "/1.0/subjects/suspend", ["subject": "pat@example.com"])
+            try await kit.signIn("pat2", ["email": "pat@example.com"])
+            _ = try await kit.send("POST", "/1.0/subjects/resume", ["subject": "corp:pat2"])
+            #expect(try await kit.working(key) == [false])
+            _ = try await kit.send("POST", "/1.0/subjects/resume", ["subject": "corp:pat"])
+            #expect(try await kit.working(key) == [true])
+        }
+    }
+
     @Test("a suspension covers what acts as the person, and lists what they created for others")
     func leaver() async throws {
         try await StaffKit.with { kit in
@@ -142,8 +156,12 @@ struct PeopleTests {
                         request, by: Actor(id: "corp:pat", method: "token", address: nil, trace: trace)
                     ).token)
             }
+            let administrator = try await member.mint(
+                MintRequest(subject: "pat", scopes: ["admin"]),
+                by: Actor(id: "corp:pat", method: "token", address: nil, trace: trace))
+            let later = try await kit.create(by: administrator.token)
             _ = try await kit.send("POST", "/1.0/subjects/suspend", ["subject": "corp:pat"])
-            #expect(try await kit.working(tokens[0], tokens[1]) == [false, true])
+            #expect(try await kit.working(tokens[0], tokens[1], later) == [false, true, false])
         }
     }
 

@@ -130,10 +130,10 @@ struct LeakedTextTests {
         #expect(LeakedText(text.prefix(75) + "=\r\n" + text.dropFirst(75)).candidates.contains(Self.jwt))
     }
 
-    @Test("a PKCS #12 file in base64 is reported")
-    func pkcs12() {
+    @Test("a PKCS #12 file in base64 is reported, with a plain or an encrypted key", arguments: [1, 2])
+    func pkcs12(bagType: UInt8) {
         let der: [UInt8] =
-            [0x30, 0x82, 4, 0, 0x2A, 0x86, 0x48, 0x86, 0xF7, 0x0D, 1, 12, 10, 1, 2] + (0..<60).map { $0 &* 37 }
+            [0x30, 0x82, 4, 0, 0x2A, 0x86, 0x48, 0x86, 0xF7, 0x0D, 1, 12, 10, 1, bagType] + (0..<60).map { $0 &* 37 }
         #expect(LeakedText("P12=" + Base64.encode(der)).hasUnreadableKey)
     }
 

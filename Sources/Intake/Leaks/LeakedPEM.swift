@@ -75,9 +75,10 @@ struct LeakedPEM {
         unreadBodies.append(digits)
     }
 
-    /// A PKCS #12 file has a key if it has the object identifier of an encrypted key bag (RFC 7292, appendix D).
+    /// A PKCS #12 file has a key if it has the object identifier of a plain or encrypted key bag (RFC 7292, appendix D).
     private static func hasKeyBag(_ der: [UInt8]) -> Bool {
-        der.contains([0x2A, 0x86, 0x48, 0x86, 0xF7, 0x0D, 1, 12, 10, 1, 2])
+        let bagTypes: [UInt8] = [0x2A, 0x86, 0x48, 0x86, 0xF7, 0x0D, 1, 12, 10, 1]
+        return der.contains(bagTypes + [1]) || der.contains(bagTypes + [2])
     }
 
     var publicKeys: [String] { Set(keys.map { PEM.encode(label: "PUBLIC KEY", $0.spki) }).sorted() }

@@ -7,14 +7,21 @@ package import TrustStore
 extension TokenView {
     /// The value of `MintRequest.person` for a token that this caller creates.
     package func person(behind request: MintRequest, createdWith caller: VerifiedToken) -> String? {
-        let isUser: Bool = caller.issuerRevocationName != nil
-        guard state.supports(.people),
-            let digest: String = isUser ? Principal.digest(of: caller.subject) : caller.lineage.person
-        else { return nil }
+        guard state.supports(.people), let digest: String = person(actingThrough: caller) else { return nil }
         let hasOwnAddress: Bool = state.people(withAddress: request.subject).contains {
             Principal.digest(of: $0.subject) == digest
         }
         return request.name == nil || hasOwnAddress ? digest : nil
+    }
+
+    private func person(actingThrough token: VerifiedToken) -> String? {
+        if token.issuerRevocationName != nil { return Principal.digest(of: token.subject) }
+        if let digest: String = token.lineage.person { return digest }
+        // An unnamed admin token from before `Feature.people` has no claim, but its record names its creator.
+        guard let record: NamedTokenRecord = state.namedTokens[token.tokenID], actsAsCreator(token),
+            state.issuer(ofPrefixedSubject: record.createdBy) != nil
+        else { return nil }
+        return creator(of: token)
     }
 
     /// The change that suspends a subject. For an issuer's user, it also covers the tokens that act as them.

@@ -14,6 +14,7 @@ package struct SuspensionRemainder: Sendable {
         stillWorks = plan.stillWorks.compactMap { entry in
             switch AccessItem.Kind(rawValue: entry.kind) {
             case .token: return Self.unlessCovered(token: entry, by: subject, in: view, at: now)
+            case .oauthClient where view.state.oauthClient(withSubject: subject)?.id == entry.id: return nil
             // Others depend on it, so its removal is no advice for an ordinary departure.
             case let kind? where kind.isShared: return PlanEntry(kind: entry.kind, id: entry.id, summary: entry.summary)
             default:

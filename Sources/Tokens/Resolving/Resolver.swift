@@ -64,9 +64,10 @@ package struct Resolver: Sendable {
         }
 
         if let owners: [Match] = ownersOfAddress(text, among: found) { return owners }
-        if kind == .owner, !found.contains(where: { $0.way == .address }) {
-            // The exact name wins over the same name at an issuer.
-            let takesTextLiterally = acceptsUnseen || found.contains { $0.way == .name }
+        if kind == .owner {
+            // The exact name wins over the same name at an issuer, and over the people who share it as an address.
+            let isAddress: Bool = found.contains { $0.way == .address }
+            let takesTextLiterally = (acceptsUnseen && !isAddress) || found.contains { $0.way == .name }
             if takesTextLiterally { found.removeAll { $0.way != .name } }
             // An API key is never taken as a subject, because the ID of a match must not be a secret.
             if found.isEmpty, acceptsUnseen, isVisible(text), !view.isAPIKey(text) {

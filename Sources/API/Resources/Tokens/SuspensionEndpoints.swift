@@ -105,9 +105,12 @@ enum SuspensionEndpoints {
         let address = PersonAddress(person?.email ?? text, in: state, roles: roles)
         if person == nil { person = try address.onlyPerson() }
         guard let subject: String = person?.subject else { return [text] }
-        // The tokens of a reused address may belong to its new owner.
-        let isShared: Bool = address.people.count > 1
-        return [subject] + (isShared && isSuspended ? [] : address.spellings.filter { $0 != subject })
+        // The tokens of a reused address may belong to another of its owners.
+        let others: [PersonRecord] = address.people.filter { $0.subject != subject }
+        let isAnotherSuspended: Bool = others.contains { state.suspension(of: $0.subject) != nil }
+        let resumesAddress: Bool = !isSuspended && state.suspension(of: subject) != nil && !isAnotherSuspended
+        guard others.isEmpty || resumesAddress else { return [subject] }
+        return [subject] + address.spellings.filter { $0 != subject }
     }
 
     private static func isKnown(_ subject: String, in state: TrustState) -> Bool {
