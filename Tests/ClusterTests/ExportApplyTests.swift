@@ -34,7 +34,7 @@ extension ClusterTests {
             try await run(member, "authority", "add", authority.certificateFile, "--restricted", "--projects", "ci")
             try await run(member, "trust", "add-certificate", laptop.certificateFile, "--admin", "--name", "Zoë's: #1")
             try await run(member, "client", "create", "portal", "--scope", "role:shop")
-            try await run(member, "client", "create", "portal", "--scope", "read", "--audience", "@cluster")
+            try await run(member, "client", "create", "reports", "--scope", "read", "--audience", "@cluster")
         }
 
         @Test("an export applied to an empty cluster gives the same export, also after a run that stopped halfway")
@@ -125,6 +125,57 @@ extension ClusterTests {
                     left[$0]?.arrayValue?.count
                 }
                 #expect(counts == [0, 0, 0, 1, 0])
+            }
+        }
+
+        @Test("a directory is read as one configuration, and its secrets go to private files")
+        func directory() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let member: Member = await cluster[0]
+                func shell(_ script: String) async throws -> Command {
+                    try await Command.run(
+                        "bash", ["-ec", "cd \(cluster.directory); credence() { \(Binary.path) \"$@\"; }\n" + script],
+                        environment: ["CREDENCE_ADDRESS": "unix:\(member.socket)", "CREDENCE_TOKEN": nil])
+                }
+                let first = try await shell(
+                    """
+                    mkdir -p teams/shop teams/.git; echo text | tee teams/README.md > teams/.git/a.yaml
+                    echo 'clients: [{name: shop/till, scopes: [a], audiences: [api]}]' > teams/shop/clients.yml
+                    echo '{"clients": [{"name": "bank", "scopes": ["b"], "audiences": ["api"]}]}' > teams/bank.json
+                    credence apply -f teams --secrets-to secrets
+                    stat -c '%a %n' secrets secrets/*
+                    """)
+                #expect(
+                    first.output.hasSuffix("700 secrets\n600 secrets/bank.json\n600 secrets/shop%2Ftill.json\n"),
+                    "\(first.transcript)")
+                let saved = try JSON(parsing: try await shell("cat secrets/bank.json").output)
+                let secret = try #require(saved["client_secret"]?.stringValue)
+                let form = [
+                    "--user", "\(saved["client_id"]?.stringValue ?? ""):\(secret)", "--data",
+                    "grant_type=client_credentials",
+                ]
+                #expect(try await member.call("POST", "/oauth2/token", options: form).status == 200)
+                #expect(!first.transcript.contains(secret))
+
+                let refusals = [
+                    (
+                        "cp bank.json copy.yaml",
+                        "edited/copy.yaml:1: client \"bank\" is also defined at edited/bank.json:1"
+                    ),
+                    ("ln -s missing other", "cannot read edited/other"),
+                    ("mkdir -p a/b/c/d/e/f/g/h/i/j/k/l/m/n/o/p/q", "levels deep"),
+                    ("rm -r *", "has no file"), ("sed -i s/bank/renamed/ bank.json", "looks like a rename"),
+                    ("echo 'settings: {voters_max: 3}' | tee a.yaml > b.yaml", "is also set at edited/a.yaml:1"),
+                    ("sed 's/bank/taken/' bank.json > taken.json; touch ../secrets/taken.json", "already exists"),
+                ]
+                let before = try await Self.run(member, "export").output
+                for (edit, message) in refusals {
+                    let refused = try await shell(
+                        "rm -rf edited; cp -r teams edited; (cd edited; \(edit)); credence apply -f edited --prune --secrets-to secrets"
+                    )
+                    #expect(refused.exitCode != 0 && refused.errorOutput.contains(message), "\(refused.transcript)")
+                }
+                #expect(try await Self.run(member, "export").output == before)
             }
         }
 

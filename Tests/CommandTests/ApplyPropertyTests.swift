@@ -166,16 +166,21 @@ private struct RandomConfiguration {
             "audiences": ["@cluster"],
         ]
         let portal: JSON = ["name": "portal", "scopes": one(of: [["read"], ["role:shop"]]), "audiences": ["@cluster"]]
-        let twin: JSON = ["name": "twin", "scopes": ["a"], "audiences": ["shop.example"]]
-        let otherTwin: JSON = ["name": "twin", "scopes": ["b"], "audiences": ["shop.example"]]
-        return .array(subset(of: [pipeline, portal, twin, otherTwin]))
+        let till: JSON = [
+            "name": one(of: ["till", "checkout"]), "client_id": "shop/till", "scopes": ["a"],
+            "audiences": ["shop.example"],
+        ]
+        return .array(subset(of: [pipeline, portal, till]))
     }
 
     /// Brings the member into a random state in which the returned caller is an administrator.
     mutating func prepare(_ bench: ApplyBench, for kind: ApplyPropertyTests.CallerKind) async throws -> Remote {
         let empty: JSON = ["roles": [], "issuers": [], "certificates": [], "authorities": [], "clients": []]
         try await bench.apply(empty, prunes: true)
+        // The other sections of a random file can name these roles.
+        try await bench.apply(["roles": [["name": "shop", "allow": ["audit"]], ["name": "bank", "allow": ["audit"]]]])
         try await bench.apply(file())
+        _ = try? await bench.apply(["roles": roles()], prunes: true)
         try await bench.apply(["settings": ["api_audience": "optional"]])
         if chance(40) { try await issueThroughRole(on: bench) }
         if chance(40) {
@@ -218,14 +223,13 @@ private struct RandomConfiguration {
             let token: String = try keys[0].token()
             return try bench.remote(token: kind == .issuerToken ? token : try await bench.exchange(token))
         case .clientToken:
+            for other in try await bench.cluster().configuration[.clients] where other.name == "pipeline" {
+                _ = try await bench.root.delete(other.path)
+            }
             let client: JSON = try await bench.root.post(
                 "/1.0/clients", ["name": "pipeline", "scopes": ["admin", "deploy"]])
             let id = client["client_id"]?.stringValue ?? ""
             let secret = client["client_secret"]?.stringValue ?? ""
-            for other in try await bench.cluster().configuration[.clients]
-            where other.name == "pipeline" && other.id != id {
-                _ = try await bench.root.delete(other.path)
-            }
             return try bench.remote(
                 token: try await bench.grant(
                     "grant_type=client_credentials&scope=admin+deploy&client_id=\(id)&client_secret=\(secret)"))

@@ -30,7 +30,7 @@ struct ApplyTests {
     @Test("a dry run reports what only the member knows, and changes nothing")
     func predictedFailures() async throws {
         try await ApplyBench.with { bench in
-            try await bench.apply(["clients": [["name": "early", "scopes": ["role:shop"]]]])
+            _ = try await bench.root.post("/1.0/clients", ["name": "early", "scopes": ["role:shop"]])
             let before: JSON = try await bench.exported()
             let ownURL: JSON = try #require(try await bench.root.get(ConfigCommand.path)["issuer"])
             let ownCA: JSON = try #require(try await bench.root.get("/1.0/cluster/authority")["certificate"])
@@ -164,6 +164,26 @@ struct ApplyTests {
             }
             #expect(failure?.message.contains("Applied 1 of 2 changes") == true)
             #expect(try await bench.plan(file).changes.map(\.title) == [#"update role "b""#])
+        }
+    }
+
+    @Test("the plan names the sessions that a revert does not restore, and the clients that a role stops")
+    func losses() async throws {
+        try await ApplyBench.with { bench in
+            let key = try IssuerKey()
+            func file(subject: JSON, rules: [JSON]) -> JSON {
+                let role: JSON = [
+                    "name": "shop", "allow": ["clients"], "subjects": [subject], "scopes": ["a"], "audiences": ["api"],
+                ]
+                return ["roles": [role], "issuers": [ApplyBench.issuer(keys: [key], rules: rules)]]
+            }
+            try await bench.apply(file(subject: "shop/*", rules: [ApplyBench.adminRule]))
+            let holder = try await bench.root.post("/1.0/tokens", ["subject": "lead", "scopes": ["role:shop"]])
+            _ = try await bench.remote(token: holder["token"]?.stringValue).post(
+                "/1.0/clients", ["name": "shop/till", "scopes": ["a"], "audiences": ["api"]])
+            let loss = try #require(try await bench.plan(file(subject: "bank/*", rules: [])).loss)
+            #expect(loss.permanence?.contains("the sessions from rule main of the issuer ci") == true)
+            #expect(loss.stoppedClients == ["shop/till"])
         }
     }
 

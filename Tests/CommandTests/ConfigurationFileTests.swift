@@ -58,14 +58,16 @@ struct ConfigurationFileTests {
             ("version: 1", "version: 2", 1, "version must be 1"),
             ("token_seconds_default", "token_second_default", 3, "did you mean token_seconds_default?"),
             ("10m", "soon", 3, "token_seconds_default"),
-            ("[tokens, revoke]", "[tokens, everything]", 6, "must list only these permissions"),
+            ("[tokens, revoke]", "[tokens, everything]", 6, "allow"),
             ("[shop.example]", "[]", 8, "audiences"),
             ("    issuer: https://corp.example\n", "", 11, "needs the field issuer"),
             ("name: corp", "name: Corp!", 11, "lower-case"),
             ("client_id: console", "keys: nonsense", 13, "keys cannot be used"),
             ("client_id: console", "ca: -----BEGIN PRIVATE KEY-----", 13, "contains a private key"),
             ("{groups: [b, a], level: 007}", "{}", 16, "match"),
-            ("scopes: [read]", "scopes: [two words]", 17, "scope names"),
+            ("scopes: [read]", "scopes: [two words]", 17, "scopes"),
+            ("[b, a]", "[b, ~]", 16, "has no value"),
+            ("version: 1", "manages: [shop, corp]", 19, "matches no pattern"),
             ("name: portal", "name: portal\n    name: again", 20, "set twice"),
             ("name: portal", "name: portal\n    client_secret: x", 20, "unknown field"),
             ("name: portal", "name: [portal", 20, "expected"),
@@ -76,11 +78,11 @@ struct ConfigurationFileTests {
     }
 
     @Test("one run reports every mistake, and an empty file or section is one")
-    func severalMistakes() {
+    func severalMistakes() throws {
         #expect(Self.problems("roles:\nclients: 3\nissuer: []").map(\.line).sorted() == [1, 2, 3])
         #expect(Self.problems("# nothing\n").first?.message.contains("empty") == true)
         let twice: String = "roles:\n- {name: a, allow: audit}\n- {name: a, allow: backup}"
-        #expect(Self.problems(twice).map(\.line) == [3])
+        #expect(ConfigurationRules.duplicates(in: try ConfigurationReader.read(twice)[.roles]).map(\.line) == [3])
     }
 
     @Test(
@@ -123,6 +125,18 @@ struct ConfigurationFileTests {
                 Self.problems(text + "\n  - {name: d, allow: audit, \(merge)}").first?.message.contains(message) == true
             )
         }
+    }
+
+    @Test("a key that begins with x- can hold anchors")
+    func anchors() throws {
+        let text: String = "x-common: &common {allow: [audit]}\nroles: [{name: a, <<: *common}]"
+        #expect(try ConfigurationReader.read(text)[.roles].first?.texts("allow") == ["audit"])
+    }
+
+    @Test("an unquoted boolean in a condition may have capitals")
+    func booleans() throws {
+        let file = try ConfigurationReader.read(Self.sample.replacing("007", with: "[True, FALSE, 'True']"))
+        #expect(file[.issuers].first?.rules.first?["match"]?["level"] == ["True", "false", "true"])
     }
 
     @Test("the limit on values is checked before the rest of the file is parsed")

@@ -73,13 +73,56 @@ struct ConfigurationPlanTests {
         #expect(try Self.plan(cluster, on: cluster, prunes: true).changes.isEmpty)
     }
 
-    @Test("a rule that the file does not list keeps its position, and the listed rules take the file's order")
-    func ruleOrder() throws {
-        let cluster: String = Self.issuer("a", "x", "b")
-        #expect(Self.ruleNames(try Self.plan(Self.issuer("n", "b", "a"), on: cluster)) == ["n", "x", "b", "a"])
+    @Test("the rules of a listed issuer are complete, with or without --prune", arguments: [false, true])
+    func completeRules(prunes: Bool) throws {
+        let plan = try Self.plan(Self.issuer("n", "b", "a"), on: Self.issuer("a", "x", "b"), prunes: prunes)
+        #expect(Self.ruleNames(plan) == ["n", "b", "a"])
+    }
+
+    @Test("an omitted resource is drift, unless the files manage other names")
+    func drift() throws {
+        let cluster = "roles: [{name: shop-ci, allow: audit}, {name: bank, allow: audit}]"
+        #expect(try Self.plan("roles: [{name: bank, allow: audit}]", on: cluster).hasDrift)
+        #expect(try !Self.plan("manages: bank\nroles: [{name: bank, allow: audit}]", on: cluster).hasDrift)
+        #expect(try !Self.plan("clients: []", on: cluster).hasDrift)
+        let pruned = try Self.plan("manages: [shop-*]\nroles: []", on: cluster, prunes: true)
+        #expect(pruned.changes.map(\.title) == [#"remove role "shop-ci""#])
+    }
+
+    @Test(
+        "a value that a template left is an error, unless the cluster already has it",
+        arguments: ["'${TEAM}'", "$TEAM", "'a/{{ team }}'", "<no value>", "None", "yes", "Off", "1.2345678e+07"])
+    func templateValues(value: String) throws {
+        let file = Self.issuer("me").replacing("sub: me", with: "sub: \(value)")
+        #expect(Self.problem { try Self.plan(file, on: Self.issuer("me")) }.hasPrefix("\""))
+        let exported = ConfigurationText.yaml(try ConfigurationReader.read(file))
+        #expect(try Self.plan(exported, on: file).changes.isEmpty)
+    }
+
+    @Test("a scope must not name a role that is missing afterwards")
+    func roleScopes() throws {
+        let client = "clients: [{name: c, client_id: \(Self.firstID), scopes: ['role:old']}]"
+        let cluster = "roles: [{name: old, allow: audit}]\n" + client
+        let renamed = "roles: [{name: new, allow: audit}]\n"
+        for file in [renamed, renamed + client, client.replacing("old", with: "typo"), Self.issuer("me='role:typo'")] {
+            #expect(
+                Self.problem { try Self.plan(file, on: cluster, prunes: true) }.contains("would not exist"), "\(file)")
+        }
         #expect(
-            Self.ruleNames(try Self.plan(Self.issuer("n", "b", "a"), on: cluster, prunes: true)) == ["n", "b", "a"])
-        #expect(try Self.plan(Self.issuer("n", "b", "a"), on: Self.issuer("n", "x", "b", "a")).changes.isEmpty)
+            try Self.plan(renamed + client.replacing("old", with: "new"), on: cluster, prunes: true).changes.count == 3)
+        #expect(try Self.plan(client.replacing("name: c", with: "name: d"), on: client).changes.count == 1)
+    }
+
+    @Test("a client that is replaced by one with the same access is a suspected rename")
+    func renames() throws {
+        func count(_ fields: String) throws -> Int {
+            let cluster = "clients: [{name: c, client_id: \(Self.firstID), scopes: [a]}]"
+            return SuspectedRename.all(
+                in: try Self.plan("clients: [{name: d, \(fields)}]", on: cluster, prunes: true).changes
+            ).count
+        }
+        #expect(try count("scopes: [a]") == 1 && count("client_id: \(Self.secondID), scopes: [a]") == 1)
+        #expect(try count("scopes: [b]") == 0 && count("client_id: \(Self.firstID), scopes: [a]") == 0)
     }
 
     @Test("a client is found by its ID, or else by its name")
@@ -108,24 +151,21 @@ struct ConfigurationPlanTests {
         let cluster: String = Self.issuer("me=admin", "other=admin")
         let signedIn: JSON = ["issuers": ["corp"], "issuer_claims": ["sub": "me", "aud": "a"]]
         #expect(try Self.plan("issuers: []", on: cluster, prunes: true, caller: signedIn).changes.isEmpty)
-        #expect(Self.ruleNames(try Self.plan(Self.issuer(), on: cluster, prunes: true, caller: signedIn)) == ["me"])
-        #expect(try Self.plan(Self.issuer(), on: cluster, prunes: true, caller: ["issuers": ["corp"]]).changes.isEmpty)
-        for file in [Self.issuer("me"), cluster.replacing("[a]", with: "[b]")] {
+        #expect(
+            Self.problem { try Self.plan(Self.issuer(), on: cluster, caller: ["issuers": ["corp"]]) }.contains(
+                "your own access"))
+        for file in [Self.issuer(), Self.issuer("me"), cluster.replacing("[a]", with: "[b]")] {
             #expect(Self.problem { try Self.plan(file, on: cluster, caller: signedIn) }.contains("your own access"))
         }
     }
 
-    @Test("pruning a rule that limits projects warns, and fails if only the caller's own rule would widen access")
+    @Test("removing a rule that limits projects warns")
     func wideningPrune() throws {
         let limiting: String = "{name: limit, match: {groups: g}, scopes: [read], projects: [p]}, "
         let cluster: String = Self.issuer("me=admin").replacing("rules: [", with: "rules: [" + limiting)
         #expect(
             try Self.plan(Self.issuer("me=admin"), on: cluster, prunes: true).notices.first?.contains("more access")
                 == true)
-        let signedIn: JSON = ["issuers": ["corp"], "issuer_claims": ["sub": "me", "aud": "a"]]
-        #expect(
-            Self.problem { try Self.plan(Self.issuer(), on: cluster, prunes: true, caller: signedIn) }.contains(
-                "more access"))
     }
 
     @Test("the plan marks each change that can make a principal an administrator")

@@ -12,6 +12,9 @@ package struct CredentialLossFields: Fields {
         "blocked", .integer, "How many of them are already disabled, suspended or expired. Omitted if none is.")
     package let permanentPart = OptionalField(
         "permanent_part", .string, "If permanent is false, what a reversal does not bring back, in words.")
+    package let clients = OptionalField(
+        "clients", .strings,
+        "The names of the clients that their role would no longer cover. Omitted if there are none.")
 
     package init() {}
 }
@@ -25,5 +28,6 @@ extension Body<CredentialLossFields> {
         self.permanent = loss.isPermanent
         if loss.blockedCount > 0 { self.blocked = Int64(loss.blockedCount) }
         self.permanentPart = loss.permanentPart
+        if !loss.stoppedClients.isEmpty { self.clients = loss.stoppedClients }
     }
 }

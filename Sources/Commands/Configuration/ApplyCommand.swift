@@ -1,37 +1,46 @@
 import ArgumentParser
 import EventLoop
-import Intake
 import JOSE
 
-/// `credence apply`. It plans the changes that a file needs, lets a member rehearse them, and sends them in order.
+/// `credence apply`. It plans the changes that the files need, lets a member rehearse them, sends them in order, and
+/// checks the result.
 struct ApplyCommand: Verb {
     static let configuration = CommandConfiguration(
-        commandName: "apply", abstract: "Make the cluster's configuration match a file.",
+        commandName: "apply", abstract: "Make the cluster's configuration match a set of files.",
         discussion: """
-            The command checks the whole file, rehearses the changes on a copy of the cluster's state, prints them, and then \
+            The command checks all files, rehearses the changes on a copy of the cluster's state, prints them, and then \
             makes them. A second run changes nothing, and you can repeat an \
-            interrupted run. The secret of a new client is printed only once.
+            interrupted run. The secret of a new client is available only once.
 
             Examples:
               credence apply -f trust.yaml --dry-run
-              credence apply -f trust.yaml --prune
+              credence apply -f teams/ -f production.yaml --prune --secrets-to secrets/
             """)
 
     @Option(
-        name: [.customShort("f"), .long], help: "File in the format of `credence export`, or - for standard input.",
+        name: [.customShort("f"), .long],
+        help: "File in the format of `credence export`, a directory of them, or - for standard input. Can be repeated.",
         completion: .file())
-    var file: String
+    var file: [String]
 
     @Flag(help: "Print the changes without making them.")
     var dryRun: Bool = false
 
-    @Flag(help: "With --dry-run, exit with code 5 if there are changes to make.")
+    @Flag(help: "With --dry-run, exit with code 5 if the cluster differs from the files.")
     var exitCode: Bool = false
 
-    @Flag(help: "Also remove what a section of the file does not list. Your own access is never removed.")
+    @Flag(help: "Also remove what a section of the files does not list. Your own access is never removed.")
     var prune: Bool = false
 
-    @Flag(help: "Do not prompt for confirmation on a terminal.") var yes: Bool = false
+    @Option(
+        help: ArgumentHelp(
+            "Write the secret of each new client to a private file here, instead of printing it.",
+            valueName: "directory"),
+        completion: .directory)
+    var secretsTo: String?
+
+    @Flag(help: "Do not prompt for confirmation on a terminal, and accept a removal that looks like a rename.")
+    var yes: Bool = false
     @OptionGroup var connection: ConnectionOptions
 
     func perform() async throws(CommandFailure) {
@@ -39,30 +48,71 @@ struct ApplyCommand: Verb {
             throw .usage("apply cannot write CSV; use --format table, json or yaml")
         }
         guard dryRun || !exitCode else { throw .usage("--exit-code requires --dry-run") }
-        let text: String = PlainText.of(try FileArgument.read(file, bytesMax: ConfigurationReader.bytesMax))
-        let path = StreamArgument.name(ofInput: file)
-        let wanted: TrustConfiguration
-        do throws(ConfigurationProblems) { wanted = try ConfigurationReader.read(text) } catch {
-            throw error.failure(in: path, status: .usage)
-        }
+        guard secretsTo != "" else { throw .usage("--secrets-to is empty; pass a directory") }
+        let wanted: TrustConfiguration = try ConfigurationFiles.read(file)
 
         var remote: Remote = try connection.remote()
         // The plan marks each change that grants administration.
         remote.printsNotices = false
         let now: Int64 = WallClock.nowSeconds()
-        let plan: ConfigurationPlan = try await .rehearsed(wanted, named: path, at: remote, prunes: prune, now: now)
+        let plan: ConfigurationPlan = try await .rehearsed(wanted, named: source, at: remote, prunes: prune, now: now)
+        show(plan)
+        try await confirm(plan, at: remote)
+        try await carryOut(plan, through: ChangeSender(remote: remote, now: now))
+        if exitCode, plan.hasDrift {
+            throw CommandFailure(status: .drift, message: "the cluster differs from \(source)")
+        }
+        guard !dryRun, !plan.changes.isEmpty else { return }
+        try await requireMatch(with: wanted, at: remote, afterApplying: plan.count, now: now)
+        say("Applied \(plan.count).")
+    }
+
+    /// The files in a message.
+    private var source: String { ConfigurationFiles.name(of: file) }
+
+    private func show(_ plan: ConfigurationPlan) {
         for notice in plan.notices { Terminal.error("Warning: \(notice).") }
         for change in plan.changes { say(change.text) }
-        // Prints how many credentials would stop working, and may prompt for confirmation.
-        try await plan.loss?.confirm(yes: yes || dryRun, at: remote)
-        try await carryOut(plan, through: ChangeSender(remote: remote, now: now))
-        if exitCode, !plan.changes.isEmpty {
-            throw CommandFailure(status: .drift, message: "the cluster differs from \(path)")
+        guard exitCode else { return }
+        for entry in plan.unlisted { say("\(entry.label) is not in the files, and --prune would remove it") }
+    }
+
+    /// Prints how many credentials would stop working, and may prompt for confirmation.
+    private func confirm(_ plan: ConfigurationPlan, at remote: Remote) async throws(CommandFailure) {
+        let renames: [SuspectedRename] = SuspectedRename.all(in: plan.changes)
+        for rename in renames { Terminal.error("Warning: \(rename.text).") }
+        guard renames.isEmpty || yes || exitCode || Terminal.isInteractive else {
+            throw .refused("a removal looks like a rename, so nothing was changed; pass --yes if you mean to remove it")
         }
+        let isPermanent: Bool = plan.changes.contains { $0.permanentLoss != nil }
+        try await plan.loss?.confirm(yes: yes || dryRun || isPermanent, at: remote)
+        if isPermanent, !yes, !dryRun, Terminal.isInteractive {
+            try await remote.ask("A removal cannot be undone. Continue?")
+        }
+    }
+
+    /// The changes are separate writes, so another caller may have made others between them.
+    private func requireMatch(
+        with wanted: TrustConfiguration, at remote: Remote, afterApplying count: String, now: Int64
+    )
+        async throws(CommandFailure)
+    {
+        let reason: String
+        do throws(CommandFailure) {
+            let rest: ConfigurationPlan = try await .rehearsed(
+                wanted, named: source, at: remote, prunes: prune, now: now)
+            guard let first: PlannedChange = rest.changes.first else { return }
+            reason = "the cluster has changed meanwhile, and the next change would be to \(first.title)"
+        } catch {
+            reason = "the result could not be checked: \(error.message)"
+        }
+        throw .refused("applied \(count), but \(reason). Run the command again")
     }
 
     /// Sends the changes in order, unless this is a dry run, and prints the report. It stops at the first failure.
     func carryOut(_ plan: ConfigurationPlan, through sender: ChangeSender) async throws(CommandFailure) {
+        var secrets: SecretDirectory?
+        if let secretsTo, !dryRun { secrets = try SecretDirectory(secretsTo, for: plan) }
         var results: [JSONObject] = plan.changes.map(\.json)
         for index in results.indices { results[index]["applied"] = false }
         // The result is also printed after a failure, because it may contain the only copy of a secret.
@@ -70,11 +120,16 @@ struct ApplyCommand: Verb {
             let report: JSON = [
                 "dry_run": .bool(dryRun), "changes": .array(results.map(JSON.object)),
                 "warnings": .strings(plan.notices),
+                "unlisted": .array(
+                    plan.unlisted.map { ["section": .string($0.kind.rawValue), "name": .string($0.name)] }),
             ]
             if let text = connection.format.text(of: report) { Terminal.out(text) }
         }
-        let count: String = "\(results.count) \(results.count == 1 ? "change" : "changes")"
-        guard !results.isEmpty else { return say("No changes are needed.") }
+        let count: String = plan.count
+        guard !results.isEmpty else {
+            guard !exitCode || !plan.hasDrift else { return }
+            return say("No changes are needed.")
+        }
         guard !dryRun else { return say("Dry run: \(count) would be applied.") }
         var warnings = ApplyWarnings(of: plan)
         for (index, change) in plan.changes.enumerated() {
@@ -91,19 +146,29 @@ struct ApplyCommand: Verb {
             }
             results[index]["applied"] = true
             warnings.add(in: result, toChangeAt: index)
-            if let id = result["client_id"]?.stringValue, let secret = result["client_secret"]?.stringValue {
-                results[index]["id"] = .string(id)
+            guard let client: ConfigurationEntry = change.created, let id = result["client_id"]?.stringValue,
+                let secret = result["client_secret"]?.stringValue
+            else { continue }
+            results[index]["id"] = .string(id)
+            if let path: String = try secrets?.save(id: id, secret: secret, of: client) {
+                results[index]["secret_file"] = .string(path)
+                say("Saved the secret of the new \(client.label) in \(path).")
+            } else {
                 results[index]["client_secret"] = .string(secret)
                 say(
-                    "Save the secret of the new \(change.entry?.label ?? "client") now. It is not shown again.\n    client_id: \(id)\n    client_secret: \(secret)"
+                    "Save the secret of the new \(client.label) now. It is not shown again.\n    client_id: \(id)\n    client_secret: \(secret)"
                 )
             }
         }
-        say("Applied \(count).")
     }
 
     /// Prints text for a human reader. The formats JSON and YAML have only the final report.
     private func say(_ text: String) {
         if connection.format == .table { Terminal.out(text) }
     }
+}
+
+extension ConfigurationPlan {
+    /// The number of changes in a message.
+    fileprivate var count: String { "\(changes.count) \(changes.count == 1 ? "change" : "changes")" }
 }

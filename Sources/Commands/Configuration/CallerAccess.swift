@@ -16,7 +16,7 @@ struct CallerAccess: Sendable {
     }
 
     /// Whether the caller may be an administrator through this rule of the issuer.
-    func depends(onRule rule: JSON, of issuer: ConfigurationEntry) -> Bool {
+    private func depends(onRule rule: JSON, of issuer: ConfigurationEntry) -> Bool {
         guard depends(on: issuer), rule["scopes"]?.texts.contains("admin") == true else { return false }
         if let names: [String] = sources["issuer_rules"]?.texts {
             return names.contains(rule["name"]?.stringValue ?? "")

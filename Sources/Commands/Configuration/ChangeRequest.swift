@@ -59,7 +59,7 @@ struct ChangeRequest: Sendable {
         return ChangeRequest(method: .patch, path: old.path, body: body)
     }
 
-    /// An unchanged rule is sent as the cluster stores it. With its lists in another order it would count as changed, which ends sessions.
+    /// An unchanged rule is sent as the cluster stores it. With its lists in another order it would count as changed.
     private static func requestForm(of rule: JSON, in issuer: ConfigurationEntry) -> JSON {
         let unchanged = zip(issuer.rules, issuer.storedRules).first { canonical, _ in canonical == rule }
         let stored = unchanged.map { _, stored in stored }

@@ -1,5 +1,6 @@
 import Crypto
 import JOSE
+import TrustStore
 
 /// One resource, as the file describes it or as the cluster has it.
 struct ConfigurationEntry: Sendable {
@@ -16,9 +17,9 @@ struct ConfigurationEntry: Sendable {
     let id: String
     /// Nil if the entry has no certificate.
     let validity: Validity?
-    /// The line in the file, or 0 for an entry from the cluster.
-    var line: Int = 0
-    var fieldLines: [String: Int] = [:]
+    /// Nil for an entry from the cluster.
+    var place: FilePlace?
+    var fieldPlaces: [String: FilePlace] = [:]
     /// Why `export` omits this entry of the cluster and `apply` leaves it alone. Nil if they manage it.
     var unmanagedReason: UnmanagedReason?
     /// The certificates that the holder of this entry of the cluster had before its current one.
@@ -53,7 +54,17 @@ struct ConfigurationEntry: Sendable {
 
     func text(_ field: String) -> String { values[field]?.stringValue ?? "" }
     func texts(_ field: String) -> [String] { values[field]?.texts ?? [] }
-    func line(of field: String) -> Int { fieldLines[field] ?? line }
+    func place(of field: String) -> FilePlace? { fieldPlaces[field] ?? place }
+
+    /// A random ID belongs to the cluster that assigned it.
+    var withoutRandomID: ConfigurationEntry {
+        guard kind == .clients, OAuthClientID.isValid(id) else { return self }
+        var fields: JSONObject = values
+        fields["client_id"] = nil
+        var copy = ConfigurationEntry(kind, .object(fields))
+        copy.place = place
+        return copy
+    }
 }
 
 /// Why `export` and `apply` skip an entry. The raw value is the predicate of a sentence about the entry.

@@ -2,7 +2,7 @@ import Bodies
 import JOSE
 import TrustStore
 
-/// The changes that make a cluster match a configuration file.
+/// The changes that make a cluster match the configuration files.
 struct ConfigurationPlan {
     private(set) var changes: [PlannedChange] = []
     /// What the plan leaves different from the file, and why.
@@ -10,14 +10,20 @@ struct ConfigurationPlan {
     /// The credentials that would stop working. Nil unless a member has rehearsed the plan and counted them.
     private(set) var loss: LossPreview?
     private(set) var isRehearsed: Bool = false
-    /// The reasons why the file cannot be applied. One without a line of its own is reported on line 1.
+    /// The resources that the files omit and that stay, because the plan does not prune.
+    private(set) var unlisted: [ConfigurationEntry] = []
+    /// Whether a notice is about a resource that will differ from the files.
+    private var leavesDifference: Bool = false
+    /// The reasons why the files cannot be applied.
     private var problems: [ConfigurationProblem] = []
     /// Collected separately, because they follow all other changes.
     private var removals: [ConfigurationEntry] = []
     private let cluster: ClusterConfiguration
     private let prunes: Bool
     private let now: Int64
-    private let firstSettingLine: Int
+    private let file: TrustConfiguration
+
+    var hasDrift: Bool { !changes.isEmpty || !unlisted.isEmpty || leavesDifference }
 
     init(_ file: TrustConfiguration, for cluster: ClusterConfiguration, prunes: Bool, now: Int64)
         throws(ConfigurationProblems)
@@ -25,17 +31,20 @@ struct ConfigurationPlan {
         self.cluster = cluster
         self.prunes = prunes
         self.now = now
-        firstSettingLine = file.settingLines.values.min() ?? 1
-        planSettings(file)
+        self.file = file
+        planSettings()
         for kind in ResourceKind.allCases {
             if let wanted = file.entries[kind] { plan(wanted, existing: cluster.configuration[kind]) }
         }
-        guard problems.isEmpty else { throw ConfigurationProblems(all: problems) }
         // A replacement exists before the resource that it replaces is removed.
         let removed: [ConfigurationEntry] = removals.reversed()
         for kind in ResourceKind.removalOrder {
             changes += removed.filter { $0.kind == kind }.map(PlannedChange.remove)
         }
+        problems += cluster.problems(with: file.templateValues)
+        problems += RoleReferences.problems(after: changes, in: cluster.configuration)
+        notices += changes.compactMap(\.literalScopeNotice)
+        guard problems.isEmpty else { throw ConfigurationProblems(all: problems) }
     }
 
     /// Takes a member's prediction into account, and throws if the changes cannot all be made. A change that would
@@ -48,7 +57,7 @@ struct ConfigurationPlan {
             notices.append("the member has not checked the changes, because \(reason)")
             if changes.contains(where: { $0.action != "create" }) { loss = .unknown }
             for change in changes where cluster.caller.isAtRisk(from: change) {
-                report(line(of: change), "cannot \(change.title), because that could remove \(Self.ownAccess)")
+                report(place(of: change), "cannot \(change.title), because that could remove \(Self.ownAccess)")
             }
         case .done(let outcomes, _, let loss, let warnings):
             notices += warnings.map(Self.notice(predicting:))
@@ -57,11 +66,11 @@ struct ConfigurationPlan {
             for (position, change) in changes.enumerated() {
                 switch outcomes[position] {
                 case nil: break
-                case .fails(let reason): report(line(of: change), "cannot \(change.title): \(reason)")
+                case .fails(let reason): report(place(of: change), "cannot \(change.title): \(reason)")
                 case .locksCallerOut:
-                    report(line(of: change), "cannot \(change.title), because that would remove \(Self.ownAccess)")
+                    report(place(of: change), "cannot \(change.title), because that would remove \(Self.ownAccess)")
                 case .trustsRevokedCertificate:
-                    notices.append("\(change.entry?.label ?? "") is skipped, because it is revoked")
+                    leave("\(change.entry?.label ?? "") is skipped, because it is revoked")
                 }
             }
             changes = changes.enumerated().filter { outcomes[$0.offset] == nil }.map(\.element)
@@ -77,15 +86,15 @@ struct ConfigurationPlan {
     private static let ownAccess: String =
         "your own access; apply it with another credential, or through the Unix socket"
 
-    private func line(of change: PlannedChange) -> Int {
+    private func place(of change: PlannedChange) -> FilePlace? {
         switch change {
-        case .settings: firstSettingLine
-        case .create(let new), .update(_, let new): new.line
-        case .remove: 1
+        case .settings(_, let new): new.names.first.flatMap { file.settingPlaces[$0] }
+        case .create(let new), .update(_, let new): new.place
+        case .remove: nil
         }
     }
 
-    private mutating func planSettings(_ file: TrustConfiguration) {
+    private mutating func planSettings() {
         var merged: JSONObject = cluster.configuration.settings
         var old = JSONObject()
         var new = JSONObject()
@@ -99,12 +108,12 @@ struct ConfigurationPlan {
         }
         guard let first = new.names.first else { return }
         if let flaw = ConfigurationRules.flaw(inSettings: KnownConfiguration.settings(among: merged)) {
-            report(file.settingLines[flaw.field] ?? file.settingLines[first] ?? 1, flaw.message)
+            report(file.settingPlaces[flaw.field] ?? file.settingPlaces[first], flaw.message)
         } else if let algorithm = new["token_algorithm"]?.stringValue, algorithm != "automatic",
             !cluster.signingAlgorithms.contains(algorithm)
         {
             report(
-                file.settingLines["token_algorithm"] ?? 1,
+                file.settingPlaces["token_algorithm"],
                 "the cluster has no active \(algorithm) signing key; create one first: `credence key rotate --algorithm \(algorithm)`"
             )
         }
@@ -126,29 +135,33 @@ struct ConfigurationPlan {
             } else if let successor = successors[entry.id] {
                 // The file lists an earlier certificate of this entry, so pruning must keep the entry.
                 matched.insert(successor)
-                notices.append("\(entry.label) is skipped, because its holder has replaced it; export the file again")
+                leave("\(entry.label) is skipped, because its holder has replaced it; export the file again")
             } else if renewingNames.contains(entry.name) {
                 // The file may have a certificate that the entry has replaced, which must not be trusted again.
-                notices.append("\(entry.label) is skipped, because a certificate with that name renews itself")
+                leave("\(entry.label) is skipped, because a certificate with that name renews itself")
             } else {
                 planCreation(of: entry, among: existing + wanted)
             }
         }
-        if prunes { planRemovals(from: existing, keeping: matched) }
+        planRemovals(from: existing, keeping: matched)
     }
 
     /// - Parameter matched: The positions in `existing` of the entries that the file lists.
     private mutating func planRemovals(from existing: [ConfigurationEntry], keeping matched: Set<Int>) {
         for (position, entry) in existing.enumerated() {
-            guard !matched.contains(position), entry.unmanagedReason == nil else { continue }
-            if cluster.caller.depends(on: entry) {
-                notices.append("\(entry.label) is not removed, because your own access depends on it")
+            guard !matched.contains(position), entry.unmanagedReason == nil, file.manages(entry) else { continue }
+            if !prunes {
+                unlisted.append(entry)
+            } else if cluster.caller.depends(on: entry) {
+                leave("\(entry.label) is not removed, because your own access depends on it")
             } else {
                 removals.append(entry)
             }
         }
-        let orphans: Int = existing.count { $0.unmanagedReason == .ofRemovedRole }
-        if orphans > 0 {
+        let orphans: Int = existing.count {
+            $0.kind == .certificates && $0.unmanagedReason == .ofRemovedRole && file.manages($0)
+        }
+        if prunes, orphans > 0 {
             notices.append(
                 "the certificates that removed roles issued are still trusted (\(orphans) in total); remove them with `credence trust remove`"
             )
@@ -192,7 +205,7 @@ struct ConfigurationPlan {
                 matches[index] = candidates[0]
             } else {
                 report(
-                    wanted[index].line,
+                    wanted[index].place,
                     "\(wanted[index].label) is ambiguous, because several clients have this name; set client_id to an ID from `credence client list`"
                 )
             }
@@ -204,101 +217,80 @@ struct ConfigurationPlan {
     ) {
         if let validity = entry.validity {
             if now > validity.until { return notices.append("\(entry.label) is skipped, because it has expired") }
-            if now < validity.from { return notices.append("\(entry.label) is skipped, because it is not valid yet") }
+            if now < validity.from { return leave("\(entry.label) is skipped, because it is not valid yet") }
         }
         if entry.kind == .issuers {
             if let conflict = ReservedIssuerNames.conflict(of: entry.name) {
                 report(
-                    entry.line(of: "name"),
+                    entry.place(of: "name"),
                     "the name of \(entry.label) is reserved because \(conflict); choose another name")
             }
             if let other = others().first(where: { $0.id != entry.id && $0.text("issuer") == entry.text("issuer") }) {
                 report(
-                    entry.line(of: "issuer"),
+                    entry.place(of: "issuer"),
                     "\(other.label) has the same issuer URL; use that name, or remove that issuer first")
             }
         }
-        changes.append(
-            .create(entry.kind == .clients && OAuthClientID.isValid(entry.id) ? entry.withoutClientID : entry))
+        changes.append(.create(entry.withoutRandomID))
     }
 
     private mutating func planUpdate(of old: ConfigurationEntry, to entry: ConfigurationEntry) {
-        if let reason = old.unmanagedReason {
-            return notices.append("\(old.label) is skipped, because it \(reason.rawValue)")
-        }
+        if let reason = old.unmanagedReason { return skip(entry, matching: old, because: reason) }
         var new: ConfigurationEntry = entry.keepingOmittedGrants(of: old)
         let hasChosenID: Bool = !entry.id.isEmpty && !OAuthClientID.isValid(entry.id)
         if new.kind == .clients, hasChosenID, entry.id != old.id {
             report(
-                new.line(of: "client_id"),
+                new.place(of: "client_id"),
                 "the client_id of \(old.label) cannot be changed; add a client with another name")
         }
         if new.kind == .clients { new.values["client_id"] = .string(old.id) }
-        if new.kind == .issuers { new.values["rules"] = .array(rules(of: old, updatedBy: new)) }
         guard new.values != old.values else { return }
         for field in new.kind.fields where field.isImmutable && new.values[field.name] != old.values[field.name] {
             report(
-                new.line(of: field.name),
+                new.place(of: field.name),
                 "the field \(field.name) of \(old.label) cannot be changed; remove the \(old.kind.noun) first")
         }
         if cluster.caller.isLost(changing: old, to: new) {
-            report(new.line, "this change to \(old.label) would remove \(Self.ownAccess)")
+            report(new.place, "this change to \(old.label) would remove \(Self.ownAccess)")
         }
+        noteRemovedRules(of: old, in: new)
         changes.append(.update(old: old, new: new))
     }
 
-    /// Returns the issuer's rules after the update, and records the notices and problems that they cause.
-    ///
-    /// The order of rules matters, because the first matching rule sets a token's projects. A rule that stays although
-    /// the file does not list it therefore keeps its position. The file's rules take the other positions, in the file's
-    /// order.
-    private mutating func rules(of old: ConfigurationEntry, updatedBy entry: ConfigurationEntry) -> [JSON] {
-        var listed: ArraySlice<JSON> = entry.rules[...]
-        var result: [JSON] = []
-        for rule in old.rules {
-            if entry.rules.contains(where: { $0["name"] == rule["name"] }) {
-                if let next = listed.popFirst() { result.append(next) }
-            } else if !prunes {
-                result.append(rule)
-            } else if cluster.caller.depends(onRule: rule, of: old) {
-                notices.append(
-                    "rule \(rule["name"]?.stringValue ?? "") of \(old.label) is not removed, because your own access depends on it"
-                )
-                result.append(rule)
-            }
+    private mutating func skip(
+        _ entry: ConfigurationEntry, matching old: ConfigurationEntry, because reason: UnmanagedReason
+    ) {
+        let notice: String = "\(old.label) is skipped, because it \(reason.rawValue)"
+        if old.kind == .clients {
+            report(entry.place, "\(old.label) \(reason.rawValue); remove it from the cluster or from the file")
+        } else if reason == .expired {
+            notices.append(notice)
+        } else {
+            leave(notice)
         }
-        if result.count + listed.count > StateLimits.issuerRulesMax {
-            report(
-                entry.line(of: "rules"),
-                "\(old.label) would have more than \(StateLimits.issuerRulesMax) rules; pass --prune to remove those that the file does not list"
-            )
-        }
-        checkRemovedRules(of: old, remaining: result + listed, file: entry)
-        return result + listed
     }
 
     /// Removing a rule that limits tokens to some projects lets a later rule apply to them instead.
-    private mutating func checkRemovedRules(of old: ConfigurationEntry, remaining: [JSON], file: ConfigurationEntry) {
+    private mutating func noteRemovedRules(of old: ConfigurationEntry, in new: ConfigurationEntry) {
         let before: [IssuerRule] = old.rules.map(ConfigurationRules.issuerRule)
-        let kept: Set<String> = Set(remaining.compactMap { $0["name"]?.stringValue })
-        let listed: Set<String> = Set(file.rules.compactMap { $0["name"]?.stringValue })
+        let kept: Set<String> = Set(new.rules.compactMap { $0["name"]?.stringValue })
         for removed in before where !kept.contains(removed.name) {
             let rules: [IssuerRule] = before.filter { $0.name == removed.name || kept.contains($0.name) }
             let widening: [String] = IssuerRuleRemoval.wideningRules(removing: removed.name, from: rules)
             guard !widening.isEmpty else { continue }
-            let message: String =
+            notices.append(
                 "removing rule \(removed.name) of \(old.label) gives more access to tokens that also match a later rule: \(widening.joined(separator: ", "))"
-            // The file did not ask for a rule that stays only for the caller's sake, so it must not widen any token's access.
-            if widening.allSatisfy(listed.contains) {
-                notices.append(message)
-            } else {
-                report(file.line, "\(message); apply the file with another credential")
-            }
+            )
         }
     }
 
-    private mutating func report(_ line: Int, _ message: String) {
-        problems.append(ConfigurationProblem(line: line, message: message))
+    private mutating func leave(_ notice: String) {
+        notices.append(notice)
+        leavesDifference = true
+    }
+
+    private mutating func report(_ place: FilePlace?, _ message: String) {
+        problems.append(ConfigurationProblem(place: place, message: message))
     }
 }
 
@@ -306,8 +298,8 @@ extension ConfigurationEntry {
     /// No default of these fields suits every stored entry, and exports before version 0.9.0 can omit them.
     fileprivate func keepingOmittedGrants(of old: ConfigurationEntry) -> ConfigurationEntry {
         var copy: ConfigurationEntry = self
-        if fieldLines["restricted"] == nil { copy.values["restricted"] = old.values["restricted"] }
-        if kind == .clients, fieldLines["audiences"] == nil { copy.values["audiences"] = old.values["audiences"] }
+        if fieldPlaces["restricted"] == nil { copy.values["restricted"] = old.values["restricted"] }
+        if kind == .clients, fieldPlaces["audiences"] == nil { copy.values["audiences"] = old.values["audiences"] }
         if kind == .issuers {
             let stored: [JSON] = rules.map { rule in old.rules.first { Self.listingAudiences(of: $0) == rule } ?? rule }
             copy.values["rules"] = .array(stored)
@@ -328,14 +320,5 @@ extension ConfigurationEntry {
         guard needsList, var fields: JSONObject = rule.objectValue else { return rule }
         fields["audiences"] = .strings([Audiences.cluster])
         return .object(fields)
-    }
-
-    /// A random ID belongs to the cluster that assigned it.
-    fileprivate var withoutClientID: ConfigurationEntry {
-        var fields: JSONObject = values
-        fields["client_id"] = nil
-        var copy = ConfigurationEntry(kind, .object(fields))
-        copy.line = line
-        return copy
     }
 }

@@ -1,4 +1,3 @@
-import Crypto
 import Intake
 import JOSE
 import Notation
@@ -24,10 +23,17 @@ struct ConfigurationReader {
     /// An entry or a rule, with the line of each of its fields.
     private struct LocatedObject {
         let json: JSON
-        let fieldLines: [String: Int]
+        let fieldPlaces: [String: FilePlace]
     }
 
+    /// A top-level key with this prefix only holds anchors, as in Docker Compose.
+    private static let extensionPrefix: String = "x-"
+    private static let sectionNames: [String] =
+        ["version", "manages", "settings"] + ResourceKind.allCases.map(\.rawValue)
+
+    private let file: String
     private var problems: [ConfigurationProblem] = []
+    private var templateValues: [TemplateValue] = []
     /// How many more values may be read. An aliased value counts each time that it is used. The number is negative once
     /// the file has exceeded its limit.
     private var valuesLeft: Int
@@ -35,22 +41,28 @@ struct ConfigurationReader {
     /// The rest of the file is then skipped, because explaining millions of problems would take minutes.
     private var hasTooManyProblems: Bool { problems.count >= ConfigurationProblems.countedMax }
 
-    static func read(_ text: String, valuesMax: Int = valuesMax) throws(ConfigurationProblems) -> TrustConfiguration {
+    /// - Parameter file: The name of the file in messages.
+    static func read(_ text: String, named file: String = "file", valuesMax: Int = valuesMax)
+        throws(ConfigurationProblems) -> TrustConfiguration
+    {
+        func problem(_ message: String, line: Int = 1) -> ConfigurationProblems {
+            ConfigurationProblems(all: [
+                ConfigurationProblem(place: FilePlace(file: file, line: line), message: message)
+            ])
+        }
         let root: YAML?
         do throws(YAML.Mistake) {
             root = try YAML.document(text, valuesMax: valuesMax)
         } catch {
-            throw ConfigurationProblems(all: [ConfigurationProblem(line: error.place.line, message: error.problem)])
+            throw problem(error.problem, line: error.place.line)
         }
         guard let root, !root.isNull else {
-            let message: String = "the file is empty; create one with `credence export`"
-            throw ConfigurationProblems(all: [ConfigurationProblem(line: 1, message: message)])
+            throw problem("the file is empty; create one with `credence export`")
         }
-        var reader = ConfigurationReader(valuesLeft: valuesMax)
+        var reader = ConfigurationReader(file: file, valuesLeft: valuesMax)
         let configuration: TrustConfiguration = reader.configuration(root)
         guard reader.valuesLeft >= 0 else {
-            let message: String = "the file has more than \(valuesMax) values after its aliases are expanded"
-            throw ConfigurationProblems(all: [ConfigurationProblem(line: 1, message: message)])
+            throw problem("the file has more than \(valuesMax) values after its aliases are expanded")
         }
         guard reader.problems.isEmpty else { throw ConfigurationProblems(all: reader.problems) }
         return configuration
@@ -58,21 +70,33 @@ struct ConfigurationReader {
 
     private mutating func configuration(_ root: YAML) -> TrustConfiguration {
         var result = TrustConfiguration()
-        let sectionNames = ["version", "settings"] + ResourceKind.allCases.map(\.rawValue)
-        for section in pairs(root, "the file", names: sectionNames) {
+        var patterns: [String]?
+        for section in pairs(root, "the file", names: Self.sectionNames) {
             let name = section.name
             let node = section.value
             if let kind = ResourceKind(rawValue: name) {
                 let entries: [ConfigurationEntry] = elements(node, name).compactMap { entry(kind, $0) }
-                problems += ConfigurationRules.problems(of: entries)
+                problems += entries.compactMap(ConfigurationRules.problem(of:))
                 result.entries[kind] = entries
             } else if name == "settings" {
                 readSettings(node, into: &result)
+            } else if name == "manages" {
+                patterns = texts(node, name).texts
             } else if node.text != String(TrustConfiguration.formatVersion) {
                 report(node, "version must be \(TrustConfiguration.formatVersion); a newer file needs a newer credence")
             }
         }
+        if let patterns { limit(&result, to: patterns) }
+        result.templateValues = templateValues
         return result
+    }
+
+    private mutating func limit(_ result: inout TrustConfiguration, to patterns: [String]) {
+        result.managedNames = result.entries.mapValues { _ in patterns }
+        for entry in ResourceKind.allCases.flatMap({ result[$0] }) where !result.manages(entry) {
+            problems.append(
+                ConfigurationProblem(place: entry.place, message: "\(entry.label) matches no pattern of manages"))
+        }
     }
 
     private mutating func readSettings(_ section: YAML, into result: inout TrustConfiguration) {
@@ -87,7 +111,7 @@ struct ConfigurationReader {
                 continue
             }
             result.settings[name] = value(node, name, Self.type(ofSetting: name))
-            result.settingLines[name] = node.place.line
+            result.settingPlaces[name] = place(of: node)
         }
     }
 
@@ -103,8 +127,8 @@ struct ConfigurationReader {
     private mutating func entry(_ kind: ResourceKind, _ node: YAML) -> ConfigurationEntry? {
         guard let object = object(node, "each \(kind.noun)", kind.fields) else { return nil }
         var entry = ConfigurationEntry(kind, object.json)
-        entry.line = node.place.line
-        entry.fieldLines = object.fieldLines
+        entry.place = place(of: node)
+        entry.fieldPlaces = object.fieldPlaces
         return entry
     }
 
@@ -113,7 +137,7 @@ struct ConfigurationReader {
         guard !hasTooManyProblems else { return nil }
         let problemsBefore: Int = problems.count
         var object = JSONObject()
-        var lines: [String: Int] = [:]
+        var places: [String: FilePlace] = [:]
         for pair in pairs(node, what, names: fields.map(\.name)) {
             let name = pair.name
             let child = pair.value
@@ -126,79 +150,35 @@ struct ConfigurationReader {
             }
             guard !child.isNull else { continue }
             object[name] = value(child, name, field.type)
-            lines[name] = child.place.line
+            places[name] = place(of: child)
         }
         // `pairs` has already reported a node that is not a mapping.
         guard case .mapping = node.content else { return nil }
-        for field in fields where field.defaultValue == nil && lines[field.name] == nil {
+        for field in fields where field.defaultValue == nil && places[field.name] == nil {
             report(node, "\(what) needs the field \(field.name)")
         }
         guard problems.count == problemsBefore else { return nil }
-        return LocatedObject(json: .object(object), fieldLines: lines)
+        return LocatedObject(json: .object(object), fieldPlaces: places)
     }
 
     private mutating func value(_ node: YAML, _ name: String, _ type: ResourceField.ValueType) -> JSON? {
         switch type {
         case .texts, .orderedTexts: return texts(node, name)
         case .claims:
-            return Self.object(pairs(node, name, names: nil).map { ($0.name, texts($0.value, $0.name)) })
+            return Self.object(
+                pairs(node, name, names: nil).map { ($0.name, texts($0.value, $0.name, isCondition: true)) })
         case .rules: return rules(node)
         case .object: return typedObject(node, name)
         case .publicKeys: return publicKeys(node)
         case .text, .boolean, .integer, .seconds, .choice, .certificate, .certificateBundle:
             guard let text = text(node, name) else { return nil }
             do throws(CommandFailure) {
-                return try Self.scalar(text, name, type)
+                return try ConfigurationScalar.read(text, name, type)
             } catch {
                 report(node, error.message)
                 return nil
             }
         }
-    }
-
-    private static func scalar(_ text: String, _ name: String, _ type: ResourceField.ValueType) throws(CommandFailure)
-        -> JSON
-    {
-        switch type {
-        case .boolean:
-            guard let flag = Bool(text.lowercased()) else { throw .usage("\(name) must be true or false") }
-            return .bool(flag)
-        case .integer:
-            guard let number = Int64(text) else { throw .usage("\(name) must be a whole number") }
-            return .integer(number)
-        case .seconds:
-            if let number = Int64(text) { return .integer(number) }
-            return .integer(try Lifetime.seconds(text, option: name))
-        case .choice(let choices):
-            guard let choice = choices.first(where: { $0.lowercased() == text.lowercased() }) else {
-                throw .usage("\(name) must be \(choices.joined(separator: " or "))")
-            }
-            return .string(choice)
-        case .certificate, .certificateBundle:
-            return .string(try canonicalPEM(text, name, allowsSeveral: type == .certificateBundle))
-        default: return .string(text)
-        }
-    }
-
-    private static func canonicalPEM(_ text: String, _ name: String, allowsSeveral: Bool) throws(CommandFailure)
-        -> String
-    {
-        guard !text.contains("PRIVATE KEY-----") else {
-            throw .usage("\(name) contains a private key; remove it, because this file must not contain secrets")
-        }
-        guard CertificateFile.revocationLists(in: Array(text.utf8)) == nil else {
-            throw .usage("\(name) contains a CRL; remove it, and set crl_url or run `credence authority import-crl`")
-        }
-        let certificates: [Certificate]
-        do throws(CertificateFile.Flaw) {
-            certificates = try CertificateFile(sent: text).certificates
-        } catch {
-            throw .usage("\(name) must be a certificate in PEM format: \(error)")
-        }
-        guard allowsSeveral || certificates.count == 1 else {
-            throw .usage("\(name) must contain exactly one certificate")
-        }
-        return certificates.map { PEM.encode(label: "CERTIFICATE", $0.der) }.joined()
     }
 
     private mutating func rules(_ list: YAML) -> JSON {
@@ -210,8 +190,8 @@ struct ConfigurationReader {
                 report(node, "an earlier rule has the same name")
             }
             if let flaw = ConfigurationRules.flaw(inRule: rule.json) {
-                let line = rule.fieldLines[flaw.field] ?? node.place.line
-                problems.append(ConfigurationProblem(line: line, message: flaw.message))
+                problems.append(
+                    ConfigurationProblem(place: rule.fieldPlaces[flaw.field] ?? place(of: node), message: flaw.message))
             }
             rules.append(rule.json)
         }
@@ -266,7 +246,10 @@ struct ConfigurationReader {
 
     // MARK: Nodes
 
-    private mutating func text(_ node: YAML, _ name: String) -> String? {
+    private func place(of node: YAML) -> FilePlace { FilePlace(file: file, line: node.place.line) }
+
+    /// - Parameter isCondition: Whether the value is compared with a claim.
+    private mutating func text(_ node: YAML, _ name: String, isCondition: Bool = false) -> String? {
         guard let text = node.text else {
             report(node, "\(Table.printable(name)) must be a string; put quotes around a value that starts with [ or {")
             return nil
@@ -276,16 +259,20 @@ struct ConfigurationReader {
         if text.unicodeScalars.contains("\u{FFFD}") {
             report(node, "the value is not valid UTF-8; save the file as UTF-8")
         }
-        return text
+        if name != "description", let value = TemplateValue(node, at: place(of: node), isCondition: isCondition) {
+            templateValues.append(value)
+        }
+        return isCondition && node.isBoolean ? text.lowercased() : text
     }
 
     /// A single string is read as a list with one element.
-    private mutating func texts(_ node: YAML, _ name: String) -> JSON {
+    private mutating func texts(_ node: YAML, _ name: String, isCondition: Bool = false) -> JSON {
         var nodes = [node]
         if node.text == nil || node.isNull { nodes = elements(node, name) }
         var strings: [String] = []
         for element in nodes where !hasTooManyProblems {
-            if let string = text(element, name) { strings.append(string) }
+            if element.isNull { report(element, "an element of \(Table.printable(name)) has no value") }
+            if let string = text(element, name, isCondition: isCondition) { strings.append(string) }
         }
         return .strings(strings)
     }
@@ -315,6 +302,7 @@ struct ConfigurationReader {
         var own: [Pair] = []
         for pair in pairs {
             guard !hasTooManyProblems, let name = text(pair.key, "a field name") else { continue }
+            if names == Self.sectionNames, name.hasPrefix(Self.extensionPrefix) { continue }
             if let names, !names.contains(name), !pair.key.isMergeKey {
                 report(pair.key, Self.explanation(ofUnknown: name, among: names))
             } else if !seen.insert(name).inserted {
@@ -347,7 +335,7 @@ struct ConfigurationReader {
     }
 
     private mutating func report(_ node: YAML, _ message: String) {
-        problems.append(ConfigurationProblem(line: node.place.line, message: message))
+        problems.append(ConfigurationProblem(place: place(of: node), message: message))
     }
 }
 
@@ -356,6 +344,10 @@ extension YAML {
 
     /// What a template leaves of an unset variable, with or without quotes around it.
     fileprivate var isBlank: Bool { isNull || text?.allSatisfy(\.isWhitespace) == true }
+
+    fileprivate var isBoolean: Bool {
+        if case .scalar(let text, .plain) = content { Bool(text.lowercased()) != nil } else { false }
+    }
 
     fileprivate var isNull: Bool {
         if case .scalar(let text, .plain) = content { ["", "~", "null", "Null", "NULL"].contains(text) } else { false }

@@ -1,3 +1,4 @@
+import Bodies
 import Crypto
 import HTTP
 import JOSE
@@ -12,34 +13,38 @@ enum ConfigurationRules {
         let message: String
     }
 
-    /// - Parameter entries: One section of the file.
-    static func problems(of entries: [ConfigurationEntry]) -> [ConfigurationProblem] {
-        var problems: [ConfigurationProblem] = []
-        var lines: [String: Int] = [:]
-        for entry in entries {
-            if !entry.id.isEmpty, let first = lines.updateValue(entry.line, forKey: entry.id) {
-                let message: String = "\(entry.label) is the same \(entry.kind.noun) as the one on line \(first)"
-                problems.append(ConfigurationProblem(line: entry.line, message: message))
+    /// - Parameter entries: One section of all files.
+    static func duplicates(in entries: [ConfigurationEntry]) -> [ConfigurationProblem] {
+        var byID: [String: FilePlace] = [:]
+        var byName: [String: FilePlace] = [:]
+        return entries.compactMap { entry in
+            guard let place: FilePlace = entry.place else { return nil }
+            var first: FilePlace? = entry.id.isEmpty ? nil : byID.updateValue(place, forKey: entry.id)
+            // One export can have several clients with the same name.
+            if entry.kind == .clients, let namesake = byName.updateValue(place, forKey: entry.name),
+                namesake.file != place.file
+            {
+                first = namesake
             }
-            do throws(Flaw) {
-                try check(entry)
-            } catch {
-                problems.append(
-                    ConfigurationProblem(line: entry.line(of: error.field), message: "\(entry.label): \(error.message)")
-                )
-            }
+            return first.map { ConfigurationProblem(place: place, message: "\(entry.label) is also defined at \($0)") }
         }
-        return problems
+    }
+
+    static func problem(of entry: ConfigurationEntry) -> ConfigurationProblem? {
+        do throws(Flaw) {
+            try check(entry)
+            return nil
+        } catch {
+            return ConfigurationProblem(
+                place: entry.place(of: error.field), message: "\(entry.label): \(error.message)")
+        }
     }
 
     static func flaw(inRule json: JSON) -> Flaw? {
-        let rule: IssuerRule = issuerRule(json)
         do throws(Flaw) {
-            try require(IssuerName.isValid(rule.name), "name", IssuerName.rule)
-            try checkScopes(rule.scopes, "scopes")
-            try checkPatterns(json["audiences"]?.texts ?? [], "audiences")
+            try check(json, as: ListedIssuerRuleFields.self)
             // The issuer's name is a placeholder, because only the rule is checked here.
-            try check(AddIssuerRule(rule, to: "issuer"))
+            try check(AddIssuerRule(issuerRule(json), to: "issuer"))
             return nil
         } catch {
             return error
@@ -81,13 +86,7 @@ enum ConfigurationRules {
         // The entry may have no ID yet, but the check of a change needs a valid one.
         let placeholderID: String = OAuthClientID.of(
             random: String(repeating: "0", count: 2 * OAuthClientID.randomByteCount))
-        let isChosen: Bool = !entry.id.isEmpty && !OAuthClientID.isValid(entry.id)
-        let idFlaw: String? = isChosen ? OAuthClientID.flaw(inChosen: entry.id) : nil
-        try require(idFlaw == nil, "client_id", idFlaw ?? "")
-        try checkScopes(entry.texts("scopes"), "scopes")
-        for field in ["audiences", "exchange_from"] { try checkPatterns(entry.texts(field), field) }
-        let claimsFlaw: String? = entry.values["claims"]?.objectValue.flatMap { ClientClaims($0).flaw }
-        try require(claimsFlaw == nil, "claims", claimsFlaw ?? "")
+        try checkCreation(of: entry.withoutRandomID, as: NewOAuthClientFields.self)
         try check(ChangeOAuthClient(id: placeholderID, name: entry.name, scopes: entry.texts("scopes")))
     }
 
@@ -95,9 +94,7 @@ enum ConfigurationRules {
         // This change has only a name, so it checks just that.
         try check(RemoveRole(name: entry.name))
         let allow: [RolePermission] = entry.texts("allow").compactMap(RolePermission.init)
-        try require(
-            allow.count == entry.texts("allow").count, "allow",
-            "must list only these permissions: \(RolePermission.allCases.map(\.rawValue).joined(separator: ", "))")
+        try checkCreation(of: entry, as: NewRoleFields.self)
         let limits = RoleLimits(
             allow: allow, subjects: entry.texts("subjects"), scopes: entry.texts("scopes"),
             audiences: entry.texts("audiences"),
@@ -116,7 +113,7 @@ enum ConfigurationRules {
         try require(
             entry.rules.count <= StateLimits.issuerRulesMax, "rules",
             "must have at most \(StateLimits.issuerRulesMax) rules")
-        try checkScopes(entry.texts("login_scopes"), "login_scopes")
+        try checkCreation(of: entry, as: NewIssuerFields.self)
         for field in ["discovery_url", "keys_url"] {
             guard let url = optional(field) else { continue }
             do { _ = try WebURL(url) } catch { throw Flaw(field: field, message: "field \"\(field)\" \(error)") }
@@ -153,17 +150,18 @@ enum ConfigurationRules {
                 listURL: entry.text("crl_url"), listRefreshSeconds: entry.values["crl_refresh_seconds"]?.integerValue))
     }
 
-    private static func checkScopes(_ scopes: [String], _ field: String) throws(Flaw) {
-        try require(
-            scopes.allSatisfy(ScopeToken.isValid), field,
-            "must contain only scope names of printable ASCII characters, without spaces, quotes or backslashes")
+    private static func checkCreation(of entry: ConfigurationEntry, as fields: (some Fields).Type) throws(Flaw) {
+        try check(.object(ChangeRequest.creation(of: entry).body ?? [:]), as: fields)
     }
 
-    private static func checkPatterns(_ patterns: [String], _ field: String) throws(Flaw) {
-        try require(
-            patterns.count <= RoleLimits.patternsMax
-                && patterns.allSatisfy { (1...ClaimPattern.bytesMax).contains($0.utf8.count) },
-            field, "must contain at most \(RoleLimits.patternsMax) patterns of 1 to \(ClaimPattern.bytesMax) bytes")
+    /// Reads a request as a member does.
+    private static func check<Request: Fields>(_ body: JSON, as _: Request.Type) throws(Flaw) {
+        do throws(JSONFieldError) {
+            _ = try Body<Request>(request: body)
+        } catch {
+            throw Flaw(
+                field: String(error.field.prefix { !".[".contains($0) }), message: Table.printable(error.message))
+        }
     }
 
     private static func require(_ condition: Bool, _ field: String, _ rule: String) throws(Flaw) {

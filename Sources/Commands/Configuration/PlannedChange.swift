@@ -34,6 +34,32 @@ enum PlannedChange: Sendable {
         }
     }
 
+    var created: ConfigurationEntry? {
+        if case .create(let entry) = self { entry } else { nil }
+    }
+
+    var removed: ConfigurationEntry? {
+        if case .remove(let entry) = self { entry } else { nil }
+    }
+
+    /// What a removal ends for good, because a resource that is created again has another identity.
+    var permanentLoss: String? {
+        switch removed?.kind {
+        case .clients: "Its secret and its tokens stop working."
+        case .roles: "The API keys and clients that were created through it stop working."
+        case .issuers: "The sessions of its users end."
+        case .certificates, .authorities, nil: nil
+        }
+    }
+
+    /// A role's scopes are patterns, so users expect the same of a client's.
+    var literalScopeNotice: String? {
+        guard let entry, entry.kind == .clients, let scopes = differences.first(where: { $0.field == "scopes" }),
+            let scope: String = scopes.new.texts.first(where: { $0.hasSuffix("*") && !scopes.old.texts.contains($0) })
+        else { return nil }
+        return "the scope \(Table.printable(scope)) of \(entry.label) is not a pattern, and grants no other scope"
+    }
+
     /// The step in a message, such as `create client "portal"`.
     var title: String { "\(action) \(entry?.label ?? "settings")" }
 
@@ -68,6 +94,7 @@ enum PlannedChange: Sendable {
             if difference.old != .null { line += shown(difference.old, difference.field) + " -> " }
             lines.append(line + shown(difference.new, difference.field))
         }
+        if let permanentLoss { lines.append("    \(permanentLoss) This cannot be undone.") }
         return lines.joined(separator: "\n")
     }
 
@@ -78,6 +105,7 @@ enum PlannedChange: Sendable {
             if !entry.id.isEmpty { object["id"] = .string(entry.id) }
         }
         object["grants_admin"] = .bool(grantsAdmin)
+        object["permanent"] = .bool(permanentLoss != nil)
         object["fields"] = .array(differences.map { ["field": .string($0.field), "old": $0.old, "new": $0.new] })
         return object
     }

@@ -1,14 +1,41 @@
 import JOSE
+import TrustStore
 
 /// What `export` writes and `apply` reads: the cluster settings, and the resources that grant access.
 struct TrustConfiguration: Sendable {
     static let formatVersion: Int64 = 1
 
     var settings = JSONObject()
-    /// The line of each setting in the file.
-    var settingLines: [String: Int] = [:]
-    /// A kind that is absent has no section in the file, so `apply` does not manage it.
+    var settingPlaces: [String: FilePlace] = [:]
+    /// A kind that is absent has no section in the files, so `apply` does not manage it.
     var entries: [ResourceKind: [ConfigurationEntry]] = [:]
+    /// The patterns of `manages` for each section. A section without an element is managed as a whole.
+    var managedNames: [ResourceKind: [String]] = [:]
+    var templateValues: [TemplateValue] = []
 
     subscript(kind: ResourceKind) -> [ConfigurationEntry] { entries[kind] ?? [] }
+
+    /// Whether the files must list this resource if it is to stay.
+    func manages(_ entry: ConfigurationEntry) -> Bool {
+        guard entries[entry.kind] != nil else { return false }
+        return managedNames[entry.kind].map { RolePattern.matches(entry.name, anyOf: $0) } ?? true
+    }
+
+    /// Adds the content of another file. Returns a problem for each setting that both have.
+    mutating func merge(_ other: TrustConfiguration) -> [ConfigurationProblem] {
+        for (kind, more) in other.entries {
+            let isWhole: Bool = other.managedNames[kind] == nil || (entries[kind] != nil && managedNames[kind] == nil)
+            managedNames[kind] = isWhole ? nil : (managedNames[kind] ?? []) + (other.managedNames[kind] ?? [])
+            entries[kind, default: []] += more
+        }
+        templateValues += other.templateValues
+        var problems: [ConfigurationProblem] = []
+        for name in other.settings.names {
+            guard let place: FilePlace = other.settingPlaces[name] else { continue }
+            settings[name] = other.settings[name]
+            guard let first: FilePlace = settingPlaces.updateValue(place, forKey: name) else { continue }
+            problems.append(ConfigurationProblem(place: place, message: "\(name) is also set at \(first)"))
+        }
+        return problems
+    }
 }

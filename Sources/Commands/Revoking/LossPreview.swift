@@ -24,6 +24,8 @@ package struct LossPreview {
 
     var isKnown: Bool { loss != nil }
 
+    var stoppedClients: [String] { loss?.clients ?? [] }
+
     var needsConfirmation: Bool { loss.map { $0.apiKeys > Self.unconfirmedKeysMax } ?? true }
 
     /// The preview of a command that ends the same credentials, but cannot be undone.
@@ -57,6 +59,9 @@ package struct LossPreview {
 
     /// Prints the preview. Without a terminal, it never stops the command.
     func confirm(yes: Bool, at remote: Remote) async throws(CommandFailure) {
+        if !stoppedClients.isEmpty {
+            Terminal.error("These clients stop working: \(Table.printable(stoppedClients.joined(separator: ", "))).")
+        }
         if let text { Terminal.error(text) }
         guard !yes, Terminal.isInteractive, needsConfirmation else { return }
         if !isKnown { Terminal.error("The member did not count the credentials that stop working. There may be many.") }

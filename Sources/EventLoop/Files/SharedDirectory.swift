@@ -20,15 +20,19 @@ package enum SharedDirectory {
 
     /// The sorted names of the regular files in a directory.
     package static func fileNames(in path: String) throws(FileError) -> [String] {
-        try names(in: path, where: \.isRegularFile)
+        try names(in: path).filter { (try? FileFacts(of: "\(path)/\($0)"))?.isRegularFile == true }
     }
 
     /// The sorted names of the subdirectories, including symbolic links to directories.
     package static func directoryNames(in path: String) throws(FileError) -> [String] {
-        try names(in: path, where: \.isDirectory).filter { $0 != "." && $0 != ".." }
+        try names(in: path).filter { exists("\(path)/\($0)") }
     }
 
-    private static func names(in path: String, where isListed: (FileFacts) -> Bool) throws(FileError) -> [String] {
+    /// For a path that `names` has returned.
+    package static func isBrokenLink(_ path: String) -> Bool { (try? FileFacts(of: path)) == nil }
+
+    /// The sorted names of everything in a directory.
+    package static func names(in path: String) throws(FileError) -> [String] {
         guard let handle = unsafe opendir(path) else { throw .from(errno: errno, operation: "list", path: path) }
         defer { unsafe closedir(handle) }
         var names: [String] = []
@@ -36,7 +40,7 @@ package enum SharedDirectory {
             let name: String = unsafe withUnsafePointer(to: &entry.pointee.d_name) {
                 unsafe $0.withMemoryRebound(to: CChar.self, capacity: 256) { unsafe String(cString: $0) }
             }
-            if let facts = try? FileFacts(of: "\(path)/\(name)"), isListed(facts) { names.append(name) }
+            if name != ".", name != ".." { names.append(name) }
         }
         return names.sorted()
     }

@@ -1,5 +1,6 @@
 internal import Crypto
 internal import HashTreeCollections
+internal import Raft
 internal import TrustStore
 
 /// Counts the stored credentials that a change ends or blocks. That includes those that do not work at the moment, but
@@ -16,13 +17,22 @@ package struct CredentialLoss: Sendable, Equatable {
     /// What stays lost, in words, if the rest of the change can be reversed.
     package private(set) var permanentPart: String?
 
+    /// The names of the clients that their role no longer covers.
+    package private(set) var stoppedClients: [String] = []
+
     /// What the deletion of the cluster's own imported key ends.
     package static let clusterKeyTokens: String = "the tokens from `credence auth create-token`"
 
     package init(from before: TokenView, to after: TokenView, at now: Int64) {
         isPermanent = Self.isPermanent(from: before.state, to: after.state)
         let removesClusterKey: Bool = before.state.clusterImportedKey != nil && after.state.clusterImportedKey == nil
-        if removesClusterKey, !isPermanent { permanentPart = Self.clusterKeyTokens }
+        let parts: [String] =
+            (removesClusterKey ? [Self.clusterKeyTokens] : []) + Self.endedSessions(from: before.state, to: after.state)
+        if !isPermanent, !parts.isEmpty { permanentPart = parts.joined(separator: " and ") }
+        stoppedClients = after.state.oauthClients.values.filter { client in
+            !after.state.isWithinItsRole(client)
+                && before.state.oauthClients[client.id].map(before.state.isWithinItsRole) == true
+        }.map(\.name).sorted()
         for record in before.state.certificates.values where Self.isLost(record, from: before, to: after, at: now) {
             certificateCount += 1
             if before.standing(of: record, at: now) != .works { blockedCount += 1 }
@@ -73,6 +83,23 @@ package struct CredentialLoss: Sendable, Equatable {
         if old.oauthClients.keys.contains(where: { new.oauthClients[$0] == nil }) { return true }
 
         return old.signingKeys.values.contains { $0.state != .retired && new.signingKeys[$0.kid]?.state == .retired }
+    }
+
+    /// A rule that is changed back has a new version, so its sessions do not return.
+    private static func endedSessions(from old: TrustState, to new: TrustState) -> [String] {
+        old.issuers.values.sorted { $0.name < $1.name }.compactMap { former in
+            guard let issuer: IssuerRecord = new.issuers[former.name] else { return nil }
+            guard issuer.versions.settings == former.versions.settings else {
+                return "the sessions from the issuer \(former.name)"
+            }
+            let ended: [String] = former.rules.map(\.name).filter { name in
+                !issuer.rules.contains { $0.name == name }
+                    || issuer.versions.version(ofRule: name) != former.versions.version(ofRule: name)
+            }
+            guard !ended.isEmpty else { return nil }
+            return
+                "the sessions from \(ended.count == 1 ? "rule" : "rules") \(ended.joined(separator: ", ")) of the issuer \(former.name)"
+        }
     }
 
     private static func isLost(

@@ -1,0 +1,45 @@
+import YAMLSyntax
+
+/// A value that a template tool has probably left unfilled, or has written in its own notation.
+///
+/// It is an error unless the cluster already has it, because an export must stay readable.
+struct TemplateValue: Sendable {
+    let text: String
+    let place: FilePlace
+    private let advice: String
+
+    /// How Python, JavaScript and Ruby print a missing value.
+    private static let missingValues: Set<String> = ["None", "undefined", "nil"]
+    /// Only YAML 1.1 reads these as booleans.
+    private static let ambiguousBooleans: Set<String> = ["yes", "no", "on", "off"]
+
+    /// - Parameter isCondition: Whether the value is compared with a claim.
+    init?(_ node: YAML, at place: FilePlace, isCondition: Bool) {
+        guard case .scalar(let text, let style) = node.content else { return nil }
+        let isPlain: Bool = style == .plain
+        if Self.hasPlaceholder(text) || (isPlain && Self.missingValues.contains(text)) {
+            advice = "looks like a template variable that was not filled in"
+        } else if isPlain, isCondition, Self.ambiguousBooleans.contains(text.lowercased()) {
+            advice = "can be a boolean or a word; write true or false, or put quotes around the word"
+        } else if isPlain, isCondition, text.contains("e+"), Double(text) != nil {
+            // Helm writes a large ID in this form.
+            advice = "is a number with an exponent, which matches no ID; write all of its digits"
+        } else {
+            return nil
+        }
+        self.text = text
+        self.place = place
+    }
+
+    var problem: ConfigurationProblem {
+        ConfigurationProblem(place: place, message: "\"\(Table.printable(String(text.prefix(64))))\" \(advice)")
+    }
+
+    private static func hasPlaceholder(_ text: String) -> Bool {
+        guard text.utf8.contains(where: "${<".utf8.contains) else { return false }
+        let isShellVariable: Bool =
+            text.count > 1 && text.hasPrefix("$")
+            && text.dropFirst().allSatisfy { $0.isUppercase || $0.isNumber || $0 == "_" }
+        return isShellVariable || ["${", "{{", "<no value>", "<nil>"].contains { text.contains($0) }
+    }
+}
