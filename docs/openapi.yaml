@@ -1789,7 +1789,7 @@ paths:
               properties:
                 subject:
                   type: string
-                  description: "A subject. With unseen set to false, it can be a person's verified address."
+                  description: "A subject, or a person's verified address."
                 reason:
                   type:
                     - string
@@ -1924,7 +1924,7 @@ paths:
               properties:
                 subject:
                   type: string
-                  description: "A subject. With unseen set to false, it can be a person's verified address."
+                  description: "A subject, or a person's verified address."
                 reason:
                   type:
                     - string
@@ -17799,6 +17799,11 @@ components:
         permanent_part:
           type: string
           description: "If permanent is false, what a reversal does not bring back, in words."
+        clients:
+          type: array
+          items:
+            type: string
+          description: "The names of the clients that their role would no longer cover. Omitted if there are none."
       description: "The stored credentials that would stop working, including those that are blocked but can work again."
     CredentialMatch:
       type: object

@@ -164,6 +164,7 @@ extension ClusterTests {
                     ),
                     ("ln -s missing other", "cannot read edited/other"),
                     ("mkdir -p a/b/c/d/e/f/g/h/i/j/k/l/m/n/o/p/q", "levels deep"),
+                    ("printf 'manages: [a]\\nclients: []' > a.yaml", "set it in both or in neither"),
                     ("rm -r *", "has no file"), ("sed -i s/bank/renamed/ bank.json", "looks like a rename"),
                     ("echo 'settings: {voters_max: 3}' | tee a.yaml > b.yaml", "is also set at edited/a.yaml:1"),
                     ("sed 's/bank/taken/' bank.json > taken.json; touch ../secrets/taken.json", "already exists"),

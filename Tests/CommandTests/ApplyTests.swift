@@ -135,7 +135,7 @@ struct ApplyTests {
                 #expect(try await bench.plan(omitting).changes.isEmpty, "\(audience)")
             }
             let emptying: JSON = ["clients": [["name": "c", "scopes": ["admin"], "audiences": []]]]
-            #expect(try await bench.refusal(of: emptying).contains("audiences"))
+            #expect(throws: ConfigurationProblems.self) { try ConfigurationReader.read(emptying.encodedString) }
         }
     }
 
@@ -184,6 +184,9 @@ struct ApplyTests {
             let loss = try #require(try await bench.plan(file(subject: "bank/*", rules: [])).loss)
             #expect(loss.permanence?.contains("the sessions from rule main of the issuer ci") == true)
             #expect(loss.stoppedClients == ["shop/till"])
+            #expect(
+                try await bench.plan(["roles": []], prunes: true).notices.first?.hasSuffix("clients: shop/till") == true
+            )
         }
     }
 

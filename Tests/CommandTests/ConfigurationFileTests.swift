@@ -66,6 +66,8 @@ struct ConfigurationFileTests {
             ("client_id: console", "ca: -----BEGIN PRIVATE KEY-----", 13, "contains a private key"),
             ("{groups: [b, a], level: 007}", "{}", 16, "match"),
             ("scopes: [read]", "scopes: [two words]", 17, "scopes"),
+            ("[b, a]", "{{ team }}", 16, "template variable"),
+            ("client_id: console", "client_id: console\n    rules:\n  - name: other\n    issuer: b", 14, "write []"),
             ("[b, a]", "[b, ~]", 16, "has no value"),
             ("version: 1", "manages: [shop, corp]", 19, "matches no pattern"),
             ("name: portal", "name: portal\n    name: again", 20, "set twice"),

@@ -91,12 +91,38 @@ struct ConfigurationPlanTests {
 
     @Test(
         "a value that a template left is an error, unless the cluster already has it",
-        arguments: ["'${TEAM}'", "$TEAM", "'a/{{ team }}'", "<no value>", "None", "yes", "Off", "1.2345678e+07"])
+        arguments: [
+            "'${TEAM}'", "repo:$TEAM/app", "$(TEAM)", "''", "'a/{{ team }}'", "<no value>", "None", "yes", "Off",
+            "1.2345678e+07",
+        ])
     func templateValues(value: String) throws {
         let file = Self.issuer("me").replacing("sub: me", with: "sub: \(value)")
         #expect(Self.problem { try Self.plan(file, on: Self.issuer("me")) }.hasPrefix("\""))
         let exported = ConfigurationText.yaml(try ConfigurationReader.read(file))
         #expect(try Self.plan(exported, on: file).changes.isEmpty)
+    }
+
+    @Test("a file cannot take over a client that it does not manage")
+    func takeover() {
+        let cluster = "clients: [{name: bank-pay, client_id: bank/pay, scopes: [a]}]"
+        let file = "manages: [shop-*]\n" + cluster.replacing("bank-", with: "shop-")
+        #expect(Self.problem { try Self.plan(file, on: cluster) }.contains("matches no pattern"))
+    }
+
+    @Test("an administrator's renewable certificate is drift unless the files list it, and is never pruned")
+    func renewableAdministrator() throws {
+        let entry = try ApplyBench.Holder("c").entry("c")
+        var resource = try #require(entry.objectValue)
+        resource["renewable"] = true
+        var cluster = ClusterConfiguration()
+        cluster.configuration.entries[.certificates] = [
+            ClusterConfiguration.entry(.certificates, .object(resource), now: Self.now)
+        ]
+        for listed in [[], [entry]] {
+            let file = try ConfigurationReader.read(JSON.object(["certificates": .array(listed)]).encodedString)
+            let plan = try ConfigurationPlan(file, for: cluster, prunes: true, now: Self.now)
+            #expect(plan.changes.isEmpty && plan.hasDrift == listed.isEmpty)
+        }
     }
 
     @Test("a scope must not name a role that is missing afterwards")
@@ -113,7 +139,7 @@ struct ConfigurationPlanTests {
         #expect(try Self.plan(client.replacing("name: c", with: "name: d"), on: client).changes.count == 1)
     }
 
-    @Test("a client that is replaced by one with the same access is a suspected rename")
+    @Test("a client that is replaced by one with similar access is a suspected rename")
     func renames() throws {
         func count(_ fields: String) throws -> Int {
             let cluster = "clients: [{name: c, client_id: \(Self.firstID), scopes: [a]}]"
@@ -121,7 +147,7 @@ struct ConfigurationPlanTests {
                 in: try Self.plan("clients: [{name: d, \(fields)}]", on: cluster, prunes: true).changes
             ).count
         }
-        #expect(try count("scopes: [a]") == 1 && count("client_id: \(Self.secondID), scopes: [a]") == 1)
+        #expect(try count("scopes: [a, b]") == 1 && count("client_id: \(Self.secondID), scopes: [a]") == 1)
         #expect(try count("scopes: [b]") == 0 && count("client_id: \(Self.firstID), scopes: [a]") == 0)
     }
 

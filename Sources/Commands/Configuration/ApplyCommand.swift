@@ -48,7 +48,7 @@ struct ApplyCommand: Verb {
             throw .usage("apply cannot write CSV; use --format table, json or yaml")
         }
         guard dryRun || !exitCode else { throw .usage("--exit-code requires --dry-run") }
-        guard secretsTo != "" else { throw .usage("--secrets-to is empty; pass a directory") }
+        if let secretsTo { try SecretDirectory.check(secretsTo, inputs: file) }
         let wanted: TrustConfiguration = try ConfigurationFiles.read(file)
 
         var remote: Remote = try connection.remote()
@@ -57,14 +57,17 @@ struct ApplyCommand: Verb {
         let now: Int64 = WallClock.nowSeconds()
         let plan: ConfigurationPlan = try await .rehearsed(wanted, named: source, at: remote, prunes: prune, now: now)
         show(plan)
-        try await confirm(plan, at: remote)
+        if !dryRun { try refuseRenames(in: plan) }
+        // Prints how many credentials would stop working, and may prompt for confirmation.
+        try await plan.loss?.confirm(yes: yes || dryRun, evenIfFew: plan.isPermanent, at: remote)
         try await carryOut(plan, through: ChangeSender(remote: remote, now: now))
         if exitCode, plan.hasDrift {
             throw CommandFailure(status: .drift, message: "the cluster differs from \(source)")
         }
-        guard !dryRun, !plan.changes.isEmpty else { return }
-        try await requireMatch(with: wanted, at: remote, afterApplying: plan.count, now: now)
-        say("Applied \(plan.count).")
+        guard !dryRun else { return try refuseRenames(in: plan) }
+        guard !plan.changes.isEmpty else { return }
+        try await requireMatch(with: wanted, at: remote, afterApplying: plan.countText, now: now)
+        say("Applied \(plan.countText).")
     }
 
     /// The files in a message.
@@ -72,23 +75,18 @@ struct ApplyCommand: Verb {
 
     private func show(_ plan: ConfigurationPlan) {
         for notice in plan.notices { Terminal.error("Warning: \(notice).") }
+        for rename in SuspectedRename.all(in: plan.changes) { Terminal.error("Warning: \(rename.text).") }
         for change in plan.changes { say(change.text) }
         guard exitCode else { return }
-        for entry in plan.unlisted { say("\(entry.label) is not in the files, and --prune would remove it") }
+        for entry in plan.unlisted { say("\(entry.label) is not in the files") }
     }
 
-    /// Prints how many credentials would stop working, and may prompt for confirmation.
-    private func confirm(_ plan: ConfigurationPlan, at remote: Remote) async throws(CommandFailure) {
-        let renames: [SuspectedRename] = SuspectedRename.all(in: plan.changes)
-        for rename in renames { Terminal.error("Warning: \(rename.text).") }
-        guard renames.isEmpty || yes || exitCode || Terminal.isInteractive else {
-            throw .refused("a removal looks like a rename, so nothing was changed; pass --yes if you mean to remove it")
-        }
-        let isPermanent: Bool = plan.changes.contains { $0.permanentLoss != nil }
-        try await plan.loss?.confirm(yes: yes || dryRun || isPermanent, at: remote)
-        if isPermanent, !yes, !dryRun, Terminal.isInteractive {
-            try await remote.ask("A removal cannot be undone. Continue?")
-        }
+    /// On a terminal, the removal needs confirmation instead.
+    private func refuseRenames(in plan: ConfigurationPlan) throws(CommandFailure) {
+        guard !yes, !Terminal.isInteractive, !SuspectedRename.all(in: plan.changes).isEmpty else { return }
+        throw .refused(
+            "a removal looks like a rename, so nothing was changed; if it is none, pass --yes, or remove and add in separate runs"
+        )
     }
 
     /// The changes are separate writes, so another caller may have made others between them.
@@ -104,7 +102,7 @@ struct ApplyCommand: Verb {
             guard let first: PlannedChange = rest.changes.first else { return }
             reason = "the cluster has changed meanwhile, and the next change would be to \(first.title)"
         } catch {
-            reason = "the result could not be checked: \(error.message)"
+            reason = "the result could not be checked: \(error.message.split(separator: "\n").last ?? "")"
         }
         throw .refused("applied \(count), but \(reason). Run the command again")
     }
@@ -119,13 +117,13 @@ struct ApplyCommand: Verb {
         defer {
             let report: JSON = [
                 "dry_run": .bool(dryRun), "changes": .array(results.map(JSON.object)),
-                "warnings": .strings(plan.notices),
+                "warnings": .strings(plan.notices), "ends": plan.loss?.json ?? .null,
                 "unlisted": .array(
                     plan.unlisted.map { ["section": .string($0.kind.rawValue), "name": .string($0.name)] }),
             ]
             if let text = connection.format.text(of: report) { Terminal.out(text) }
         }
-        let count: String = plan.count
+        let count: String = plan.countText
         guard !results.isEmpty else {
             guard !exitCode || !plan.hasDrift else { return }
             return say("No changes are needed.")
@@ -169,6 +167,7 @@ struct ApplyCommand: Verb {
 }
 
 extension ConfigurationPlan {
-    /// The number of changes in a message.
-    fileprivate var count: String { "\(changes.count) \(changes.count == 1 ? "change" : "changes")" }
+    fileprivate var isPermanent: Bool { loss?.permanence != nil || changes.contains { $0.permanentLoss != nil } }
+
+    fileprivate var countText: String { "\(changes.count) \(changes.count == 1 ? "change" : "changes")" }
 }

@@ -30,15 +30,6 @@ struct ClusterConfiguration: Sendable {
             + entries.filter { $0.unmanagedReason == .ofLaterVersion }.map(\.label)
     }
 
-    /// A problem for each value that the cluster does not have yet.
-    func problems(with values: [TemplateValue]) -> [ConfigurationProblem] {
-        guard !values.isEmpty else { return [] }
-        let stored: String = ConfigurationText.json(exported).encodedString
-        return values.prefix(ConfigurationProblems.countedMax).filter {
-            !stored.contains(JSON.string($0.text).encodedString)
-        }.map(\.problem)
-    }
-
     /// Converts a resource of the API.
     static func entry(_ kind: ResourceKind, _ resource: JSON, now: Int64) -> ConfigurationEntry {
         var object: JSONObject = resource.objectValue ?? JSONObject()
@@ -46,6 +37,7 @@ struct ClusterConfiguration: Sendable {
         if kind == .issuers { object["keys"] = resource["static_keys"] }
         var entry = ConfigurationEntry(kind, .object(object))
         entry.formerFingerprints = resource["former_fingerprints"]?.texts ?? []
+        entry.roleName = resource["role"]?.stringValue
         entry.storedRules = resource["rules"]?.arrayValue ?? []
         entry.unmanagedReason = unmanagedReason(of: entry, resource, now: now)
         return entry
@@ -60,7 +52,6 @@ struct ClusterConfiguration: Sendable {
             // `role` is set only while the role exists, but `role_id` stays after its removal.
             if resource["role"]?.stringValue != nil { return .ofRole }
             if resource["role_id"]?.stringValue != nil { return .ofRemovedRole }
-            if entry.kind == .clients, resource["blocked_by"]?.stringValue != nil { return .ofRemovedRole }
         }
         if let validity = entry.validity, validity.until < now { return .expired }
         return KnownConfiguration.includes(entry) ? nil : .ofLaterVersion

@@ -20,6 +20,9 @@ struct ConfigurationEntry: Sendable {
     /// Nil for an entry from the cluster.
     var place: FilePlace?
     var fieldPlaces: [String: FilePlace] = [:]
+    var templateValues: [TemplateValue] = []
+    /// The role through which this entry of the cluster was created.
+    var roleName: String?
     /// Why `export` omits this entry of the cluster and `apply` leaves it alone. Nil if they manage it.
     var unmanagedReason: UnmanagedReason?
     /// The certificates that the holder of this entry of the cluster had before its current one.

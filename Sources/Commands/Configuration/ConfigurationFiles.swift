@@ -15,7 +15,9 @@ enum ConfigurationFiles {
         var result = TrustConfiguration()
         var problems: [ConfigurationProblem] = []
         var bytesLeft: Int = ConfigurationReader.bytesMax
-        for file in try paths.map(files(in:)).joined() where problems.count < ConfigurationProblems.countedMax {
+        var seen: Set<String> = []
+        for file in try paths.map(files(in:)).joined() where seen.insert(file).inserted {
+            guard problems.count < ConfigurationProblems.countedMax else { break }
             let bytes: [UInt8] = try FileArgument.read(file, bytesMax: ConfigurationReader.bytesMax)
             bytesLeft -= bytes.count
             guard bytesLeft >= 0 else {

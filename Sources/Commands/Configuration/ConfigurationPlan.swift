@@ -10,7 +10,7 @@ struct ConfigurationPlan {
     /// The credentials that would stop working. Nil unless a member has rehearsed the plan and counted them.
     private(set) var loss: LossPreview?
     private(set) var isRehearsed: Bool = false
-    /// The resources that the files omit and that stay, because the plan does not prune.
+    /// The resources that the files omit and that stay.
     private(set) var unlisted: [ConfigurationEntry] = []
     /// Whether a notice is about a resource that will differ from the files.
     private var leavesDifference: Bool = false
@@ -41,7 +41,6 @@ struct ConfigurationPlan {
         for kind in ResourceKind.removalOrder {
             changes += removed.filter { $0.kind == kind }.map(PlannedChange.remove)
         }
-        problems += cluster.problems(with: file.templateValues)
         problems += RoleReferences.problems(after: changes, in: cluster.configuration)
         notices += changes.compactMap(\.literalScopeNotice)
         guard problems.isEmpty else { throw ConfigurationProblems(all: problems) }
@@ -135,15 +134,22 @@ struct ConfigurationPlan {
             } else if let successor = successors[entry.id] {
                 // The file lists an earlier certificate of this entry, so pruning must keep the entry.
                 matched.insert(successor)
-                leave("\(entry.label) is skipped, because its holder has replaced it; export the file again")
+                notices.append("\(entry.label) is skipped, because its holder has replaced it; export the file again")
+                if existing[successor].unmanagedReason != .renewable { leavesDifference = true }
             } else if renewingNames.contains(entry.name) {
                 // The file may have a certificate that the entry has replaced, which must not be trusted again.
-                leave("\(entry.label) is skipped, because a certificate with that name renews itself")
+                notices.append("\(entry.label) is skipped, because a certificate with that name renews itself")
             } else {
                 planCreation(of: entry, among: existing + wanted)
             }
         }
         planRemovals(from: existing, keeping: matched)
+        // A renewable certificate is never pruned, but an administrator must not go unnoticed.
+        let administrators = Set(wanted.filter { $0.values["restricted"] == false }.map(\.name))
+        unlisted += existing.filter {
+            $0.unmanagedReason == .renewable && AdminGrant.isMade(changing: nil, to: $0) && file.manages($0)
+                && !administrators.contains($0.name)
+        }
     }
 
     /// - Parameter matched: The positions in `existing` of the entries that the file lists.
@@ -156,6 +162,7 @@ struct ConfigurationPlan {
                 leave("\(entry.label) is not removed, because your own access depends on it")
             } else {
                 removals.append(entry)
+                if entry.kind == .roles { noteClients(ofRemoved: entry) }
             }
         }
         let orphans: Int = existing.count {
@@ -166,6 +173,13 @@ struct ConfigurationPlan {
                 "the certificates that removed roles issued are still trusted (\(orphans) in total); remove them with `credence trust remove`"
             )
         }
+    }
+
+    private mutating func noteClients(ofRemoved role: ConfigurationEntry) {
+        let names: [String] = cluster.configuration[.clients].filter { $0.roleName == role.name }.map(\.name)
+        guard !names.isEmpty else { return }
+        notices.append(
+            "removing \(role.label) also removes its clients: \(Table.printable(names.joined(separator: ", ")))")
     }
 
     /// Returns the position in `existing` of each wanted entry, or nil if the cluster has no such entry.
@@ -231,6 +245,7 @@ struct ConfigurationPlan {
                     "\(other.label) has the same issuer URL; use that name, or remove that issuer first")
             }
         }
+        problems += entry.templateValues.map(\.problem)
         changes.append(.create(entry.withoutRandomID))
     }
 
@@ -245,6 +260,10 @@ struct ConfigurationPlan {
         }
         if new.kind == .clients { new.values["client_id"] = .string(old.id) }
         guard new.values != old.values else { return }
+        problems += entry.templateValues.filter { !$0.isStored(in: old) }.map(\.problem)
+        if !file.manages(old) {
+            report(new.place, "this is \(old.label) in the cluster, which matches no pattern of manages")
+        }
         for field in new.kind.fields where field.isImmutable && new.values[field.name] != old.values[field.name] {
             report(
                 new.place(of: field.name),
@@ -263,7 +282,7 @@ struct ConfigurationPlan {
         let notice: String = "\(old.label) is skipped, because it \(reason.rawValue)"
         if old.kind == .clients {
             report(entry.place, "\(old.label) \(reason.rawValue); remove it from the cluster or from the file")
-        } else if reason == .expired {
+        } else if reason == .expired || reason == .renewable {
             notices.append(notice)
         } else {
             leave(notice)

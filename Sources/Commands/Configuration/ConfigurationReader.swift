@@ -33,6 +33,7 @@ struct ConfigurationReader {
 
     private let file: String
     private var problems: [ConfigurationProblem] = []
+    /// Those that no entry has taken.
     private var templateValues: [TemplateValue] = []
     /// How many more values may be read. An aliased value counts each time that it is used. The number is negative once
     /// the file has exceeded its limit.
@@ -71,13 +72,14 @@ struct ConfigurationReader {
     private mutating func configuration(_ root: YAML) -> TrustConfiguration {
         var result = TrustConfiguration()
         var patterns: [String]?
-        for section in pairs(root, "the file", names: Self.sectionNames) {
+        for section in pairs(root, "the file", names: Self.sectionNames, allowsExtensions: true) {
             let name = section.name
             let node = section.value
             if let kind = ResourceKind(rawValue: name) {
                 let entries: [ConfigurationEntry] = elements(node, name).compactMap { entry(kind, $0) }
                 problems += entries.compactMap(ConfigurationRules.problem(of:))
                 result.entries[kind] = entries
+                result.sectionPlaces[kind] = place(of: node)
             } else if name == "settings" {
                 readSettings(node, into: &result)
             } else if name == "manages" {
@@ -87,7 +89,7 @@ struct ConfigurationReader {
             }
         }
         if let patterns { limit(&result, to: patterns) }
-        result.templateValues = templateValues
+        problems += templateValues.map(\.problem)
         return result
     }
 
@@ -125,10 +127,13 @@ struct ConfigurationReader {
     }
 
     private mutating func entry(_ kind: ResourceKind, _ node: YAML) -> ConfigurationEntry? {
+        let valuesBefore: Int = templateValues.count
+        defer { templateValues.removeSubrange(valuesBefore...) }
         guard let object = object(node, "each \(kind.noun)", kind.fields) else { return nil }
         var entry = ConfigurationEntry(kind, object.json)
         entry.place = place(of: node)
         entry.fieldPlaces = object.fieldPlaces
+        entry.templateValues = Array(templateValues[valuesBefore...])
         return entry
     }
 
@@ -148,7 +153,8 @@ struct ConfigurationReader {
                     "\(name) has no value, and its default can grant more access; give it the value that you mean")
                 continue
             }
-            guard !child.isNull else { continue }
+            // A template loop without results leaves no value, which must not remove every rule.
+            guard !child.isNull || field.type == .rules else { continue }
             object[name] = value(child, name, field.type)
             places[name] = place(of: child)
         }
@@ -290,7 +296,9 @@ struct ConfigurationReader {
     /// and left out.
     ///
     /// - Parameter names: The allowed keys, or nil if any key is allowed.
-    private mutating func pairs(_ node: YAML, _ what: String, names: [String]?) -> [Pair] {
+    private mutating func pairs(_ node: YAML, _ what: String, names: [String]?, allowsExtensions: Bool = false)
+        -> [Pair]
+    {
         guard case .mapping(let pairs) = node.content else {
             report(node, "\(what) must consist of NAME: VALUE pairs, with a space after the colon")
             return []
@@ -302,7 +310,7 @@ struct ConfigurationReader {
         var own: [Pair] = []
         for pair in pairs {
             guard !hasTooManyProblems, let name = text(pair.key, "a field name") else { continue }
-            if names == Self.sectionNames, name.hasPrefix(Self.extensionPrefix) { continue }
+            if allowsExtensions, name.hasPrefix(Self.extensionPrefix) { continue }
             if let names, !names.contains(name), !pair.key.isMergeKey {
                 report(pair.key, Self.explanation(ofUnknown: name, among: names))
             } else if !seen.insert(name).inserted {
@@ -335,7 +343,8 @@ struct ConfigurationReader {
     }
 
     private mutating func report(_ node: YAML, _ message: String) {
-        problems.append(ConfigurationProblem(place: place(of: node), message: message))
+        let text: String = node.isTemplateExpression ? "the value \(TemplateValue.unfilled)" : message
+        problems.append(ConfigurationProblem(place: place(of: node), message: text))
     }
 }
 
@@ -344,6 +353,12 @@ extension YAML {
 
     /// What a template leaves of an unset variable, with or without quotes around it.
     fileprivate var isBlank: Bool { isNull || text?.allSatisfy(\.isWhitespace) == true }
+
+    /// YAML reads an unquoted `{{ name }}` as a mapping whose key is a mapping.
+    fileprivate var isTemplateExpression: Bool {
+        guard case .mapping(let pairs) = content, case .mapping? = pairs.first?.key.content else { return false }
+        return true
+    }
 
     fileprivate var isBoolean: Bool {
         if case .scalar(let text, .plain) = content { Bool(text.lowercased()) != nil } else { false }

@@ -86,6 +86,9 @@ enum ConfigurationRules {
         // The entry may have no ID yet, but the check of a change needs a valid one.
         let placeholderID: String = OAuthClientID.of(
             random: String(repeating: "0", count: 2 * OAuthClientID.randomByteCount))
+        // An omitted list has a meaning of its own, and a request cannot tell the two apart.
+        let hasEmptyList: Bool = entry.fieldPlaces["audiences"] != nil && entry.texts("audiences").isEmpty
+        try require(!hasEmptyList, "audiences", "must not be empty")
         try checkCreation(of: entry.withoutRandomID, as: NewOAuthClientFields.self)
         try check(ChangeOAuthClient(id: placeholderID, name: entry.name, scopes: entry.texts("scopes")))
     }

@@ -67,6 +67,7 @@ enum ConfigurationText {
     /// A value on one line.
     static func inline(_ value: JSON) -> String {
         switch value {
+        case .string(let text) where TemplateValue.missingValues.contains(text): value.encodedString
         case .string(let text): BlockYAML.quoted(text)
         case .array(let elements): "[" + elements.map(inline).joined(separator: ", ") + "]"
         case .object(let object):

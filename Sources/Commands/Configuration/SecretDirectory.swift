@@ -10,8 +10,11 @@ struct SecretDirectory {
 
     /// Checks that the file of each new client can be written, because a secret is returned only once.
     init(_ directory: String, for plan: ConfigurationPlan) throws(CommandFailure) {
-        self.directory = directory
+        self.directory = directory.hasSuffix("/") ? String(directory.dropLast()) : directory
         let clients: [ConfigurationEntry] = plan.changes.compactMap(\.created).filter { $0.kind == .clients }
+        guard Set(clients.map(\.name)).count == clients.count else {
+            throw .refused("two new clients have the same name, so nothing was changed; choose unique names")
+        }
         if let taken: String = clients.map(path(of:)).first(where: PrivateFile.exists) {
             throw .refused("\(taken) already exists, so nothing was changed; remove it, or choose another directory")
         }
@@ -23,6 +26,17 @@ struct SecretDirectory {
             try PrivateFile.remove(probe)
         } catch {
             throw .refused("cannot write to \(directory), so nothing was changed: \(error.reason)")
+        }
+    }
+
+    /// - Parameter inputs: The arguments of `--file`. A later run would read the secrets in one of them as configuration.
+    static func check(_ directory: String, inputs: [String]) throws(CommandFailure) {
+        guard !["", "-"].contains(directory) else { throw .usage("--secrets-to must be a directory") }
+        func components(_ path: String) -> [Substring] {
+            [path.hasPrefix("/") ? "/" : ""] + path.split(separator: "/").filter { $0 != "." }
+        }
+        for input in inputs where components(directory).starts(with: components(input)) && !directory.hasPrefix("..") {
+            throw .usage("--secrets-to must be outside \(input), which contains the files to apply")
         }
     }
 

@@ -1,30 +1,34 @@
-import JOSE
+import Notation
 
-/// A plan removes a client or a role, and creates one with the same access.
+/// A plan removes a client or a role, and creates one with similar access.
 struct SuspectedRename {
     private let old: ConfigurationEntry
     private let new: ConfigurationEntry
 
     static func all(in changes: [PlannedChange]) -> [SuspectedRename] {
-        let created: [String: [ConfigurationEntry]] = Dictionary(
-            grouping: changes.compactMap(\.created), by: access(of:))
-        return changes.compactMap(\.removed).filter { $0.kind == .clients || $0.kind == .roles }.compactMap { old in
-            created[access(of: old)]?.first.map { SuspectedRename(old: old, new: $0) }
+        var created: [String: ConfigurationEntry] = [:]
+        for entry in changes.compactMap(\.created) {
+            for grant in grants(of: entry) { created[grant] = entry }
+        }
+        return changes.compactMap(\.removed).compactMap { old in
+            grants(of: old).compactMap { created[$0] }.first.map { SuspectedRename(old: old, new: $0) }
         }
     }
 
     var text: String {
         let advice: String =
             old.kind == .clients
-            ? "To rename it and keep its secret, set `client_id: \(Table.printable(old.id))` in the file"
+            ? "To keep its secret, first run `credence client edit \(ShellWord.quoted(old.id)) --name NEW`"
             : "A role cannot be renamed"
-        return "\(old.label) is removed, and \(new.label) is created with the same access. \(advice)"
+        return "\(old.label) is removed, and \(new.label) is created with similar access. \(advice)"
     }
 
-    private static func access(of entry: ConfigurationEntry) -> String {
-        var values: JSONObject = entry.values
-        values["name"] = nil
-        values["client_id"] = nil
-        return entry.kind.rawValue + JSON.object(values).encodedString
+    /// A commit that renames a resource can also edit it, so one common scope or permission is enough.
+    private static func grants(of entry: ConfigurationEntry) -> [String] {
+        switch entry.kind {
+        case .clients: entry.texts("scopes").map { "scope " + $0 }
+        case .roles: entry.texts("allow").map { "permission " + $0 }
+        case .issuers, .certificates, .authorities: []
+        }
     }
 }

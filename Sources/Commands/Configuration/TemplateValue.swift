@@ -1,15 +1,17 @@
+import JOSE
 import YAMLSyntax
 
 /// A value that a template tool has probably left unfilled, or has written in its own notation.
 ///
-/// It is an error unless the cluster already has it, because an export must stay readable.
+/// It is an error unless the resource already has it in the cluster, because an export must stay readable.
 struct TemplateValue: Sendable {
     let text: String
     let place: FilePlace
     private let advice: String
 
+    static let unfilled: String = "looks like a template variable that was not filled in"
     /// How Python, JavaScript and Ruby print a missing value.
-    private static let missingValues: Set<String> = ["None", "undefined", "nil"]
+    static let missingValues: Set<String> = ["None", "undefined", "nil"]
     /// Only YAML 1.1 reads these as booleans.
     private static let ambiguousBooleans: Set<String> = ["yes", "no", "on", "off"]
 
@@ -17,8 +19,10 @@ struct TemplateValue: Sendable {
     init?(_ node: YAML, at place: FilePlace, isCondition: Bool) {
         guard case .scalar(let text, let style) = node.content else { return nil }
         let isPlain: Bool = style == .plain
-        if Self.hasPlaceholder(text) || (isPlain && Self.missingValues.contains(text)) {
-            advice = "looks like a template variable that was not filled in"
+        if Self.hasPlaceholder(text) || (isCondition && text.isEmpty) {
+            advice = Self.unfilled + "; if you mean this value, set it through the CLI or the API first"
+        } else if isPlain, Self.missingValues.contains(text) {
+            advice = Self.unfilled + "; if you mean this word, put quotes around it"
         } else if isPlain, isCondition, Self.ambiguousBooleans.contains(text.lowercased()) {
             advice = "can be a boolean or a word; write true or false, or put quotes around the word"
         } else if isPlain, isCondition, text.contains("e+"), Double(text) != nil {
@@ -35,11 +39,17 @@ struct TemplateValue: Sendable {
         ConfigurationProblem(place: place, message: "\"\(Table.printable(String(text.prefix(64))))\" \(advice)")
     }
 
+    /// Whether this entry of the cluster has the value.
+    func isStored(in entry: ConfigurationEntry) -> Bool {
+        ConfigurationText.withoutDefaults(entry.values, entry.kind.fields).encodedString.contains(
+            JSON.string(text).encodedString)
+    }
+
     private static func hasPlaceholder(_ text: String) -> Bool {
         guard text.utf8.contains(where: "${<".utf8.contains) else { return false }
-        let isShellVariable: Bool =
-            text.count > 1 && text.hasPrefix("$")
-            && text.dropFirst().allSatisfy { $0.isUppercase || $0.isNumber || $0 == "_" }
-        return isShellVariable || ["${", "{{", "<no value>", "<nil>"].contains { text.contains($0) }
+        let hasVariable: Bool = zip(text, text.dropFirst()).contains {
+            $0 == "$" && ($1.isUppercase || "{(".contains($1))
+        }
+        return hasVariable || ["{{", "<no value>", "<nil>"].contains { text.contains($0) }
     }
 }

@@ -11,7 +11,7 @@ struct TrustConfiguration: Sendable {
     var entries: [ResourceKind: [ConfigurationEntry]] = [:]
     /// The patterns of `manages` for each section. A section without an element is managed as a whole.
     var managedNames: [ResourceKind: [String]] = [:]
-    var templateValues: [TemplateValue] = []
+    var sectionPlaces: [ResourceKind: FilePlace] = [:]
 
     subscript(kind: ResourceKind) -> [ConfigurationEntry] { entries[kind] ?? [] }
 
@@ -21,15 +21,22 @@ struct TrustConfiguration: Sendable {
         return managedNames[entry.kind].map { RolePattern.matches(entry.name, anyOf: $0) } ?? true
     }
 
-    /// Adds the content of another file. Returns a problem for each setting that both have.
+    /// Adds the content of another file, and returns the conflicts.
     mutating func merge(_ other: TrustConfiguration) -> [ConfigurationProblem] {
-        for (kind, more) in other.entries {
-            let isWhole: Bool = other.managedNames[kind] == nil || (entries[kind] != nil && managedNames[kind] == nil)
-            managedNames[kind] = isWhole ? nil : (managedNames[kind] ?? []) + (other.managedNames[kind] ?? [])
-            entries[kind, default: []] += more
-        }
-        templateValues += other.templateValues
         var problems: [ConfigurationProblem] = []
+        for (kind, place) in other.sectionPlaces {
+            // The file without patterns would extend pruning to the whole section.
+            if let first: FilePlace = sectionPlaces[kind],
+                (managedNames[kind] == nil) != (other.managedNames[kind] == nil)
+            {
+                let message: String =
+                    "\(kind.rawValue) is also at \(first), and only one of these files has manages; set it in both or in neither"
+                problems.append(ConfigurationProblem(place: place, message: message))
+            }
+            sectionPlaces[kind] = sectionPlaces[kind] ?? place
+            if let patterns: [String] = other.managedNames[kind] { managedNames[kind, default: []] += patterns }
+            entries[kind, default: []] += other[kind]
+        }
         for name in other.settings.names {
             guard let place: FilePlace = other.settingPlaces[name] else { continue }
             settings[name] = other.settings[name]

@@ -1,5 +1,6 @@
 import Bodies
 import Crypto
+import JOSE
 import Notation
 import Tokens
 import TrustStore
@@ -17,6 +18,16 @@ struct AuthoritySummary {
         for line in [clients(of: authority), list(of: authority)] + unfetchedURLs(of: authority) {
             Terminal.error("  " + Table.printable(line))
         }
+    }
+
+    /// The response to a dry run for one certificate does not describe the entry.
+    func showPlan(for certificate: Certificate, requested fields: JSONObject) {
+        let name: String? = fields["name"]?.stringValue ?? certificate.subjectCommonName
+        CertificateText.confirm("Would trust the CA", name: name, fingerprint: certificate.fingerprint)
+        let access = ClientAccess(
+            type: fields["type"]?.stringValue.flatMap(TrustedCertificateType.init) ?? .client,
+            isRestricted: fields["restricted"] != false, projects: fields["projects"]?.texts ?? [])
+        Terminal.error(Table.printable("  Its clients would have \(access)."))
     }
 
     private func clients(of authority: Body<AuthorityFields>) -> String {

@@ -58,7 +58,9 @@ extension AuthorityCommand {
             let summary = AuthoritySummary(certificates: certificates.certificates, isDryRun: change.dryRun)
             if !isSingle {
                 try result.decoded(as: AuthorityWarningFields.self).authorities?.forEach(summary.show)
-            } else if !change.dryRun {
+            } else if change.dryRun {
+                summary.showPlan(for: chain[0], requested: body.object)
+            } else {
                 await confirm(chain[0].fingerprint, with: summary, at: remote)
             }
         }

@@ -24,6 +24,8 @@ package struct LossPreview {
 
     var isKnown: Bool { loss != nil }
 
+    var json: JSON? { loss?.json }
+
     var stoppedClients: [String] { loss?.clients ?? [] }
 
     var needsConfirmation: Bool { loss.map { $0.apiKeys > Self.unconfirmedKeysMax } ?? true }
@@ -58,12 +60,12 @@ package struct LossPreview {
     }
 
     /// Prints the preview. Without a terminal, it never stops the command.
-    func confirm(yes: Bool, at remote: Remote) async throws(CommandFailure) {
+    func confirm(yes: Bool, evenIfFew: Bool = false, at remote: Remote) async throws(CommandFailure) {
         if !stoppedClients.isEmpty {
             Terminal.error("These clients stop working: \(Table.printable(stoppedClients.joined(separator: ", "))).")
         }
         if let text { Terminal.error(text) }
-        guard !yes, Terminal.isInteractive, needsConfirmation else { return }
+        guard !yes, Terminal.isInteractive, needsConfirmation || evenIfFew else { return }
         if !isKnown { Terminal.error("The member did not count the credentials that stop working. There may be many.") }
         try await remote.ask("Continue?")
     }

@@ -120,7 +120,9 @@ struct ApplyModel {
         let contents = [files, Bool.random(using: &random) ? files : edited(edited(files))]
         var commands: [[String]] = []
         for content in contents { commands.append(try arguments(for: content) + ["--prune", "--yes"]) }
-        async let first = { [member, commands] in try await member.operate(commands[0]) }()
+        let member = member
+        let firstCommand = commands[0]
+        async let first = member.operate(firstCommand)
         let second = try await member.operate(commands[1])
         for (command, result) in zip(commands, [try await first, second]) where result.exitCode != 0 {
             let repeated = try await member.operate(command)

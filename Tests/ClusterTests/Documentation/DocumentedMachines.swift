@@ -61,7 +61,7 @@ struct DocumentedMachines {
     }
 
     private func saving(_ text: String, as name: String) -> String {
-        "cat >\"$FOLDER/work/\(name)\" <<'END_OF_BOX'\n\(placed(text, on: "m1"))\nEND_OF_BOX"
+        "install -D -m 644 /dev/stdin \"$FOLDER/work/\(name)\" <<'END_OF_BOX'\n\(placed(text, on: "m1"))\nEND_OF_BOX"
     }
 
     private func placed(_ text: String, on machine: String) -> String {
