@@ -2754,6 +2754,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:

@@ -120,7 +120,8 @@ struct AccessRevocationTests {
 
     @Test("a request that reaches its limit says so, and the next one finishes")
     func limit() async throws {
-        try await ServedMember.with { served in
+        // Only clients from before feature level 9 can share a name.
+        try await ServedMember.with(holdsFeatureLevel: true) { served in
             let actor = TrustStore.Actor(id: "test", method: "unix", address: nil)
             for _ in 0...RevocationRun.itemChangesMax {
                 let id = OAuthClientID.of(random: Hex.encode(SecureRandom.bytes(OAuthClientID.randomByteCount)))

@@ -27,9 +27,12 @@ struct OAuthClientTests {
     }
 
     private func made(_ served: ServedMember, _ scopes: [String]) async throws -> Client {
-        try Client(
+        let count = try await served.operate("GET", "/1.0/clients").arrayValue?.count ?? 0
+        return try Client(
             try await served.operate(
-                "POST", "/1.0/clients", ["name": "app", "scopes": .strings(scopes), "audiences": ["**"]]))
+                "POST", "/1.0/clients",
+                ["name": count == 0 ? "app" : .string("app-\(count)"), "scopes": .strings(scopes), "audiences": ["**"]])
+        )
     }
 
     private func ask(_ served: ServedMember, _ path: String, _ body: String, as client: Client? = nil) async throws

@@ -134,7 +134,7 @@ struct TeamClientTests {
                 ["name": "n", "client_id": "shop/checkout", "scopes": ["billing"], "audiences": ["shop.example"]])
             _ = try await team.send("POST", "/revoke", ["text": "shop/checkout"])
             #expect(try await team.create().status == 409)
-            let step: JSON = ["method": "PATCH", "target": .string("/1.0" + Self.path), "body": ["scopes": []]]
+            let step: JSON = ["method": "PATCH", "path": .string("/1.0" + Self.path), "body": ["scopes": []]]
             let rehearsal = try await served.operate("POST", "/1.0/rehearsals", ["steps": [step]])
             #expect(rehearsal["failures"] == [], "\(rehearsal)")
         }

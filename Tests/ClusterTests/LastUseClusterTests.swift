@@ -88,13 +88,7 @@ extension ClusterTests {
                 try await run(member, "client", "create", "app", "--audience", "api")
                 try await run(member, "client", "edit", "app", "--name", "shop")
                 try await run(member, "client", "rotate", "shop")
-                let other: Command = try await run(
-                    member, "client", "create", "shop", "--audience", "api", "--format", "json")
-                #expect(
-                    try await member.operate("client", "remove", "shop").errorOutput.contains(
-                        "2 clients have this name"))
-                try await run(
-                    member, "client", "remove", try JSON(parsing: other.output)["client_id"]?.stringValue ?? "")
+                #expect(try await member.operate("client", "create", "shop", "--audience", "api").exitCode == 1)
                 try await run(member, "client", "remove", "shop")
                 #expect(try await member.operate("client", "show", "shop").exitCode == 1)
             }

@@ -118,10 +118,12 @@ struct ConfigurationPlanTests {
         cluster.configuration.entries[.certificates] = [
             ClusterConfiguration.entry(.certificates, .object(resource), now: Self.now)
         ]
-        for listed in [[], [entry]] {
+        let restricted = JSON.object(
+            JSONObject([("name", "c"), ("restricted", true), ("certificate", entry["certificate"] ?? .null)]))
+        for listed in [[], [entry], [restricted]] {
             let file = try ConfigurationReader.read(JSON.object(["certificates": .array(listed)]).encodedString)
             let plan = try ConfigurationPlan(file, for: cluster, prunes: true, now: Self.now)
-            #expect(plan.changes.isEmpty && plan.hasDrift == listed.isEmpty)
+            #expect(plan.changes.isEmpty && plan.hasDrift == (listed != [entry]))
         }
     }
 
@@ -148,7 +150,9 @@ struct ConfigurationPlanTests {
             ).count
         }
         #expect(try count("scopes: [a, b]") == 1 && count("client_id: \(Self.secondID), scopes: [a]") == 1)
-        #expect(try count("scopes: [b]") == 0 && count("client_id: \(Self.firstID), scopes: [a]") == 0)
+        #expect(
+            try count("scopes: [b]") == 0 && count("scopes: [a], audiences: [x]") == 0
+                && count("client_id: \(Self.firstID), scopes: [a]") == 0)
     }
 
     @Test("a client is found by its ID, or else by its name")

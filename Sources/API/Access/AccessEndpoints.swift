@@ -168,7 +168,7 @@ enum AccessEndpoints {
                 name: "since", schema: .integer,
                 summary: "Unix seconds. Omits descendants that the owner issued before this time."),
         ],
-        statuses: [200, 400],
+        statuses: [200, 400, 409],
         exceptions: [.paging: "The result is one report, which counts the items that it omits."])
 
     private static let revoking = EndpointDocument(

@@ -56,7 +56,9 @@ struct ConsoleSessions {
             mint.scopes = mint.scopes.map { RoleScope.isRole($0) ? $0 : StandardScope.read.rawValue }
             return try mintAsLastKnown(mint).token
         }
-        if let token: VerifiedToken = exchange.caller.presentedToken { try await exchange.noteSignIn(with: token) }
+        if let token: VerifiedToken = exchange.caller.presentedToken {
+            try await SignInRecording.note(token, in: exchange)
+        }
         // Admin sessions are named so that they appear in the token list, which is checked when a user leaves.
         if mint.scopes == [StandardScope.admin.rawValue] { mint.name = ConsoleSession.client }
         return try await exchange.member.mint(mint, by: exchange.actor).token

@@ -41,7 +41,7 @@ struct OAuthGrant {
         }
         if request.isBound { try bindToCertificate(&mint, of: client) }
         do throws(ProposeError) {
-            if let exchanged { try await exchange.noteSignIn(with: exchanged) }
+            if let exchanged { try await SignInRecording.note(exchanged, in: exchange) }
         } catch {
             throw OAuthError(.temporarilyUnavailable, Problem(error).message)
         }

@@ -78,7 +78,13 @@ struct ApplyCommand: Verb {
         for rename in SuspectedRename.all(in: plan.changes) { Terminal.error("Warning: \(rename.text).") }
         for change in plan.changes { say(change.text) }
         guard exitCode else { return }
-        for entry in plan.unlisted { say("\(entry.label) is not in the files") }
+        for entry in plan.unlisted {
+            let advice: String =
+                entry.unmanagedReason == .renewable
+                ? ". It is an administrator that renews itself, so list it or run `credence trust remove \(entry.id)`"
+                : ""
+            say("\(entry.label) is not in the files\(advice)")
+        }
     }
 
     /// On a terminal, the removal needs confirmation instead.

@@ -121,7 +121,9 @@ struct ConfigurationPlan {
 
     private mutating func plan(_ wanted: [ConfigurationEntry], existing: [ConfigurationEntry]) {
         let matches: [Int?] = match(wanted, existing)
-        let renewingNames = Set(existing.filter { $0.unmanagedReason == .renewable }.map(\.name))
+        let renewing: [String: [Int]] = Dictionary(
+            grouping: existing.indices.filter { existing[$0].unmanagedReason == .renewable }
+        ) { existing[$0].name }
         // The position of the entry that replaced each earlier certificate, by fingerprint.
         var successors: [String: Int] = [:]
         for (position, entry) in existing.enumerated() {
@@ -135,28 +137,28 @@ struct ConfigurationPlan {
                 // The file lists an earlier certificate of this entry, so pruning must keep the entry.
                 matched.insert(successor)
                 notices.append("\(entry.label) is skipped, because its holder has replaced it; export the file again")
-                if existing[successor].unmanagedReason != .renewable { leavesDifference = true }
-            } else if renewingNames.contains(entry.name) {
+                if !existing[successor].isRenewal(of: entry) { leavesDifference = true }
+            } else if let namesakes: [Int] = renewing[entry.name] {
                 // The file may have a certificate that the entry has replaced, which must not be trusted again.
                 notices.append("\(entry.label) is skipped, because a certificate with that name renews itself")
+                let isListed: Bool = namesakes.count == 1 && existing[namesakes[0]].isRenewal(of: entry)
+                if isListed { matched.insert(namesakes[0]) } else { leavesDifference = true }
             } else {
                 planCreation(of: entry, among: existing + wanted)
             }
         }
         planRemovals(from: existing, keeping: matched)
-        // A renewable certificate is never pruned, but an administrator must not go unnoticed.
-        let administrators = Set(wanted.filter { $0.values["restricted"] == false }.map(\.name))
-        unlisted += existing.filter {
-            $0.unmanagedReason == .renewable && AdminGrant.isMade(changing: nil, to: $0) && file.manages($0)
-                && !administrators.contains($0.name)
-        }
     }
 
     /// - Parameter matched: The positions in `existing` of the entries that the file lists.
     private mutating func planRemovals(from existing: [ConfigurationEntry], keeping matched: Set<Int>) {
         for (position, entry) in existing.enumerated() {
-            guard !matched.contains(position), entry.unmanagedReason == nil, file.manages(entry) else { continue }
-            if !prunes {
+            // A renewable certificate is never pruned, but an administrator must not go unnoticed.
+            let isRenewingAdmin: Bool =
+                entry.unmanagedReason == .renewable && AdminGrant.isMade(changing: nil, to: entry)
+            guard !matched.contains(position), entry.unmanagedReason == nil || isRenewingAdmin, file.manages(entry)
+            else { continue }
+            if !prunes || isRenewingAdmin {
                 unlisted.append(entry)
             } else if cluster.caller.depends(on: entry) {
                 leave("\(entry.label) is not removed, because your own access depends on it")
@@ -282,7 +284,7 @@ struct ConfigurationPlan {
         let notice: String = "\(old.label) is skipped, because it \(reason.rawValue)"
         if old.kind == .clients {
             report(entry.place, "\(old.label) \(reason.rawValue); remove it from the cluster or from the file")
-        } else if reason == .expired || reason == .renewable {
+        } else if reason == .expired || old.isRenewal(of: entry) {
             notices.append(notice)
         } else {
             leave(notice)
@@ -314,6 +316,13 @@ struct ConfigurationPlan {
 }
 
 extension ConfigurationEntry {
+    /// Whether this entry of the cluster renews itself, and has the access that the file describes.
+    fileprivate func isRenewal(of listed: ConfigurationEntry) -> Bool {
+        let wanted: JSONObject = listed.keepingOmittedGrants(of: self).values
+        return unmanagedReason == .renewable
+            && ["type", "restricted", "projects"].allSatisfy { values[$0] == wanted[$0] }
+    }
+
     /// No default of these fields suits every stored entry, and exports before version 0.9.0 can omit them.
     fileprivate func keepingOmittedGrants(of old: ConfigurationEntry) -> ConfigurationEntry {
         var copy: ConfigurationEntry = self

@@ -1,5 +1,6 @@
 import Crypto
 import EventLoop
+import FoundationEssentials
 import HTTP
 import JOSE
 import Notation
@@ -32,11 +33,13 @@ struct SecretDirectory {
     /// - Parameter inputs: The arguments of `--file`. A later run would read the secrets in one of them as configuration.
     static func check(_ directory: String, inputs: [String]) throws(CommandFailure) {
         guard !["", "-"].contains(directory) else { throw .usage("--secrets-to must be a directory") }
-        func components(_ path: String) -> [Substring] {
-            [path.hasPrefix("/") ? "/" : ""] + path.split(separator: "/").filter { $0 != "." }
-        }
-        for input in inputs where components(directory).starts(with: components(input)) && !directory.hasPrefix("..") {
-            throw .usage("--secrets-to must be outside \(input), which contains the files to apply")
+        func components(_ path: String) -> [String] { URL(filePath: path).absoluteURL.standardized.pathComponents }
+        let own: [String] = components(directory)
+        for input in inputs where own.starts(with: components(input)) {
+            let isHidden: Bool = own.dropFirst(components(input).count).contains { $0.hasPrefix(".") }
+            guard isHidden else {
+                throw .usage("--secrets-to must be outside \(input), which contains the files to apply")
+            }
         }
     }
 

@@ -1,4 +1,5 @@
 import Notation
+import TrustStore
 
 /// A plan removes a client or a role, and creates one with similar access.
 struct SuspectedRename {
@@ -6,7 +7,7 @@ struct SuspectedRename {
     private let new: ConfigurationEntry
 
     static func all(in changes: [PlannedChange]) -> [SuspectedRename] {
-        var created: [String: ConfigurationEntry] = [:]
+        var created: [[String]: ConfigurationEntry] = [:]
         for entry in changes.compactMap(\.created) {
             for grant in grants(of: entry) { created[grant] = entry }
         }
@@ -23,12 +24,13 @@ struct SuspectedRename {
         return "\(old.label) is removed, and \(new.label) is created with similar access. \(advice)"
     }
 
-    /// A commit that renames a resource can also edit it, so one common scope or permission is enough.
-    private static func grants(of entry: ConfigurationEntry) -> [String] {
-        switch entry.kind {
-        case .clients: entry.texts("scopes").map { "scope " + $0 }
-        case .roles: entry.texts("allow").map { "permission " + $0 }
-        case .issuers, .certificates, .authorities: []
+    /// A commit that renames a resource can also edit it, so one common grant is enough.
+    private static func grants(of entry: ConfigurationEntry) -> [[String]] {
+        guard entry.kind == .clients || entry.kind == .roles else { return [] }
+        let isClient: Bool = entry.kind == .clients
+        let targets: [String] = entry.texts("audiences") + (isClient ? [] : entry.texts("subjects"))
+        return entry.texts(isClient ? "scopes" : "allow").flatMap { action in
+            (targets.isEmpty ? [Audiences.cluster] : targets).map { [entry.kind.rawValue, action, $0] }
         }
     }
 }

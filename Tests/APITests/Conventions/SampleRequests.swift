@@ -112,7 +112,7 @@ struct SampleRequests {
         case "revokeAccess": return Sample(target: "/1.0/access/revoke", body: ["of": try await key().subject])
         case "deleteRevocation":
             return Sample(target: try await create("/1.0/revocations", ["subject": try await key().subject]))
-        case "updateClient": return on(try await client(), body: ["name": "renamed"])
+        case "updateClient": return on(try await client(), body: ["name": Self.unique()])
         case "deleteClient": return on(try await client())
         case "rotateClientSecret": return on(try await client(), "/secret")
         case "updateRole": return on(try await role(), body: ["scopes": ["other"]])

@@ -38,6 +38,8 @@ private final class UndoModel {
     private let caller: ModelCaller
     private let seed: UInt64
     private var credentials: [ModelCredential]
+    /// The issuer's user as whom a token acts, by the ID of the token.
+    private var people: [String: String] = [:]
     private var served: ServedMember { caller.served }
 
     init(_ caller: ModelCaller, seed: UInt64) async throws {
@@ -51,8 +53,18 @@ private final class UndoModel {
             caller.credential = caller.pick(credentials)
             var route = caller.pick(routes + ["POST /oauth2/token", "POST /rpc/v1"])
             if case .client = caller.credential?.secret { route = "POST /oauth2/token" }
-            credentials += try await ModelOperations.all[route]?(caller) ?? []
+            for credential in try await ModelOperations.all[route]?(caller) ?? [] {
+                if ["POST /1.0/tokens", "POST /oauth2/token"].contains(route) { notePerson(of: credential) }
+                credentials.append(credential)
+            }
         }
+    }
+
+    /// A token without a name acts as the user who created it.
+    private func notePerson(of token: ModelCredential) {
+        let isUnnamed = token.identifiers.count == 3
+        guard isUnnamed, let creator = caller.credential, case .token = creator.secret else { return }
+        people[token.id] = creator.owner.hasPrefix("corp:") ? creator.owner : people[creator.id]
     }
 
     func run() async throws {
@@ -137,7 +149,7 @@ private final class UndoModel {
             }
             let expected = alive.subtracting(active.flatMap(\.covered)).filter { position in
                 guard case .token = credentials[position].secret else { return true }
-                return !suspended.contains(credentials[position].owner)
+                return suspended.isDisjoint(with: [credentials[position].owner, people[credentials[position].id] ?? ""])
             }
             let wrong = expected.symmetricDifference(try await accepted()).map { credentials[$0] }
             #expect(

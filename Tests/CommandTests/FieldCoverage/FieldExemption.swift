@@ -63,6 +63,9 @@ struct FieldExemption {
         "client": [
             recorded("secret_since last_used_on created_at created_by trace previous_names version"),
             FieldExemption("id", in: .apply, reason: identifier),
+            FieldExemption("chosen_id", in: .export, .apply, reason: .notNeeded("The file has it as `client_id`.")),
+            FieldExemption("chosen_id", in: .restore, reason: identifier),
+            recorded("role_id"),
             FieldExemption("secret_hash", in: .export, .apply, .audit, reason: secret),
             FieldExemption("former_secret earlier_secrets", reason: rotation),
             FieldExemption("name", in: .restore, reason: displayOnly),
@@ -75,7 +78,8 @@ struct FieldExemption {
         ],
         "issuer": [
             recorded(
-                "skipped_keys fetched_at fetch created_at created_by trace source_version version narrowed_version"),
+                "skipped_keys fetched_at fetch created_at created_by trace source_version version versions narrowed_version"
+            ),
             FieldExemption("name", in: .apply, reason: identifier),
             FieldExemption("rules", in: .apply, reason: .notNeeded("A new issuer gets them in an edit.")),
             FieldExemption("source", in: .export, .apply, reason: .notNeeded("It follows from `keys` and `keys_url`.")),

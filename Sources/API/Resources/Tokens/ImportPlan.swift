@@ -267,7 +267,7 @@ struct ImportPlan: Sendable {
     private func obstacle(to secret: ImportedSecret, with edit: APIKeyEdit) -> String? {
         if secret == .unordered, !isLatest {
             return
-                "the secret may be older than the stored one (if no export is newer, import all of the key's lines with --latest)"
+                "the secret may be older than the stored one (if no export is newer, pass --latest with all of the key's lines)"
         }
         guard secret == .newer, !updates else { return nil }
         let option: String = edit.givesAccess(in: state) ? "--latest" : "--update"

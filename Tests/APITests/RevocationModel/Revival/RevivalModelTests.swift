@@ -30,7 +30,7 @@ struct RevivalModelTests {
         "the model finds the faults of the previous feature level", .slow,
         arguments: [Family.apiKeys, .nodeSecrets, .certificates, .issuerUsers])
     func previousLevel(family: Family) async throws {
-        for seed in 0..<UInt64(30)
+        for seed in 0..<UInt64(200)
         where try await Self.run(family, seed: seed, holdsFeatureLevel: true).violation != nil {
             return
         }

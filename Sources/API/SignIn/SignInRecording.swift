@@ -2,18 +2,21 @@ import Cluster
 import Tokens
 import TrustStore
 
-extension Exchange {
+enum SignInRecording {
     /// Records the person who signs in with this token, if anything has changed or a day has begun.
     ///
     /// Throws if new details cannot be stored, because a revocation by the address would then miss the session.
-    func noteSignIn(with token: VerifiedToken) async throws(ProposeError) {
-        guard state.supports(.people), let person: PersonRecord = token.person(at: member.time.roughSeconds) else {
+    static func note(_ token: VerifiedToken, in exchange: Exchange) async throws(ProposeError) {
+        let state: TrustState = exchange.state
+        guard state.supports(.people), let person: PersonRecord = token.person(at: exchange.member.time.roughSeconds)
+        else {
             return
         }
         let change = NoteSignIn(person)
         guard change.isNews(in: state) else { return }
         do throws(ProposeError) {
-            _ = try await member.propose(change, by: Actor(id: person.subject, method: "token", address: actor.address))
+            _ = try await exchange.member.propose(
+                change, by: Actor(id: person.subject, method: "token", address: exchange.actor.address))
         } catch {
             if change.changesDetails(in: state) { throw error }
         }
