@@ -21,7 +21,8 @@ extension ClusterTests {
 
         @Test("all clients are listed, and all of a principal's clients are removed, however many tokens it has")
         func pages() async throws {
-            try await withCluster(["m1"]) { cluster in
+            // Only clients from before feature level 9 can share a name.
+            try await withCluster(["m1"], arguments: ["--hold-feature-level", "true"]) { cluster in
                 let member = await cluster[0]
                 try await make(
                     ["subject": "ci", "scopes": ["read"], "audience": "@cluster", "name": "job"], at: "/1.0/tokens",
@@ -32,6 +33,8 @@ extension ClusterTests {
                 #expect(
                     listed.output.split(whereSeparator: \.isNewline).count { $0.hasPrefix("client-") } == Self.count)
                 #expect(try await member.operate("access", "list", "ci").errorOutput.contains("1000 of 2002"))
+                #expect(
+                    try await member.operate("client", "remove", "ci").errorOutput.contains("clients have this name"))
                 #expect(try await member.operate("revoke", "ci").exitCode == 0)
                 #expect(try await member.callLocally("GET", "/1.0/clients?limit=1").metadata == [])
             }

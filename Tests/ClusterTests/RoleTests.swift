@@ -112,7 +112,7 @@ extension ClusterTests {
                     let lines: [Substring] = try succeed(await member.operate("audit", "list")).split(separator: "\n")
                     for kind in ["record_token", "revoke_token"] {
                         #expect(
-                            lines.contains { $0.contains(kind) && $0.contains("corp:248289761001 (role shop)") },
+                            lines.contains { $0.contains(kind) && $0.contains("alice@example.org (role shop)") },
                             "\(lines)")
                     }
                 } catch {

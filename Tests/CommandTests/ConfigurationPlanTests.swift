@@ -120,10 +120,14 @@ struct ConfigurationPlanTests {
         ]
         let restricted = JSON.object(
             JSONObject([("name", "c"), ("restricted", true), ("certificate", entry["certificate"] ?? .null)]))
-        for listed in [[], [entry], [restricted]] {
+        let narrower = try ConfigurationReader.read(JSON.object(["certificates": [restricted]]).encodedString)
+        #expect(
+            Self.problem { try ConfigurationPlan(narrower, for: cluster, prunes: false, now: Self.now) }.contains(
+                "differs"))
+        for listed in [[], [entry]] {
             let file = try ConfigurationReader.read(JSON.object(["certificates": .array(listed)]).encodedString)
             let plan = try ConfigurationPlan(file, for: cluster, prunes: true, now: Self.now)
-            #expect(plan.changes.isEmpty && plan.hasDrift == (listed != [entry]))
+            #expect(plan.changes.isEmpty && plan.hasDrift == listed.isEmpty)
         }
     }
 
@@ -149,6 +153,7 @@ struct ConfigurationPlanTests {
                 in: try Self.plan("clients: [{name: d, \(fields)}]", on: cluster, prunes: true).changes
             ).count
         }
+        #expect(try count("scopes: [a], audiences: ['**']") == 1)
         #expect(try count("scopes: [a, b]") == 1 && count("client_id: \(Self.secondID), scopes: [a]") == 1)
         #expect(
             try count("scopes: [b]") == 0 && count("scopes: [a], audiences: [x]") == 0

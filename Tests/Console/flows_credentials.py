@@ -321,6 +321,8 @@ def issuers(desk, cluster):
         desk.go(page, "issuers/corp")
         page.open_dialog("Edit rule")
         page.submit("Save", {"Scopes": "deploy release"})
+        # This dialog has no equivalent command, by which `submit` notices that it is still open.
+        page.until("the rule is saved", "!document.querySelector('dialog[open]')")
         assert verify(cluster, token)["scopes"] == ["deploy", "release"]
         page.open_dialog("Remove rule")
         page.submit("Remove")

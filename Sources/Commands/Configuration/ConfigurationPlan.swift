@@ -133,16 +133,17 @@ struct ConfigurationPlan {
         for (entry, position) in zip(wanted, matches) {
             if let position {
                 planUpdate(of: existing[position], to: entry)
+            } else if let successor = successors[entry.id], existing[successor].unmanagedReason == .renewable {
+                matched.insert(successor)
+                skip(entry, matching: existing[successor], because: .renewable)
             } else if let successor = successors[entry.id] {
                 // The file lists an earlier certificate of this entry, so pruning must keep the entry.
                 matched.insert(successor)
-                notices.append("\(entry.label) is skipped, because its holder has replaced it; export the file again")
-                if !existing[successor].isRenewal(of: entry) { leavesDifference = true }
+                leave("\(entry.label) is skipped, because its holder has replaced it; export the file again")
             } else if let namesakes: [Int] = renewing[entry.name] {
                 // The file may have a certificate that the entry has replaced, which must not be trusted again.
-                notices.append("\(entry.label) is skipped, because a certificate with that name renews itself")
-                let isListed: Bool = namesakes.count == 1 && existing[namesakes[0]].isRenewal(of: entry)
-                if isListed { matched.insert(namesakes[0]) } else { leavesDifference = true }
+                matched.insert(namesakes[0])
+                skip(entry, matching: existing[namesakes[0]], because: .renewable)
             } else {
                 planCreation(of: entry, among: existing + wanted)
             }
@@ -282,9 +283,15 @@ struct ConfigurationPlan {
         _ entry: ConfigurationEntry, matching old: ConfigurationEntry, because reason: UnmanagedReason
     ) {
         let notice: String = "\(old.label) is skipped, because it \(reason.rawValue)"
-        if old.kind == .clients {
+        let differing: String? = ["type", "restricted", "projects"].first { old.values[$0] != entry.values[$0] }
+        if reason == .renewable, let differing {
+            report(
+                entry.place(of: differing),
+                "\(old.label) renews itself, and its field \(differing) differs; change the file, or run `credence trust edit`"
+            )
+        } else if old.kind == .clients {
             report(entry.place, "\(old.label) \(reason.rawValue); remove it from the cluster or from the file")
-        } else if reason == .expired || old.isRenewal(of: entry) {
+        } else if reason == .expired || reason == .renewable {
             notices.append(notice)
         } else {
             leave(notice)
@@ -316,13 +323,6 @@ struct ConfigurationPlan {
 }
 
 extension ConfigurationEntry {
-    /// Whether this entry of the cluster renews itself, and has the access that the file describes.
-    fileprivate func isRenewal(of listed: ConfigurationEntry) -> Bool {
-        let wanted: JSONObject = listed.keepingOmittedGrants(of: self).values
-        return unmanagedReason == .renewable
-            && ["type", "restricted", "projects"].allSatisfy { values[$0] == wanted[$0] }
-    }
-
     /// No default of these fields suits every stored entry, and exports before version 0.9.0 can omit them.
     fileprivate func keepingOmittedGrants(of old: ConfigurationEntry) -> ConfigurationEntry {
         var copy: ConfigurationEntry = self

@@ -7,12 +7,14 @@ struct SuspectedRename {
     private let new: ConfigurationEntry
 
     static func all(in changes: [PlannedChange]) -> [SuspectedRename] {
-        var created: [[String]: ConfigurationEntry] = [:]
+        var created: [[String]: [ConfigurationEntry]] = [:]
         for entry in changes.compactMap(\.created) {
-            for grant in grants(of: entry) { created[grant] = entry }
+            for action in actions(of: entry) { created[action, default: []].append(entry) }
         }
+        // A commit that renames a resource can also edit it, so one common action and target are enough.
         return changes.compactMap(\.removed).compactMap { old in
-            grants(of: old).compactMap { created[$0] }.first.map { SuspectedRename(old: old, new: $0) }
+            let candidates = actions(of: old).lazy.flatMap { [created] in created[$0] ?? [] }
+            return candidates.first { shareTarget(old, $0) }.map { SuspectedRename(old: old, new: $0) }
         }
     }
 
@@ -24,13 +26,20 @@ struct SuspectedRename {
         return "\(old.label) is removed, and \(new.label) is created with similar access. \(advice)"
     }
 
-    /// A commit that renames a resource can also edit it, so one common grant is enough.
-    private static func grants(of entry: ConfigurationEntry) -> [[String]] {
+    private static func actions(of entry: ConfigurationEntry) -> [[String]] {
         guard entry.kind == .clients || entry.kind == .roles else { return [] }
-        let isClient: Bool = entry.kind == .clients
-        let targets: [String] = entry.texts("audiences") + (isClient ? [] : entry.texts("subjects"))
-        return entry.texts(isClient ? "scopes" : "allow").flatMap { action in
-            (targets.isEmpty ? [Audiences.cluster] : targets).map { [entry.kind.rawValue, action, $0] }
+        return entry.texts(entry.kind == .clients ? "scopes" : "allow").map { [entry.kind.rawValue, $0] }
+    }
+
+    private static func shareTarget(_ first: ConfigurationEntry, _ second: ConfigurationEntry) -> Bool {
+        func covers(_ wide: ConfigurationEntry, _ narrow: ConfigurationEntry) -> Bool {
+            targets(of: narrow).contains { RolePattern.matches($0, anyOf: targets(of: wide)) }
         }
+        return covers(first, second) || covers(second, first)
+    }
+
+    private static func targets(of entry: ConfigurationEntry) -> [String] {
+        let listed: [String] = entry.texts("audiences") + entry.texts("subjects")
+        return listed.isEmpty ? [Audiences.cluster] : listed
     }
 }

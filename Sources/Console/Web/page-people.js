@@ -25,9 +25,10 @@ import { badge, detailsHeader, empty, facts, itemLink, none, pageHeader, panel, 
  * @property {string} signed_in_at
  * @property {boolean} suspended
  */
+/** @typedef {{ id: string, title: string }} View */
 /** @typedef {{ kind: string, id: string, name: string, subject?: string, scopes?: string[], state: string, own: boolean }} Item */
 
-/** @param {import('./router.js').View} view */
+/** @param {View} view */
 export default view => (view.id ? details(view) : all(view));
 
 /** @param {Person} person */
@@ -56,7 +57,7 @@ const itemColumns = {
   Status: item => (item.state === 'works' ? badge('ok', 'Active') : badge('neutral', item.state)),
 };
 
-/** @param {import('./router.js').View} view */
+/** @param {View} view */
 async function all(view) {
   const found = await searchPages('/people', view, ['subject', 'email', 'name']);
   const whenEmpty = emptyText(view, found, 'people', 'No one has signed in with an identity provider yet.');
@@ -65,12 +66,12 @@ async function all(view) {
     panel(null, null,
       searchForm(view, { name: 'about', label: 'Search people', placeholder: 'Address, name or subject' }),
       partialNote(view, found, 'after'),
-      table(found.items, person => /** @type {Person} */ (person).subject, personColumns, whenEmpty),
+      table(found.items, (/** @type {Person} */ person) => person.subject, personColumns, whenEmpty),
       searchPager(view, found, 'after')),
   ];
 }
 
-/** @param {import('./router.js').View} view */
+/** @param {View} view */
 async function details(view) {
   const subject = view.id;
   const [[person], [access], history] = await Promise.all([
@@ -100,6 +101,6 @@ function issuedTable(access) {
   const issued = access.items.filter(item => !item.own);
   return [
     issued.length > rowsMax && listNote(`Only the first ${rowsMax} are shown.`),
-    table(issued.slice(0, rowsMax), item => /** @type {Item} */ (item).id, itemColumns, 'This person has issued nothing that is stored.'),
+    table(issued.slice(0, rowsMax), (/** @type {Item} */ item) => item.id, itemColumns, 'This person has issued nothing that is stored.'),
   ];
 }
