@@ -131,6 +131,24 @@ struct ConfigurationPlanTests {
         }
     }
 
+    @Test("an entry that matches renewable certificates by name is compared with each of them")
+    func renewableNamesakes() throws {
+        var cluster = ClusterConfiguration()
+        cluster.configuration.entries[.certificates] = try [true, false].map { isRestricted in
+            var entry = ConfigurationEntry(
+                .certificates, try ApplyBench.Holder("c").entry("c", restricted: isRestricted))
+            entry.unmanagedReason = .renewable
+            return entry
+        }
+        var file = TrustConfiguration()
+        file.entries[.certificates] = [
+            ConfigurationEntry(.certificates, try ApplyBench.Holder("c").entry("c", restricted: true))
+        ]
+        #expect(
+            Self.problem { try ConfigurationPlan(file, for: cluster, prunes: false, now: Self.now) }.contains("differs")
+        )
+    }
+
     @Test("a scope must not name a role that is missing afterwards")
     func roleScopes() throws {
         let client = "clients: [{name: c, client_id: \(Self.firstID), scopes: ['role:old']}]"

@@ -143,7 +143,7 @@ struct ConfigurationPlan {
             } else if let namesakes: [Int] = renewing[entry.name] {
                 // The file may have a certificate that the entry has replaced, which must not be trusted again.
                 matched.insert(namesakes[0])
-                skip(entry, matching: existing[namesakes[0]], because: .renewable)
+                for position in namesakes { skip(entry, matching: existing[position], because: .renewable) }
             } else {
                 planCreation(of: entry, among: existing + wanted)
             }

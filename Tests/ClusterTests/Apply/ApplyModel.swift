@@ -148,7 +148,8 @@ struct ApplyModel {
 
     private mutating func checkDrift() async throws {
         let prunes = Bool.random(using: &random)
-        let matches = try await observed() == files
+        let isOrdered = try await hasOrderedRules()
+        let matches = try await observed() == files && isOrdered
         let result = try await member.operate(
             try arguments(for: files) + ["--dry-run", "--exit-code"] + (prunes ? ["--prune"] : []))
         if result.exitCode != (matches ? 0 : 5) {
@@ -187,6 +188,13 @@ struct ApplyModel {
             arguments += ["-f", path]
         }
         return arguments
+    }
+
+    /// The order of rules matters, and the files sort them by name.
+    private func hasOrderedRules() async throws -> Bool {
+        let issuers = try await member.callLocally("GET", "/1.0/issuers").metadata.arrayValue
+        let names = (issuers?.first?["rules"]?.arrayValue ?? []).compactMap { $0["name"]?.stringValue }
+        return names == names.sorted()
     }
 
     private mutating func observed() async throws -> Access {
