@@ -42,7 +42,7 @@ enum PlannedChange: Sendable {
         if case .remove(let entry) = self { entry } else { nil }
     }
 
-    /// What a removal ends for good, because a resource that is created again has another identity.
+    /// What a removal ends permanently, because a resource that is created again has another identity.
     var permanentLoss: String? {
         switch removed?.kind {
         case .clients: "Its secret and its tokens stop working."
