@@ -124,6 +124,21 @@ struct LeakedTextTests {
         }
     }
 
+    @Test(
+        "a secret is found if source code joins it from one string on each line",
+        arguments: [#"  "@" +"#, "    '@'", #"$token .= "@";"#, #"  + f"@""#, "  `@`,", #""@" & _"#])
+    func concatenated(form: String) {
+        var random = SplitMix64(seed: 1)
+        for secret in [Self.jwt, LeakSamples.apiKey(using: &random)] {
+            for width in [10, 25, 40] {
+                let pieces = stride(from: 0, to: secret.count, by: width).map { secret.dropFirst($0).prefix(width) }
+                let leak = LeakedText(
+                    "token =\n" + pieces.map { form.replacing("@", with: $0) }.joined(separator: "\n"))
+                #expect(leak.candidates.contains(secret) && leak.cutJWTs.isEmpty, "width \(width)")
+            }
+        }
+    }
+
     @Test("a JWT is found across the soft line breaks of a mail")
     func softBreaks() {
         let text = "Here is the token that you need: " + Self.jwt + " Thanks"

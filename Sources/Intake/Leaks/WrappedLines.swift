@@ -8,6 +8,7 @@ struct WrappedLines {
     private static let leadingMarks = ByteClass(" \t>|")
 
     private static let signs = ByteClass("+-")
+    private static let quotes = ByteClass("\"'`")
 
     let lines: [ArraySlice<UInt8>]
     /// A shell continues a line with a backslash. Quoted-printable mail uses `=`.
@@ -34,7 +35,8 @@ struct WrappedLines {
     /// Each word that would span line breaks if they were removed. It may have a foreign beginning or end.
     var joinedWords: [ArraySlice<UInt8>] { joinedWords(of: lines) }
 
-    /// The same, for lines that each have a prefix: the sign of a diff, the offset of a dump, or the fields of a log.
+    /// The same, for lines that each have a prefix: the sign of a diff, the offset of a dump, the fields of a log, or the
+    /// code around a string.
     var wordsJoinedPastPrefixes: [ArraySlice<UInt8>] {
         guard lines.count > 1 else { return [] }
         let isVisible: (UInt8) -> Bool = ByteClass.visible.contains
@@ -43,7 +45,13 @@ struct WrappedLines {
         }
         let withoutFirstWords: [ArraySlice<UInt8>] = lines.map { withoutMarks($0).drop(while: isVisible) }
         let lastWords: [ArraySlice<UInt8>] = lines.map { $0.suffix($0.reversed().prefix(while: isVisible).count) }
-        return [withoutSigns, withoutFirstWords, lastWords].flatMap(joinedWords(of:))
+        return [withoutSigns, withoutFirstWords, lastWords, lines.map(Self.quotedPart)].flatMap(joinedWords(of:))
+    }
+
+    /// What is between the first and the last quotation mark.
+    private static func quotedPart(of line: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+        let rest: ArraySlice<UInt8> = line.drop { !quotes.contains($0) }.dropFirst()
+        return rest.lastIndex(where: quotes.contains).map { rest[..<$0] } ?? []
     }
 
     private func joinedWords(of lines: [ArraySlice<UInt8>]) -> [ArraySlice<UInt8>] {
