@@ -165,6 +165,41 @@ struct PeopleTests {
         }
     }
 
+    @Test(
+        "a suspension covers what an earlier unnamed admin token created, but not what a named one did",
+        arguments: [nil, "backend"])
+    func secondGeneration(name: String?) async throws {
+        try await StaffKit.with { kit in
+            try await kit.signIn("pat")
+            let member = kit.served.member
+            var trace = IssuanceTrace()
+            var tokens: [String] = []
+            for (creator, subject, scope) in [("corp:pat", "a", "admin"), ("a", "b", "admin"), ("b", "c", "orders")] {
+                trace = trace.merging(member.view.tokens.trace(ofCaller: creator, at: WallClock.nowSeconds()))
+                var request = MintRequest(subject: subject, scopes: [scope])
+                if subject == "a" { request.name = name }
+                let actor = Actor(id: creator, method: "token", address: nil, trace: trace)
+                tokens.append(try await member.mint(request, by: actor).token)
+            }
+            _ = try await kit.send("POST", "/1.0/subjects/suspend", ["subject": "corp:pat"])
+            #expect(try await kit.working(tokens[0], tokens[1], tokens[2]).allSatisfy { $0 == (name != nil) })
+        }
+    }
+
+    @Test("a mistyped address is suspended only on request")
+    func mistyped() async throws {
+        try await StaffKit.with { kit in
+            try await kit.signIn("pat")
+            let requests: [JSON] = [
+                ["subject": "pta@example.com"], ["subject": "pta@example.com", "unseen": true],
+                ["subject": "customer/1"],
+            ]
+            for (request, status) in zip(requests, [404, 200, 200]) {
+                #expect(try await kit.send("POST", "/1.0/subjects/suspend", request).status == status, "\(request)")
+            }
+        }
+    }
+
     @Test("a role finds only the people among its subjects")
     func role() async throws {
         try await StaffKit.with { kit in

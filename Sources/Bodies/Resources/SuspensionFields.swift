@@ -2,8 +2,10 @@ package struct SuspensionRequestFields: Fields {
     package let subject = Field(
         "subject", .text, "A subject, or a person's verified address.")
     package let reason = OptionalField("reason", .text, "The reason, for the audit log and for explanations.")
-    package let unseen = Field(
-        "unseen", .boolean, "Set to false to get the status 404 for a subject that has no stored token.", absent: true)
+    package let unseen = OptionalField(
+        "unseen", .boolean,
+        "Whether to accept a subject that has no stored token. Default: true, except for an email address in a cluster with single sign-on."
+    )
     package let wait = Field("wait", .wait, "When to respond. Default: everywhere.", absent: "everywhere")
 
     package init() {}

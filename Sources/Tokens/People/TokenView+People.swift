@@ -18,43 +18,69 @@ extension TokenView {
         if token.issuerRevocationName != nil { return Principal.digest(of: token.subject) }
         if let digest: String = token.lineage.person { return digest }
         // An unnamed admin token from before `Feature.people` has no claim, but its record names its creator.
-        guard let record: NamedTokenRecord = state.namedTokens[token.tokenID], actsAsCreator(token),
+        guard let record: NamedTokenRecord = state.namedTokens[token.tokenID], actsAsOrigin(token, aliases: []),
             state.issuer(ofPrefixedSubject: record.createdBy) != nil
         else { return nil }
-        return creator(of: token)
+        return origin(of: token)
     }
 
     /// The change that suspends a subject. For an issuer's user, it also covers the tokens that act as them.
     package func suspending(_ subject: String, reason: String?) -> SuspendSubject {
         let isUser: Bool = state.issuer(ofPrefixedSubject: subject) != nil || state.person(subject) != nil
-        return SuspendSubject(
-            subject, reason: reason, person: isUser && state.supports(.people) ? Principal.digest(of: subject) : nil)
+        guard isUser, state.supports(.people) else { return SuspendSubject(subject, reason: reason) }
+        let person: String = Principal.digest(of: subject)
+        return SuspendSubject(subject, reason: reason, person: person, aliases: aliases(of: person))
     }
 
     /// The suspension of the token's subject, or of the person as whom it acts.
     func suspension(of token: VerifiedToken) -> SuspensionRecord? {
         if let record: SuspensionRecord = state.suspensions[token.subjectRevocationName] { return record }
-        guard let record: SuspensionRecord = creator(of: token).flatMap(state.suspension(ofPerson:)) else { return nil }
-        return actsAsCreator(token) ? record : nil
+        guard let record: SuspensionRecord = origin(of: token).flatMap(state.suspension(ofPerson:)) else { return nil }
+        return actsAsOrigin(token, aliases: record.aliases) ? record : nil
     }
 
     /// Whether a suspension of this subject covers the token.
     package func token(_ token: VerifiedToken, actsAs subject: String) -> Bool {
         if token.subject.hasSameBytes(as: subject) { return true }
         let isUser: Bool = state.supports(.people) && state.issuer(ofPrefixedSubject: subject) != nil
-        return isUser && creator(of: token) == Principal.digest(of: subject) && actsAsCreator(token)
-    }
-
-    /// A token from before `Feature.people` has no claim for this, but its trace shows who created it directly.
-    private func creator(of token: VerifiedToken) -> String? {
-        guard !token.isAPIKey else { return nil }
-        return token.lineage.person ?? (token.trace.steps.count == 1 ? token.trace.steps[0].principal : nil)
-    }
-
-    private func actsAsCreator(_ token: VerifiedToken) -> Bool {
-        guard token.lineage.person == nil, let record: NamedTokenRecord = state.namedTokens[token.tokenID] else {
-            return true
+        guard isUser, let person: String = origin(of: token), person == Principal.digest(of: subject) else {
+            return false
         }
-        return record.name == MintRequest.administratorName
+        return actsAsOrigin(token, aliases: state.suspension(of: subject)?.aliases ?? aliases(of: person))
     }
+
+    /// The principal as whom the token may act. A token from before `Feature.people` has no claim for it, but has a trace.
+    private func origin(of token: VerifiedToken) -> String? {
+        token.isAPIKey ? nil : token.lineage.person ?? token.trace.steps.first?.principal
+    }
+
+    private func actsAsOrigin(_ token: VerifiedToken, aliases: [String]) -> Bool {
+        guard token.lineage.person == nil else { return true }
+        let isUnnamed: Bool = state.namedTokens[token.tokenID].map(Self.isUnnamed) ?? true
+        return isUnnamed && token.trace.steps.dropFirst().allSatisfy { aliases.contains($0.principal) }
+    }
+
+    /// See `SuspensionRecord.aliases`. A trace has only subjects, so a subject is left out if the person also gave it to a
+    /// named token that can create others.
+    private func aliases(of person: String) -> [String] {
+        func isOfPerson(_ record: NamedTokenRecord) -> Bool { record.trace.steps.first?.principal == person }
+        func isOfService(_ record: NamedTokenRecord) -> Bool {
+            let createsTokens: Bool = record.scopes.contains {
+                $0 == ScopeSet.administration || RoleScope.name(in: $0) != nil
+            }
+            return createsTokens && isOfPerson(record) && !Self.isUnnamed(record)
+        }
+        let records: [NamedTokenRecord] = state.administratorTokens.filter { isOfPerson($0) && Self.isUnnamed($0) }
+        var aliases: Set<String> = []
+        for record in records.sorted(by: { $0.trace.steps.count < $1.trace.steps.count }) {
+            let alias: String = Principal.digest(of: record.subject)
+            let actsAsPerson: Bool = record.trace.steps.dropFirst().allSatisfy { aliases.contains($0.principal) }
+            guard actsAsPerson, !aliases.contains(alias), aliases.count < SuspensionRecord.aliasesMax else { continue }
+            if !state.tokens(ofSubject: record.subject).contains(where: isOfService) { aliases.insert(alias) }
+        }
+        return aliases.sorted()
+    }
+
+    /// An admin token is always stored, and gets a default name if it has none.
+    private static func isUnnamed(_ record: NamedTokenRecord) -> Bool { record.name == MintRequest.administratorName }
 }

@@ -11,10 +11,12 @@ package struct SuspendSubject: AppliedChange {
     package var isRepetition: Bool?
     /// See `SuspensionRecord.person`.
     private var person: String?
+    private var aliases: [String] = []
 
     init() {}
 
-    package init(_ subject: String, reason: String?, person: String? = nil) {
+    package init(_ subject: String, reason: String?, person: String? = nil, aliases: [String] = []) {
+        self.aliases = aliases
         self.person = person
         self.subject = subject
         self.reason = reason
@@ -25,6 +27,9 @@ package struct SuspendSubject: AppliedChange {
         visit("reason", &reason, .text, shown: true)
         visit("is_repetition", &isRepetition, shown: true)
         visit("person", &person, .key, since: Feature.people.level)
+        visit(
+            "aliases", &aliases, .keys(0...SuspensionRecord.aliasesMax), absent: [], max: SuspensionRecord.aliasesMax,
+            since: Feature.people.level)
     }
 
     private func narrows(from before: TrustState, to after: TrustState) -> Bool {
@@ -39,6 +44,7 @@ package struct SuspendSubject: AppliedChange {
         let isAlreadyHeld: Bool = record.holds.contains { $0.roleID == hold.roleID }
         if let person, record.person == nil {
             record.person = person
+            record.aliases = aliases
             // A suspension from before `Feature.people` grows when it is repeated.
             if isAlreadyHeld { step.put(record) }
         }

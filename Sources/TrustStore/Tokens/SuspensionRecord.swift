@@ -5,6 +5,7 @@ package struct SuspensionRecord: Sendable, Equatable, TableRow {
     static let countMax: Int = 400_000
     /// The maximum number of roles that can suspend one subject at the same time.
     static let rolesMax: Int = 16
+    package static let aliasesMax: Int = 1_024
     static let collection = StateCollection("suspensions")
     static var table: WritableKeyPath<TrustState, TreeDictionary<String, Self>>? { \.suspensions }
     static let indexes: [TableIndex<Self>] = [byKey, byRole, byPerson]
@@ -20,6 +21,9 @@ package struct SuspensionRecord: Sendable, Equatable, TableRow {
     package var holds: [Hold] = []
     /// For an issuer's user, the digest of the subject. The tokens that act as that person carry it, and are rejected too.
     package var person: String?
+    /// The digests of the subjects of the person's unnamed admin tokens. They identify what those tokens created before
+    /// `Feature.people`.
+    package var aliases: [String] = []
 
     var key: String { RevocationTarget.name(ofSubject: subject) }
     /// The hold that is the hardest to lift: that of an administrator, or else the oldest one.
@@ -29,6 +33,7 @@ package struct SuspensionRecord: Sendable, Equatable, TableRow {
         visit("subject", &subject)
         visit("holds", &holds, max: Self.rolesMax + 1)
         visit("person", &person)
+        visit("aliases", &aliases, absent: [], max: Self.aliasesMax)
     }
 }
 

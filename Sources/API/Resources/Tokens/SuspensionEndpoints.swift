@@ -59,10 +59,12 @@ enum SuspensionEndpoints {
         }
         let acting: Exchange = try await RoleAccess(exchange: exchange).acting(.revoke, making: requested)
         let isKnown: Bool = isKnown(subject, in: view.state)
+        let adviceForAddress: String? = PersonAddress(subject, in: view.state).adviceIfUnknown
         // With `unseen`, the caller confirms a subject of which the cluster has no record.
-        guard isKnown || body.unseen else {
+        let acceptsUnknown: Bool = body.unseen ?? (adviceForAddress == nil || !isSuspended)
+        guard isKnown || acceptsUnknown else {
             throw .notFound(
-                PersonAddress(subject, in: view.state).adviceIfUnknown
+                adviceForAddress
                     ?? "no stored token has this subject, so nothing was changed; check the spelling, or add --unseen")
         }
         let changes: [any Change] = zip(subjects, requested).compactMap { subject, change in
