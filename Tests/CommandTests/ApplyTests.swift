@@ -103,7 +103,7 @@ struct ApplyTests {
         }
     }
 
-    @Test("an omitted restricted restricts a new entry and keeps an existing one, and an export spells it out")
+    @Test("an omitted restricted restricts a new entry, and does not hide an administrator")
     func omittedRestriction() async throws {
         try await ApplyBench.with { bench in
             for section in ["certificates", "authorities"] {
@@ -119,20 +119,29 @@ struct ApplyTests {
                     let exported: JSON = try await bench.exported()
                     #expect(
                         exported[section]?.arrayValue?.first?["restricted"]?.boolValue == isRestricted, "\(section)")
-                    #expect(try await bench.plan(omitting).changes.isEmpty, "\(section)")
+                    try await expectKept(by: omitting, isDrift: !isRestricted, on: bench)
                 }
             }
         }
     }
 
-    @Test("a file that omits a client's audiences keeps its list, and an empty list is rejected")
+    /// A file of version 1 keeps a grant that it omits. Any other file is refused.
+    private func expectKept(by file: JSON, isDrift: Bool, on bench: ApplyBench) async throws {
+        #expect(try await bench.refusal(of: file).contains("the file does not say so") == isDrift)
+        var earlier = try #require(file.objectValue)
+        earlier["version"] = 1
+        let plan = try await bench.plan(.object(earlier))
+        #expect(plan.changes.isEmpty && plan.hasDrift == isDrift)
+    }
+
+    @Test("omitted audiences do not hide a client's list, and an empty list is rejected")
     func omittedAudiences() async throws {
         try await ApplyBench.with { bench in
             let omitting: JSON = ["clients": [["name": "c", "scopes": ["read"]]]]
             for audience in ["**", "@cluster", "shop.example"] {
                 let client: JSON = ["name": "c", "scopes": ["read"], "audiences": [.string(audience)]]
                 try await bench.apply(["clients": [client]])
-                #expect(try await bench.plan(omitting).changes.isEmpty, "\(audience)")
+                try await expectKept(by: omitting, isDrift: audience != "@cluster", on: bench)
             }
             let emptying: JSON = ["clients": [["name": "c", "scopes": ["admin"], "audiences": []]]]
             #expect(throws: ConfigurationProblems.self) { try ConfigurationReader.read(emptying.encodedString) }

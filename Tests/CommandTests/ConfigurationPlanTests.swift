@@ -138,6 +138,7 @@ struct ConfigurationPlanTests {
             var entry = ConfigurationEntry(
                 .certificates, try ApplyBench.Holder("c").entry("c", restricted: isRestricted))
             entry.unmanagedReason = .renewable
+            entry.formerFingerprints = ["first"]
             return entry
         }
         var file = TrustConfiguration()
@@ -147,6 +148,20 @@ struct ConfigurationPlanTests {
         #expect(
             Self.problem { try ConfigurationPlan(file, for: cluster, prunes: false, now: Self.now) }.contains("differs")
         )
+    }
+
+    @Test("a certificate is trusted if it only has the name of an entry that was never renewed")
+    func namesakeOfUnrenewed() throws {
+        var entry = ConfigurationEntry(.certificates, try ApplyBench.Holder("c").entry("c", restricted: true))
+        entry.unmanagedReason = .renewable
+        var cluster = ClusterConfiguration()
+        cluster.configuration.entries[.certificates] = [entry]
+        var file = TrustConfiguration()
+        file.entries[.certificates] = [
+            ConfigurationEntry(.certificates, try ApplyBench.Holder("c").entry("c", restricted: true))
+        ]
+        #expect(
+            try ConfigurationPlan(file, for: cluster, prunes: false, now: Self.now).changes.map(\.action) == ["create"])
     }
 
     @Test("a scope must not name a role that is missing afterwards")
@@ -364,7 +379,7 @@ struct ConfigurationPlanTests {
         var cluster = ClusterConfiguration()
         cluster.configuration.entries[.certificates] = try [
             revoked, resource(until: Self.now - 1),
-            resource(until: Self.now + 1, ["name": "sensor", "renewable": true]),
+            resource(until: Self.now + 1, ["name": "sensor", "renewable": true, "former_fingerprints": ["first"]]),
         ].map { ClusterConfiguration.entry(.certificates, $0, now: Self.now) }
         #expect(ConfigurationText.json(cluster.exported)["certificates"] == .array([]))
 

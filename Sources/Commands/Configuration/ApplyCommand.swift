@@ -55,7 +55,13 @@ struct ApplyCommand: Verb {
         // The plan marks each change that grants administration.
         remote.printsNotices = false
         let now: Int64 = WallClock.nowSeconds()
-        let plan: ConfigurationPlan = try await .rehearsed(wanted, named: source, at: remote, prunes: prune, now: now)
+        let plan: ConfigurationPlan
+        do throws(CommandFailure) {
+            plan = try await .rehearsed(wanted, named: source, at: remote, prunes: prune, now: now)
+        } catch {
+            // Only the drift check has an exit code for a difference.
+            throw error.status == .drift && !exitCode ? .refused(error.message) : error
+        }
         show(plan)
         if !dryRun { try refuseRenames(in: plan) }
         // Prints how many credentials would stop working, and may prompt for confirmation.

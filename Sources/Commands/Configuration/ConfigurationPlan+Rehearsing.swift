@@ -31,7 +31,7 @@ extension ConfigurationPlan {
         do throws(ConfigurationProblems) {
             plan = try ConfigurationPlan(file, for: cluster, prunes: prunes, now: now)
         } catch {
-            throw error.failure(in: path, status: .refused)
+            throw error.failure(in: path, status: error.all.allSatisfy(\.isDrift) ? .drift : .refused)
         }
         guard !plan.changes.isEmpty else { return Rehearsed(plan: plan) }
         let rehearsal = try await PlanRehearsal(of: plan.changes, at: remote)

@@ -140,7 +140,9 @@ struct ConfigurationPlan {
                 // The file lists an earlier certificate of this entry, so pruning must keep the entry.
                 matched.insert(successor)
                 leave("\(entry.label) is skipped, because its holder has replaced it; export the file again")
-            } else if let namesakes: [Int] = renewing[entry.name] {
+            } else if let namesakes: [Int] = renewing[entry.name],
+                namesakes.contains(where: { existing[$0].mayHaveReplaced(entry) })
+            {
                 // The file may have a certificate that the entry has replaced, which must not be trusted again.
                 matched.insert(namesakes[0])
                 for position in namesakes { skip(entry, matching: existing[position], because: .renewable) }
@@ -262,6 +264,7 @@ struct ConfigurationPlan {
                 "the client_id of \(old.label) cannot be changed; add a client with another name")
         }
         if new.kind == .clients { new.values["client_id"] = .string(old.id) }
+        noteOmittedGrant(of: old, in: entry)
         guard new.values != old.values else { return }
         problems += entry.templateValues.filter { !$0.isStored(in: old) }.map(\.problem)
         if !file.manages(old) {
@@ -279,6 +282,22 @@ struct ConfigurationPlan {
         changes.append(.update(old: old, new: new))
     }
 
+    /// The omission may be what the file's author meant, or may hide a change by hand.
+    private mutating func noteOmittedGrant(of old: ConfigurationEntry, in entry: ConfigurationEntry) {
+        let message: String
+        if entry.fieldPlaces["restricted"] == nil, old.values["restricted"] == false, old.text("type") != "metrics" {
+            message = "\(old.label) is not restricted, and the file does not say so; set restricted to true or false"
+        } else if old.kind == .clients, entry.fieldPlaces["audiences"] == nil,
+            old.texts("audiences").contains(where: { $0 != Audiences.cluster })
+        {
+            let audiences: String = ConfigurationText.inline(old.values["audiences"] ?? .null)
+            message = "\(old.label) has the audiences \(audiences), and the file does not say so; set audiences"
+        } else {
+            return
+        }
+        if entry.mayImplyGrants { leave(message) } else { report(entry.place, message, isDrift: true) }
+    }
+
     private mutating func skip(
         _ entry: ConfigurationEntry, matching old: ConfigurationEntry, because reason: UnmanagedReason
     ) {
@@ -287,7 +306,8 @@ struct ConfigurationPlan {
         if reason == .renewable, let differing {
             report(
                 entry.place(of: differing),
-                "\(old.label) renews itself, and its field \(differing) differs; change the file, or run `credence trust edit`"
+                "\(old.label) renews itself, and its field \(differing) differs; change the file, or run `credence trust edit`",
+                isDrift: true
             )
         } else if old.kind == .clients {
             report(entry.place, "\(old.label) \(reason.rawValue); remove it from the cluster or from the file")
@@ -317,12 +337,18 @@ struct ConfigurationPlan {
         leavesDifference = true
     }
 
-    private mutating func report(_ place: FilePlace?, _ message: String) {
-        problems.append(ConfigurationProblem(place: place, message: message))
+    private mutating func report(_ place: FilePlace?, _ message: String, isDrift: Bool = false) {
+        problems.append(ConfigurationProblem(place: place, message: message, isDrift: isDrift))
     }
 }
 
 extension ConfigurationEntry {
+    /// The cluster remembers only some of the certificates that a renewable entry has had.
+    fileprivate func mayHaveReplaced(_ listed: ConfigurationEntry) -> Bool {
+        guard let own: Validity = validity, let other: Validity = listed.validity else { return false }
+        return !formerFingerprints.isEmpty && other.from <= own.from
+    }
+
     /// No default of these fields suits every stored entry, and exports before version 0.9.0 can omit them.
     fileprivate func keepingOmittedGrants(of old: ConfigurationEntry) -> ConfigurationEntry {
         var copy: ConfigurationEntry = self

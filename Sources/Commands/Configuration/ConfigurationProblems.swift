@@ -11,6 +11,8 @@ struct ConfigurationProblem: Error, Equatable, Sendable {
     /// Nil if the cause is something that the files omit.
     let place: FilePlace?
     let message: String
+    /// Whether the cluster differs from the files in a way that `apply` does not resolve.
+    var isDrift: Bool = false
 
     var line: Int { place?.line ?? 0 }
 }

@@ -33,6 +33,7 @@ struct ConfigurationReader {
 
     private let file: String
     private var problems: [ConfigurationProblem] = []
+    private var mayImplyGrants: Bool = false
     /// Those that no entry has taken.
     private var templateValues: [TemplateValue] = []
     /// How many more values may be read. An aliased value counts each time that it is used. The number is negative once
@@ -72,7 +73,11 @@ struct ConfigurationReader {
     private mutating func configuration(_ root: YAML) -> TrustConfiguration {
         var result = TrustConfiguration()
         var patterns: [String]?
-        for section in pairs(root, "the file", names: Self.sectionNames, allowsExtensions: true) {
+        let sections: [Pair] = pairs(root, "the file", names: Self.sectionNames, allowsExtensions: true)
+        mayImplyGrants = sections.contains {
+            $0.name == "version" && $0.value.text == String(TrustConfiguration.versionWithImpliedGrants)
+        }
+        for section in sections {
             let name = section.name
             let node = section.value
             if let kind = ResourceKind(rawValue: name) {
@@ -84,7 +89,7 @@ struct ConfigurationReader {
                 readSettings(node, into: &result)
             } else if name == "manages" {
                 patterns = texts(node, name).texts
-            } else if node.text != String(TrustConfiguration.formatVersion) {
+            } else if node.text != String(TrustConfiguration.formatVersion), !mayImplyGrants {
                 report(node, "version must be \(TrustConfiguration.formatVersion); a newer file needs a newer credence")
             }
         }
@@ -106,7 +111,7 @@ struct ConfigurationReader {
         for setting in pairs(section, "settings", names: ClusterSetting.allCases.map(\.rawValue)) {
             let name = setting.name
             let node = setting.value
-            // Every export of an earlier version has this setting.
+            // Exports of version 1 have this setting.
             guard name != ClusterSetting.clientAudiences.rawValue else { continue }
             guard !node.isBlank else {
                 report(node, "\(name) has no value; set it, or remove the line to keep the current value")
@@ -133,6 +138,7 @@ struct ConfigurationReader {
         var entry = ConfigurationEntry(kind, object.json)
         entry.place = place(of: node)
         entry.fieldPlaces = object.fieldPlaces
+        entry.mayImplyGrants = mayImplyGrants
         entry.templateValues = Array(templateValues[valuesBefore...])
         return entry
     }

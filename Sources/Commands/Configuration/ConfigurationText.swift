@@ -22,7 +22,7 @@ enum ConfigurationText {
 
     static func withoutDefaults(_ values: JSONObject, _ fields: [ResourceField]) -> JSON {
         var shown = JSONObject()
-        // A file that omits `restricted` leaves an existing entry as it is.
+        // Version 0.8.0 has the opposite default for `restricted`.
         for field in fields where values[field.name] != field.defaultValue || field.name == "restricted" {
             if field.type == .rules, let rules = values[field.name]?.arrayValue?.compactMap(\.objectValue) {
                 shown[field.name] = .array(rules.map { withoutDefaults($0, ResourceKind.ruleFields) })

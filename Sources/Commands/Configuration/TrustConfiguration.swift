@@ -3,7 +3,9 @@ import TrustStore
 
 /// What `export` writes and `apply` reads: the cluster settings, and the resources that grant access.
 struct TrustConfiguration: Sendable {
-    static let formatVersion: Int64 = 1
+    static let formatVersion: Int64 = 2
+    /// Exports of this version omit `restricted` and a client's `audiences` where those grant the most.
+    static let versionWithImpliedGrants: Int64 = 1
 
     var settings = JSONObject()
     var settingPlaces: [String: FilePlace] = [:]
