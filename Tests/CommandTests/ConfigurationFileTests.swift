@@ -55,7 +55,7 @@ struct ConfigurationFileTests {
     @Test(
         "a mistake is reported with its line",
         arguments: [
-            ("version: 1", "version: 2", 1, "version must be 1"),
+            ("version: 1", "version: 3", 1, "version must be 2"),
             ("token_seconds_default", "token_second_default", 3, "did you mean token_seconds_default?"),
             ("10m", "soon", 3, "token_seconds_default"),
             ("[tokens, revoke]", "[tokens, everything]", 6, "allow"),
