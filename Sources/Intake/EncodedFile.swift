@@ -19,7 +19,7 @@ enum EncodedFile {
             self = .der(bytes)
             return
         }
-        let text = PlainText.of(bytes)
+        let text = PlainText.searchable(bytes)
         // The size of the input limits the number of blocks.
         if let blocks = try? PEM.decode(text, bytesMax: Self.bytesMax, blocksMax: .max) {
             self = .blocks(blocks)
@@ -46,7 +46,9 @@ enum EncodedFile {
     }
 
     /// Returns true if input that failed to parse looks like damaged PEM.
-    static func isBroken(_ bytes: [UInt8]) -> Bool { bytes.count <= bytesMax && PlainText.of(bytes).contains("BEGIN ") }
+    static func isBroken(_ bytes: [UInt8]) -> Bool {
+        bytes.count <= bytesMax && PlainText.searchable(bytes).contains("BEGIN ")
+    }
 
     static let brokenText: String =
         "the PEM data is truncated or damaged; check the BEGIN and END lines, their hyphens and the text between them"

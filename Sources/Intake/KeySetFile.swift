@@ -24,7 +24,7 @@ package enum KeySetFile {
     }
 
     package static func key(_ bytes: [UInt8], keyID: String? = nil) throws(Flaw) -> JSONObject {
-        guard let json = try? JSON(parsing: PlainText.of(bytes)) else { throw .notJSON }
+        guard let json = try? JSON(parsing: PlainText.searchable(bytes)) else { throw .notJSON }
         return try key(json, keyID: keyID)
     }
 

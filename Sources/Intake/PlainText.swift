@@ -1,76 +1,32 @@
+internal import FoundationEssentials
+
 /// Decodes text and removes artifacts that editors, mail clients and browsers add.
 package enum PlainText {
-    /// The encodings that are recognized.
-    enum Encoding: CaseIterable {
-        case utf8
-        case utf16LittleEndian
-        case utf16BigEndian
-
-        var byteOrderMark: [UInt8] {
-            switch self {
-            case .utf8: [0xEF, 0xBB, 0xBF]
-            case .utf16LittleEndian: [0xFF, 0xFE]
-            case .utf16BigEndian: [0xFE, 0xFF]
-            }
+    package struct EncodingError: Error, Equatable, CustomStringConvertible {
+        package var description: String {
+            "the text is not in UTF-8, or in UTF-16 with a byte order mark; save it as UTF-8"
         }
 
-        /// Returns nil if the bytes do not start with a byte order mark.
-        static func marked(in bytes: [UInt8]) -> Encoding? {
-            allCases.first { bytes.starts(with: $0.byteOrderMark) }
-        }
-
-        /// Guesses the encoding of text without a byte order mark. It is UTF-16 if exactly one of the first two bytes is
-        /// zero.
-        static func guessed(from bytes: [UInt8]) -> Encoding {
-            guard bytes.count >= 2, (bytes[0] == 0) != (bytes[1] == 0) else { return .utf8 }
-            return bytes[1] == 0 ? .utf16LittleEndian : .utf16BigEndian
-        }
-
-        func decode(_ bytes: ArraySlice<UInt8>) -> String {
-            switch self {
-            case .utf8: String(decoding: bytes, as: UTF8.self)
-            case .utf16LittleEndian: PlainText.utf16(bytes, isLittleEndian: true)
-            case .utf16BigEndian: PlainText.utf16(bytes, isLittleEndian: false)
-            }
-        }
+        package init() {}
     }
 
-    /// Decodes UTF-8 or UTF-16, with or without a byte order mark. Invalid bytes become U+FFFD, which no parser in this
-    /// module accepts as part of a value.
-    package static func of(_ bytes: [UInt8]) -> String {
-        if let encoding = Encoding.marked(in: bytes) {
-            return encoding.decode(bytes.dropFirst(encoding.byteOrderMark.count))
-        }
-        let couldBeUTF16: Bool = bytes.count.isMultiple(of: 2)
-        let encoding: Encoding = couldBeUTF16 ? .guessed(from: bytes) : .utf8
-        return encoding.decode(bytes[...])
+    package static func hasUTF16Mark(_ bytes: [UInt8]) -> Bool {
+        bytes.starts(with: [0xFF, 0xFE]) || bytes.starts(with: [0xFE, 0xFF])
     }
 
-    /// Returns a line that was saved by an editor, without the byte order mark and trailing line breaks. Binary data
-    /// and text in a legacy encoding only lose their trailing line breaks.
-    package static func line(_ bytes: [UInt8]) -> [UInt8] {
-        let line = withoutTrailingLineBreaks(Array(of(bytes).utf8))
-        // Random bytes decode to control or replacement characters in any encoding.
-        let isText = String(decoding: line, as: UTF8.self).unicodeScalars.allSatisfy {
-            $0 != "\u{FFFD}" && $0.properties.generalCategory != .control
-        }
-        return isText ? line : withoutTrailingLineBreaks(bytes)
+    /// Decodes UTF-8, or UTF-16 with a byte order mark.
+    package static func of(_ bytes: [UInt8]) throws(EncodingError) -> String {
+        let isUTF16: Bool = hasUTF16Mark(bytes)
+        // Foundation ignores an incomplete code unit. The zeros of unmarked UTF-16 and of UTF-32 are valid characters.
+        guard !isUTF16 || bytes.count.isMultiple(of: 2),
+            let text = String(bytes: bytes, encoding: isUTF16 ? .utf16 : .utf8), !text.utf8.contains(0)
+        else { throw EncodingError() }
+        return text
     }
 
-    private static func withoutTrailingLineBreaks(_ line: [UInt8]) -> [UInt8] {
-        guard let last = line.lastIndex(where: { $0 != UInt8(ascii: "\n") && $0 != UInt8(ascii: "\r") }) else {
-            return []
-        }
-        return Array(line[...last])
-    }
-
-    private static func utf16(_ bytes: ArraySlice<UInt8>, isLittleEndian: Bool) -> String {
-        let units = stride(from: bytes.startIndex, to: bytes.endIndex - 1, by: 2).map { index in
-            let first = UInt16(bytes[index])
-            let second = UInt16(bytes[index + 1])
-            return isLittleEndian ? second << 8 | first : first << 8 | second
-        }
-        return String(decoding: units, as: UTF16.self)
+    /// For a search for ASCII, such as a PEM block or a secret, in surroundings that may not be text.
+    package static func searchable(_ bytes: [UInt8]) -> String {
+        (try? of(bytes)) ?? String(decoding: bytes, as: UTF8.self)
     }
 
     /// Replaces every Unicode space with an ASCII space and removes zero-width characters. Windows puts such characters

@@ -100,7 +100,7 @@ package struct PublicKeyFile: Sendable {
 
     /// Returns nil if the input is not JSON. Input that mentions `"kty"` is meant as a JWK, so its error is reported.
     private static func parsedJSON(_ bytes: [UInt8]) throws(Flaw) -> JSON? {
-        let text = PlainText.of(bytes)
+        let text = PlainText.searchable(bytes)
         do throws(JSONError) {
             return .some(try JSON(parsing: text))
         } catch {

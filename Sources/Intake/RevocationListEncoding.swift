@@ -10,7 +10,7 @@ package enum RevocationListEncoding {
     /// Returns DER, or text in UTF-8. The `cfssl` command prints bare base64, and its API wraps that in JSON.
     package static func derOrPEM(_ bytes: [UInt8]) -> [UInt8] {
         if RevocationListFile.isDER(bytes) { return bytes }
-        let text = Array(PlainText.of(bytes).utf8)
+        let text = Array(PlainText.searchable(bytes).utf8)
         if let result: String = (try? JSON(parsing: text, valuesMax: jsonValuesMax))?["result"]?.stringValue {
             return der(inBase64: Array(result.utf8)) ?? text
         }

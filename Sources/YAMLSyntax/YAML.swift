@@ -62,7 +62,7 @@ package struct YAML: Equatable, Sendable {
     /// - Parameter valuesMax: The limit on the elements of sequences and the values of mappings. Parsing stops at the
     ///   first value above it. An alias counts as one value.
     package static func document(_ text: String, valuesMax: Int = .max) throws(Mistake) -> YAML? {
-        var composer = Composer(parser: try YAMLParser(SurrogatePairs.rewritten(in: text)), valuesMax: valuesMax)
+        var composer = Composer(parser: try YAMLParser(text), valuesMax: valuesMax)
         return try composer.onlyDocument()
     }
 }

@@ -40,6 +40,21 @@ struct ConfigurationFileTests {
         }
     }
 
+    @Test("a surrogate pair is decoded in a JSON file without moving a line, and stays text in any other")
+    func surrogatePairs() {
+        let json = #"{"a": "\ud83d\uDE00!",\#n"b": "\\ud83d\\ude00\""}"#
+        #expect(ConfigurationReader.withoutSurrogateEscapes(json) == #"{"a": "😀!",\#n"b": "\\ud83d\\ude00\""}"#)
+        let yaml = #"{"a": '"\ud83d\ude00"'}"#
+        #expect(ConfigurationReader.withoutSurrogateEscapes(yaml) == yaml)
+    }
+
+    @Test("a Markdown fence and a no-break space are named with their lines")
+    func pasted() {
+        let problems = ConfigurationReader.pastingProblems(
+            in: "```yaml\r\nroles:\r\n\u{A0}- name: a\r\n```", named: "f")
+        #expect(problems.map(\.line) == [1, 3])
+    }
+
     @Test("values are read by their field's type, and omitted fields get their default")
     func reading() throws {
         let file: TrustConfiguration = try ConfigurationReader.read(Self.sample)

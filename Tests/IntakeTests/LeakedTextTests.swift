@@ -20,7 +20,7 @@ struct LeakedTextTests {
     func mixedEncodings(start: [UInt8]) {
         let wide: [UInt8] = "key=\(Self.secrets[0]) ".utf8.flatMap { [$0, 0] }
         let bytes = start + wide + Array("\nkey=\(Self.secrets[1])\n".utf8)
-        let candidates = LeakedText(PlainText.of(bytes), decodedFrom: bytes).candidates
+        let candidates = LeakedText(PlainText.searchable(bytes), decodedFrom: bytes).candidates
         #expect(Self.secrets.prefix(2).allSatisfy(candidates.contains))
     }
 

@@ -11,29 +11,37 @@ struct PlainTextTests {
         }
     }
 
-    @Test("UTF-8 and UTF-16 decode to the same string, with or without a byte order mark")
-    func encodings() {
+    @Test("UTF-8, and UTF-16 with a byte order mark, decode to the same string")
+    func encodings() throws {
         let plain = Array(Self.text.utf8)
         for bytes in [
             plain, [0xEF, 0xBB, 0xBF] + plain, [0xFF, 0xFE] + Self.utf16(Self.text, true),
             [0xFE, 0xFF] + Self.utf16(Self.text, false),
-            Self.utf16(Self.text, true), Self.utf16(Self.text, false),
         ] {
-            #expect(PlainText.of(bytes) == Self.text, "\(bytes.prefix(6))")
+            #expect(try PlainText.of(bytes) == Self.text, "\(bytes.prefix(6))")
         }
-        #expect(PlainText.of([]) == "" && PlainText.of([0x61]) == "a")
+        #expect(try PlainText.of([]) == "" && PlainText.of([0x61]) == "a")
+    }
+
+    @Test(
+        "Windows-1252, UTF-32, and unmarked or truncated UTF-16 are errors",
+        arguments: [[0xFC, 0x62], [0xFF, 0xFE, 0, 0, 0x61, 0, 0, 0], [0x61, 0], [0xFF, 0xFE, 0x61, 0, 0x62]]
+            as [[UInt8]])
+    func otherEncodings(bytes: [UInt8]) {
+        #expect(throws: PlainText.EncodingError.self) { try PlainText.of(bytes) }
     }
 
     @Test("a passphrase file yields the typed passphrase, and bytes in a legacy encoding are preserved")
     func line() {
         for bytes in [
             Array("geheim".utf8), Array("geheim\r\n".utf8), [0xEF, 0xBB, 0xBF] + Array("geheim\n".utf8),
-            [0xFF, 0xFE] + Self.utf16("geheim\r\n", true),
+            [0xFF, 0xFE] + Self.utf16("geheim\r\n", true), [0xFF, 0xFE] + Self.utf16("geheim", true) + [0x0A],
+            Self.utf16("geheim\n", true), Self.utf16("geheim", false),
         ] {
-            #expect(PlainText.line(bytes) == Array("geheim".utf8))
+            #expect(PassphraseFile.passphrase(in: bytes) == Array("geheim".utf8))
         }
-        #expect(PlainText.line([0xFC, 0x62, 0x0A]) == [0xFC, 0x62])
-        #expect(PlainText.line(Array(" two words \n".utf8)) == Array(" two words ".utf8))
+        #expect(PassphraseFile.passphrase(in: [0xFC, 0x62, 0x0A]) == [0xFC, 0x62])
+        #expect(PassphraseFile.passphrase(in: Array(" two words \n".utf8)) == Array(" two words ".utf8))
     }
 
     @Test("Unicode spaces become plain spaces, and zero-width characters are removed")

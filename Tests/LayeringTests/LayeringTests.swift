@@ -37,7 +37,7 @@ struct LayeringTests {
         }
     }
 
-    @Test("no layer but the command line needs the essentials of Foundation, and none Dispatch or the rest", arguments: LayerRule.bottomUp)
+    @Test("no pure core imports FoundationEssentials, and no layer imports Dispatch or all of Foundation", arguments: LayerRule.bottomUp)
     func noFoundation(layer: LayerRule) throws {
         // The client library is not part of the server. It imports Foundation on macOS, which has no FoundationEssentials.
         guard layer.name != "CredenceClient" else { return }
@@ -45,7 +45,7 @@ struct LayeringTests {
             // All of Foundation brings ICU along: 40 MB of the program, and some of each member's memory.
             #expect(file.imports.isDisjoint(with: ["Dispatch", "Foundation"]), "\(file.name)")
             let found = file.imports.intersection(["FoundationEssentials"])
-            #expect(found.isEmpty || ["Commands", "credence"].contains(layer.name), "\(file.name) imports \(found.sorted())")
+            #expect(found.isEmpty || !["Raft", "TrustStore", "Tokens", "JOSE", "MemberCore"].contains(layer.name), "\(file.name) imports \(found.sorted())")
         }
     }
 

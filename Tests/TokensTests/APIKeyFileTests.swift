@@ -151,7 +151,7 @@ struct APIKeyFileTests {
         let text =
             "sha256,subject\r\n"
             + (0..<2_000).map { "\(Hex.encode(SHA256.hash(Array("\($0)".utf8)))),\"🔑🔑,\($0)\"\r\n" }.joined()
-        for bytes in [Array(text.utf8), text.utf16.flatMap { [UInt8($0 >> 8), UInt8($0 & 0xFF)] }] {
+        for bytes in [Array(text.utf8), ("\u{FEFF}" + text).utf16.flatMap { [UInt8($0 >> 8), UInt8($0 & 0xFF)] }] {
             #expect(Set(try Self.keys(bytes).map(\.subject)) == Set((0..<2_000).map { "🔑🔑,\($0)" }))
         }
         var file = APIKeyFile(secondsMax: 0, now: Self.now)
@@ -161,6 +161,11 @@ struct APIKeyFileTests {
     @Test("a subject in a legacy encoding is an error, because it would become another subject")
     func encoding() {
         #expect(throws: APIKeyFile.Flaw.self) { try Self.keys(Array("sha256,subject\n\(Self.hex),Zo".utf8) + [0xEB]) }
+        let line = Array(#"{"sha256":"\#(Self.hex)","subject":"Zo"#.utf8) + [0xEB] + Array(#""}"#.utf8)
+        for bytes in [line, "sha256,subject\n".utf8.flatMap { [$0, 0] }] {
+            let flaw = #expect(throws: APIKeyFile.Flaw.self) { try Self.keys(bytes) }
+            #expect(flaw?.message.contains("UTF-8") == true)
+        }
     }
 
     @Test("api_key_seconds_max is the default lifetime and the limit")

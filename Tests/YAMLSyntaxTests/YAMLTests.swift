@@ -46,14 +46,6 @@ struct YAMLTests {
         #expect(second.place.line == 3 && second.problem.contains("second YAML document"))
     }
 
-    @Test("a surrogate pair is decoded in a JSON document, and stays text in any other")
-    func surrogatePairs() throws {
-        let json: String = #"{"a": "\ud83d\uDE00!", "b": "\\ud83d\\ude00\"", "c": -1.5e3, "d": "\ud83d\ude00"}"#
-        #expect(try values(json).map(\.text) == ["😀!", #"\ud83d\ude00""#, "-1.5e3", "😀"])
-        #expect(try values(#"{"a": '"\ud83d\ude00"'}"#).map(\.text) == [#""\ud83d\ude00""#])
-        #expect(try mistake(in: #"{"a": "\ud83d"}"#).problem.contains("Unicode"))
-    }
-
     @Test("a forbidden character is reported at the correct position after multibyte characters")
     func forbiddenCharacter() throws {
         #expect(try mistake(in: "# äöüäöüäöü\n\na: é\u{1}").place.description == "line 3, column 5")

@@ -1,4 +1,5 @@
 import Crypto
+import Intake
 
 /// The secrets in `--cluster-secret-file`. A process that knows one of them may join the cluster.
 ///
@@ -32,8 +33,9 @@ package struct ClusterSecret: Sendable {
 
     /// Reads one secret per line. Blank lines, a byte order mark and whitespace around a secret are ignored.
     package init(file: [UInt8]) throws(Flaw) {
-        let byteOrderMark: [UInt8] = [0xEF, 0xBB, 0xBF]
-        let content = file.dropFirst(file.starts(with: byteOrderMark) ? byteOrderMark.count : 0)
+        // A secret can also be binary.
+        let content: [UInt8] =
+            (try? PlainText.of(file)).map { Array($0.utf8) } ?? Array(file.trimmingPrefix("\u{FEFF}".utf8))
         var secrets: [SecretBytes] = []
         let lines = content.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         for (index, line) in lines.enumerated() {

@@ -62,12 +62,12 @@ package enum Passphrase {
     /// The passphrase as it would be typed. Nil when nothing is there, as in the unit's credential of a member without one.
     private static func readIfAny(_ path: String, _ opens: (SecretBytes) -> Bool) throws(CommandFailure) -> SecretBytes? {
         var bytes = try content(of: path)
-        let typed = SecretBytes(PlainText.line(bytes))
+        let typed = SecretBytes(PassphraseFile.passphrase(in: bytes))
         if bytes.last == UInt8(ascii: "\n") { bytes.removeLast() }
         if bytes.last == UInt8(ascii: "\r") { bytes.removeLast() }
         let former = SecretBytes(bytes)
         // Of `echo` on Windows the blank before the angle bracket is in the file too.
-        let trimmed = SecretBytes(Array(PlainText.trimmed(PlainText.of(bytes)).utf8))
+        let trimmed = SecretBytes(Array(PlainText.trimmed(PlainText.searchable(bytes)).utf8))
         let others = [former, trimmed].filter { $0 != typed && $0.count > 0 }
         if !others.isEmpty, !opens(typed), let other = others.first(where: opens) { return other }
         return typed.count == 0 ? nil : typed

@@ -18,7 +18,7 @@ enum RevocationListArgument {
     /// A CA may keep its certificate, its key and its CRL in one PEM file.
     static func withoutPrivateKey(_ bytes: [UInt8], from path: String) throws(CommandFailure) -> [UInt8] {
         let hasKey: Bool =
-            !RevocationListFile.isDER(bytes) && PlainText.of(bytes).utf8.contains("PRIVATE KEY-----".utf8)
+            !RevocationListFile.isDER(bytes) && PlainText.searchable(bytes).utf8.contains("PRIVATE KEY-----".utf8)
         guard hasKey else { return bytes }
         // The member skips a damaged CRL beside a valid one, with a warning.
         do throws(RevocationListError) {

@@ -1,5 +1,4 @@
 import EventLoop
-import Intake
 
 /// Reads the files and directories of `apply` as one configuration.
 enum ConfigurationFiles {
@@ -18,16 +17,16 @@ enum ConfigurationFiles {
         var seen: Set<String> = []
         for file in try paths.map(files(in:)).joined() where seen.insert(file).inserted {
             guard problems.count < ConfigurationProblems.countedMax else { break }
-            let bytes: [UInt8] = try FileArgument.read(file, bytesMax: ConfigurationReader.bytesMax)
-            bytesLeft -= bytes.count
+            let text: String = try TextFile.read(file, bytesMax: ConfigurationReader.bytesMax)
+            bytesLeft -= text.utf8.count
             guard bytesLeft >= 0 else {
                 throw .refused("the files are larger than the limit of \(ConfigurationReader.bytesMax) bytes")
             }
+            let name: String = Table.printable(StreamArgument.name(ofInput: file))
             do throws(ConfigurationProblems) {
-                let name: String = Table.printable(StreamArgument.name(ofInput: file))
-                problems += result.merge(try ConfigurationReader.read(PlainText.of(bytes), named: name))
+                problems += result.merge(try ConfigurationReader.read(text, named: name))
             } catch {
-                problems += error.all
+                problems += error.all + ConfigurationReader.pastingProblems(in: text, named: name)
             }
         }
         problems += ResourceKind.allCases.flatMap { ConfigurationRules.duplicates(in: result[$0]) }

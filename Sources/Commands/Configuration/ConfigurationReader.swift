@@ -54,7 +54,7 @@ struct ConfigurationReader {
         }
         let root: YAML?
         do throws(YAML.Mistake) {
-            root = try YAML.document(text, valuesMax: valuesMax)
+            root = try YAML.document(withoutSurrogateEscapes(text), valuesMax: valuesMax)
         } catch {
             throw problem(error.problem, line: error.place.line)
         }
@@ -268,9 +268,6 @@ struct ConfigurationReader {
         }
         valuesLeft -= text.utf8.count / Self.textBytesPerValue
         guard valuesLeft >= 0 else { return nil }
-        if text.unicodeScalars.contains("\u{FFFD}") {
-            report(node, "the value is not valid UTF-8; save the file as UTF-8")
-        }
         if name != "description", let value = TemplateValue(node, at: place(of: node), isCondition: isCondition) {
             templateValues.append(value)
         }

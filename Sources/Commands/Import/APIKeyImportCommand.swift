@@ -198,7 +198,7 @@ struct APIKeyImportCommand: Verb {
 
     private func checkSample(among keys: APIKeyBatches) throws(CommandFailure) {
         if Terminal.isInputTerminal { Terminal.error("Paste one key, and press Enter and Ctrl-D.") }
-        let key: String = PlainText.trimmed(PlainText.of(try Terminal.readInput(bytesMax: Self.sampleBytesMax)))
+        let key: String = PlainText.trimmed(try TextFile.read("-", bytesMax: Self.sampleBytesMax))
         if !key.isEmpty, let line: Int = keys.line(ofKey: key) {
             return Terminal.error("The sample key has the hash on line \(line).")
         }

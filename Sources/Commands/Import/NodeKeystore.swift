@@ -36,12 +36,12 @@ extension NodeKeystore.Failure: CustomStringConvertible {
 extension NodeKeystore {
     /// The plain one is JSON; random bytes never are.
     static func isEncryptedForest(_ bytes: [UInt8]) -> Bool {
-        (try? JSON(parsing: PlainText.of(bytes))) == nil
+        (try? JSON(parsing: PlainText.searchable(bytes))) == nil
     }
 
     /// `keystore.json`: names to `{"key_type", "private_key"}`, the key in base64.
     static func forest(_ bytes: [UInt8]) throws(Failure) -> SecretBytes {
-        guard let json = try? JSON(parsing: PlainText.of(bytes)), case .object(let entries) = json else {
+        guard let json = try? JSON(parsing: PlainText.searchable(bytes)), case .object(let entries) = json else {
             throw .notAKeystore("the file is not a Forest keystore.json; expected a JSON object")
         }
         guard let entry = entries[entryName] else { throw .noEntry }
@@ -93,7 +93,7 @@ extension NodeKeystore {
 extension NodeKeystore {
     /// `{"Type":"jwt-hmac-secret","PrivateKey":"…"}`, or the same in hexadecimal, as `lotus-shed` writes it.
     static func lotus(_ bytes: [UInt8]) throws(Failure) -> SecretBytes {
-        let text = PlainText.of(bytes)
+        let text = PlainText.searchable(bytes)
         let plain = Hex.decode(PlainText.visible(text).filter { !$0.isWhitespace }) ?? Array(text.utf8)
         guard let json = try? JSON(parsing: plain), case .object(let key) = json else {
             throw .notAKeystore("the file is not a Lotus key; expected JSON or hex-encoded JSON")

@@ -7,7 +7,7 @@ enum ClientSecret {
 
     static func find(file: String?) throws(CommandFailure) -> String? {
         guard let file else { return Terminal.environment(variable) }
-        let secret = PlainText.trimmed(PlainText.of(try FileArgument.read(file, bytesMax: bytesMax)))
+        let secret = PlainText.trimmed(try TextFile.read(file, bytesMax: bytesMax))
         guard !secret.isEmpty else { throw .usage("\(file) is empty") }
         return secret
     }

@@ -71,8 +71,8 @@ struct RevocationInput {
 
     /// A log or a configuration file can contain a certificate, which is then not what the user wants to revoke.
     private func hasSecrets(file path: String) async throws(CommandFailure) -> Bool {
-        guard let text: String = try? TextFile.read(path, bytesMax: LeakedText.bytesMax) else { return false }
-        for batch in LeakBatches.batches(of: LeakedText(text).candidates) {
+        guard let bytes: [UInt8] = try? FileArgument.read(path, bytesMax: LeakedText.bytesMax) else { return false }
+        for batch in LeakBatches.batches(of: LeakedText(PlainText.searchable(bytes), decodedFrom: bytes).candidates) {
             let request = Request { $0.secrets = batch }
             if try await remote.plan(request).outcome != .noMatch { return true }
         }
@@ -81,7 +81,7 @@ struct RevocationInput {
 
     private func fromStandardInput() async throws(CommandFailure) -> Requests {
         let bytes: [UInt8] = try Self.readInput()
-        let text: String = PlainText.trimmed(PlainText.visible(PlainText.of(bytes)))
+        let text: String = PlainText.trimmed(PlainText.visible(PlainText.searchable(bytes)))
         // A job that pipes in a leak may have a terminal that no one watches. Only descendants go beyond its input.
         if base.withDescendants { Terminal.switchInputToTerminal() }
         if let certificate = try? Certificate(der: bytes) {

@@ -38,8 +38,7 @@ package struct BinaryInput: Sendable, Equatable {
             if let compressed: BinaryInput = compression(of: bytes[start...]) { return compressed }
         }
         // In UTF-16, the bytes of ordinary characters can look like control characters.
-        let encoding: PlainText.Encoding = .marked(in: bytes) ?? .utf8
-        guard encoding == .utf8 else { return nil }
+        guard !PlainText.hasUTF16Mark(bytes) else { return nil }
         let windows = stride(from: 0, to: bytes.count, by: windowBytes).lazy.map { bytes[$0...].prefix(windowBytes) }
         return windows.contains(where: isBinary) ? unknown : nil
     }

@@ -42,7 +42,7 @@ package struct LeakedText: Sendable {
     package init(_ text: String, decodedFrom bytes: [UInt8] = []) {
         var inputs: [[UInt8]] = [Array(PlainText.visible(text).utf8)]
         // Without its zeros, ASCII in UTF-16 is plain ASCII, in either byte order and at any offset.
-        if bytes.contains(0) || PlainText.Encoding.marked(in: bytes) != nil {
+        if bytes.contains(0) || PlainText.hasUTF16Mark(bytes) {
             inputs += [bytes, bytes.filter { $0 != 0 }].filter { !inputs.contains($0) }
         }
         var search = LeakSearch(inputs)

@@ -11,6 +11,8 @@ package struct APIKeyFile: Sendable {
 
     /// The format is chosen once this much has been read.
     private static let startBytes: Int = 1_024
+    /// A file in UTF-16 is decoded as a whole. That of the most keys that a cluster stores is about half as large.
+    private static let utf16BytesMax: Int = 1 << 30
     /// A longer heading is not shown, because it could be a key.
     private static let headingLengthMax: Int = 24
     /// The first byte of U+FFFD in UTF-8. Searching for it is much cheaper than searching for the character.
@@ -22,7 +24,6 @@ package struct APIKeyFile: Sendable {
     private let defaults: JSONObject
     private let secondsMax: Int64
     private let now: Int64
-    private var decoder = TextDecoder()
     /// The beginning of the file, which is collected until the format is chosen.
     private var start: [UInt8] = []
     /// Nil until the format is chosen.
@@ -48,15 +49,30 @@ package struct APIKeyFile: Sendable {
     }
 
     private mutating func read(_ piece: [UInt8], isLast: Bool) throws(Flaw) {
-        let text: [UInt8] = decoder.decode(piece, isLast: isLast)
-        rows?.append(text, isComplete: isLast)
+        rows?.append(piece, isComplete: isLast)
         if rows == nil {
-            start += text
-            guard start.count >= Self.startBytes || isLast else { return }
-            isJSON = Self.beginsLikeJSON(start)
-            rows = DelimitedRows(start, isComplete: isLast)
+            start += piece
+            guard start.count <= Self.utf16BytesMax else {
+                throw flaw("the file is too large for UTF-16; save it as UTF-8")
+            }
+            guard isLast || (start.count >= Self.startBytes && !PlainText.hasUTF16Mark(start)) else { return }
+            let text: [UInt8] = try Self.utf8(exchange(&start, with: []))
+            isJSON = Self.beginsLikeJSON(text)
+            rows = DelimitedRows(text, isComplete: isLast)
         }
         while let entry: JSONObject = try nextEntry() { try add(entry) }
+    }
+
+    /// Invalid UTF-8 is reported later, with its line.
+    private static func utf8(_ start: [UInt8]) throws(Flaw) -> [UInt8] {
+        guard PlainText.hasUTF16Mark(start) || start.contains(0) else {
+            return Array(start.trimmingPrefix("\u{FEFF}".utf8))
+        }
+        do throws(PlainText.EncodingError) {
+            return Array(try PlainText.of(start).utf8)
+        } catch {
+            throw Flaw(line: 1, message: error.description)
+        }
     }
 
     private static func beginsLikeJSON(_ text: [UInt8]) -> Bool {
@@ -143,6 +159,7 @@ package struct APIKeyFile: Sendable {
             try check(BackslashEscaping(jsonLine: text, subject: object["subject"]?.stringValue))
             return object
         }
+        guard String(validating: text, as: UTF8.self) != nil else { throw flaw(PlainText.EncodingError().description) }
         let isEscaped: Bool = text.first == UInt8(ascii: "{") && text.contains(#"\\""#.utf8)
         throw flaw(
             isEscaped ? Self.escapingAdvice : "each line must be one JSON object; `jq -c '.[]'` converts a JSON array")

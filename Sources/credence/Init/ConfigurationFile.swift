@@ -16,8 +16,8 @@ struct ConfigurationFile {
     func adding(_ options: [(name: String, value: String)]) throws(CommandFailure) -> String {
         guard PrivateFile.exists(path) else { return Self.head + lines(options) }
         let text: String
-        do throws(FileError) {
-            text = PlainText.of(try PrivateFile.read(path, bytesMax: SettingsFile.bytesMax))
+        do {
+            text = try PlainText.of(try PrivateFile.read(path, bytesMax: SettingsFile.bytesMax))
         } catch {
             throw .refused("cannot read \(path): \(error)")
         }
@@ -42,7 +42,7 @@ struct ConfigurationFile {
     }
 
     func contains(exactly text: String) -> Bool {
-        (try? PrivateFile.read(path, bytesMax: SettingsFile.bytesMax)).map(PlainText.of) == text
+        (try? PlainText.of(PrivateFile.read(path, bytesMax: SettingsFile.bytesMax))) == text
     }
 
     /// Returns the text with `create-cluster: false`. Returns nil if it has another value, or cannot be extended.

@@ -116,7 +116,7 @@ struct Init: Verb {
     /// A script on standard input may mention a token, so the input must have nothing else.
     private static var isInputJoinToken: Bool {
         guard let bytes = InputPreview.bytes(atMost: JoinToken.textBytesMax) else { return false }
-        let text = PlainText.trimmed(PlainText.of(bytes))
+        let text = PlainText.trimmed(PlainText.searchable(bytes))
         return !text.contains(where: \.isWhitespace) && (try? JoinToken(text: text)) != nil
     }
 

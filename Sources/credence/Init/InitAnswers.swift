@@ -141,7 +141,7 @@ struct InitAnswers {
             let bytes = path == "-"
                 ? try Terminal.readInput(bytesMax: SettingsFile.bytesMax)
                 : try PrivateFile.read(path, bytesMax: SettingsFile.bytesMax)
-            return try SettingsFile.parse(PlainText.of(bytes), names: names.sorted())
+            return try SettingsFile.parse(try PlainText.of(bytes), names: names.sorted())
         } catch let failure as CommandFailure {
             throw failure
         } catch {

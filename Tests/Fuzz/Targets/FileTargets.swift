@@ -17,12 +17,12 @@ enum FileTargets {
     }
 
     static func configuration(_ input: [UInt8]) {
-        _ = try? ConfigurationReader.read(PlainText.of(input), valuesMax: 2_000)
+        _ = try? ConfigurationReader.read(PlainText.searchable(input), valuesMax: 2_000)
     }
 
     /// Durations, times, pasted tokens and IDs, and the encodings of bytes as text.
     static func text(_ input: [UInt8]) {
-        let text: String = PlainText.of(input)
+        let text: String = PlainText.searchable(input)
         _ = (try? DurationText.seconds(text), try? TimeText.seconds(text, now: now, .past))
         _ = (try? TimeText.seconds(text, now: now, .future), try? PastedToken.jws(in: text))
         _ = (try? PastedToken.object(in: text), AddTokenText(text), AddTokenText(sent: text))
