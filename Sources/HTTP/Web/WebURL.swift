@@ -1,4 +1,5 @@
 internal import EventLoop
+internal import FoundationEssentials
 internal import Notation
 
 /// The URL of an external server: `https://HOST[:PORT][/PATH][?QUERY]`. `http://` is allowed only for loopback
@@ -54,7 +55,15 @@ package struct WebURL: Sendable, Hashable, CustomStringConvertible {
 
     /// Resolves a reference relative to this URL (RFC 3986 §5.2). The result has no fragment, and is not validated.
     package func absolute(_ reference: String) -> String {
-        URIReference(reference).resolved(against: URIReference(description)).text
+        // Foundation rejects an empty reference.
+        guard let url = URL(string: reference.isEmpty ? "#" : reference, relativeTo: URL(string: description)),
+            var parts = URLComponents(url: url.absoluteURL.standardized, resolvingAgainstBaseURL: false)
+        else { return reference }
+        parts.scheme = parts.scheme?.lowercased()
+        // An empty port means the default port (§3.2.3).
+        if parts.port == nil { parts.port = nil }
+        parts.fragment = nil
+        return parts.string ?? reference
     }
 
     private var scheme: String { isSecure ? "https" : "http" }
