@@ -121,16 +121,9 @@ package enum Terminal {
         guard hasBrowser else { return false }
         // A list, of which the first is preferred.
         let program = environment("BROWSER").flatMap { $0.split(separator: ":").first.map(String.init) } ?? "xdg-open"
-        var actions = unsafe posix_spawn_file_actions_t()
-        guard unsafe posix_spawn_file_actions_init(&actions) == 0 else { return false }
-        defer { unsafe posix_spawn_file_actions_destroy(&actions) }
-        for descriptor in [STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO] {
-            guard unsafe posix_spawn_file_actions_addopen(&actions, descriptor, "/dev/null", O_RDWR, 0) == 0 else { return false }
-        }
-        var arguments: [UnsafeMutablePointer<CChar>?] = unsafe [strdup(program), strdup(url), nil]
-        defer { unsafe arguments.forEach { unsafe free($0) } }
-        var process = pid_t()
-        return unsafe posix_spawnp(&process, program, &actions, nil, &arguments, environ) == 0
+        let name: String = ShellWord.quoted(program)
+        let command: String = "command -v \(name) >/dev/null && { \(name) \(ShellWord.quoted(url)) </dev/null >/dev/null 2>&1 & }"
+        return ShellCommand.run(command) == .succeeded
     }
 
     // MARK: Surroundings

@@ -27,15 +27,6 @@ extension FileDescriptor {
         }
     }
 
-    /// Reads to the end of the file. Returns false if a read fails, or if `consume` returns false.
-    package func readAll(path: String, into consume: ([UInt8]) -> Bool) -> Bool {
-        while let bytes: [UInt8] = try? readNext(path: path) {
-            if bytes.isEmpty { return true }
-            guard consume(bytes) else { return false }
-        }
-        return false
-    }
-
     /// Writes all of the bytes, even if the file accepts only some of them at a time.
     package func writeNext(_ bytes: [UInt8], path: String) throws(FileError) {
         var rest = bytes[...]

@@ -4,17 +4,14 @@ package struct BinaryInput: Sendable, Equatable {
     package let description: String
     /// A program that prints the text in such a file.
     package let reader: String
-    /// The program that decompresses such a file with `-dc`.
-    package private(set) var decompressor: String?
 
-    package static let zip: BinaryInput = BinaryInput(description: "a zip archive", reader: "unzip -p")
     private static let bzip2 = compressed(with: "bzip2", reader: "bzcat")
     private static let compressions: [(magic: [UInt8], input: BinaryInput)] = [
         ([0x1F, 0x8B, 0x08], compressed(with: "gzip", reader: "zcat -f FILE...")),
         ([0x28, 0xB5, 0x2F, 0xFD], compressed(with: "zstd", reader: "zstdcat")),
         ([0xFD, 0x37, 0x7A, 0x58, 0x5A], compressed(with: "xz", reader: "xzcat")),
         ([0x04, 0x22, 0x4D, 0x18], compressed(with: "lz4", reader: "lz4cat")),
-        ([0x50, 0x4B, 0x03, 0x04], zip),
+        ([0x50, 0x4B, 0x03, 0x04], BinaryInput(description: "a zip archive", reader: "unzip -p")),
     ]
     private static let formats: [(magic: [UInt8], input: BinaryInput)] = [
         (Array("LPKSHHRH".utf8), BinaryInput(description: "a systemd journal", reader: "journalctl --file")),
@@ -44,7 +41,7 @@ package struct BinaryInput: Sendable, Equatable {
     }
 
     private static func compressed(with program: String, reader: String) -> BinaryInput {
-        BinaryInput(description: "compressed with \(program)", reader: reader, decompressor: program)
+        BinaryInput(description: "compressed with \(program)", reader: reader)
     }
 
     /// The format of a compressed file that starts with these bytes.

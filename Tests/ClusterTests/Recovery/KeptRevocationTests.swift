@@ -186,7 +186,8 @@ extension ClusterTests {
                     reset; rm $disk; truncate --size=-200 $timer; fails $timer
                     reset; mv $disk b/copy.audit; sed -i '4s/"term"/"torn"/' b/copy.audit; fails copy.audit
                     reset; echo > b/credence-29990101T000000Z.snapshot; fails 29990101
-                    reset; tar -cf b/m1.tar $disk; rm $disk; mkdir b/m1; fails 'tar archive'
+                    reset; tar -cf b/m1.tar $disk; rm $disk; mkdir b/m1
+                    credence snapshot inspect b 2> said && exit 1; grep 'tar archive' said
                     touch -d '1 hour ago' b/m1.tar; credence snapshot inspect b
                     reset; gzip -c $disk > $timer.gz; rm $disk; fails $timer.gz
                     reset; printf '\\375\\067zXZ' > $timer.xz; rm $disk; fails $timer.xz

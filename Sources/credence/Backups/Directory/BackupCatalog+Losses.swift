@@ -1,6 +1,5 @@
 import Cluster
 import EventLoop
-import Intake
 
 /// Finds the files that have later entries, which no restore can use.
 extension BackupCatalog {
@@ -10,7 +9,6 @@ extension BackupCatalog {
     func losses(beside newest: RestoreRoute, relatives: [BackupHistory], all: [BackupHistory]) -> [String] {
         guard let backup: ListedBackup = newest.backups.first(where: isSound) else { return [] }
         let reach = Reach(newest: newest, backup: backup, relatives: relatives, all: all)
-        readPackedFiles(reach)
         var losses: [String] = damagedFiles.filter { losesEntries($0, reach) }.map(\.problem)
         losses += orphans.filter { reach.isLater($0.route) }.map(\.problem)
         for (listed, problem) in unsoundBackups where listed.backup.clusterID == backup.backup.clusterID {
@@ -35,27 +33,12 @@ extension BackupCatalog {
             return name.time.map { $0 < newestTime }
         }
 
-        func isLater(_ file: FileSummary) -> Bool {
-            let name = BackupFileName(file.path)
-            let isOutdatedByName: Bool? = name.kind == .archive ? nil : isOutdated(name)
-            return !(isOutdatedByName ?? (file.modifiedAt < backup.backup.madeAt))
-        }
-
         func isLater(_ orphan: RestoreRoute) -> Bool {
             let isOfTestCopy: Bool = orphan.events(after: 0).contains { if case .testCopy = $0 { true } else { false } }
             let clusterID: String = backup.backup.clusterID
             guard orphan.parts.first?.span.clusterID ?? clusterID == clusterID else { return false }
             let changedAt: Int64 = orphan.parts.last?.span.changedAt ?? 0
             return !isOfTestCopy && (orphan.end.index > newest.end.index || changedAt > backup.backup.madeAt)
-        }
-    }
-
-    /// Reading a packed file can take long, so this skips those that are outdated by their name or their time.
-    private func readPackedFiles(_ reach: Reach) {
-        var unpacked = UnpackedFiles(files)
-        for file in damagedFiles where losesEntries(file, reach) {
-            guard let packed: PackedFile = file.packed else { continue }
-            note(unpacked.content(of: packed) { file.kind != .archive || reach.isLater($0) }, of: packed)
         }
     }
 

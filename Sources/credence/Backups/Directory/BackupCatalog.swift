@@ -94,25 +94,9 @@ final class BackupCatalog {
                 base: outline.base, reached: last, end: outline.end, hasPartialEntry: outline.endsWithinEntry))
     }
 
-    /// Adds the content of a packed file to its warning. A file that hides nothing needs none.
-    func note(_ content: PackedContent, of packed: PackedFile) {
-        guard let position: Int = damagedFiles.firstIndex(where: { $0.path == packed.path }) else { return }
-        damagedFiles[position].content = content
-        switch content {
-        case .nothing:
-            damagedFiles.remove(at: position)
-        case .entries(let path):
-            damagedFiles[position].problem += " (it has \(path), which the directory lacks)"
-        case .unsearched(let path):
-            damagedFiles[position].problem += " (it has \(path), which was not searched)"
-        case .unreadable:
-            damagedFiles[position].problem += " (it could not be read\(packed.program.map { " with \($0)" } ?? ""))"
-        }
-    }
-
-    /// Whether each of these losses is only an archive whose content is unknown.
+    /// Whether each of these losses is only an archive, whose content is unknown.
     func areUnreadArchives(_ losses: [String]) -> Bool {
-        let unread: [DamagedFile] = damagedFiles.filter { $0.kind == .archive && $0.content?.isUncertain == true }
+        let unread: [DamagedFile] = damagedFiles.filter { $0.kind == .archive }
         return Set(losses).isSubset(of: unread.map(\.problem))
     }
 

@@ -95,9 +95,9 @@ struct BackupFiles {
             // If it is named like a backup or an export, the next step reports the cause.
         }
         if let compression = BinaryInput.compression(of: start[...]) {
-            add(PackedFile(path: path, compression: compression))
+            add(packed: path, format: compression.description)
         } else if path.hasSuffix(".tar") {
-            add(PackedFile(path: path, compression: nil))
+            add(packed: path, format: "a tar archive")
         } else if isNamedAsBackup || Backup.isOne(path) {
             do throws(BackupFault) { backups.append(ListedBackup(path: path, backup: try Backup.describe(path))) } catch
             {
@@ -110,19 +110,17 @@ struct BackupFiles {
         }
     }
 
-    private mutating func add(_ packed: PackedFile) {
-        let path: String = packed.path
-        let format: String = packed.compression?.description ?? "a tar archive"
+    private mutating func add(packed path: String, format: String) {
         let problem: String = "skipped \(path), which is \(format); unpack any backups and exports, and move it away"
         guard let kind: BackupFileName.Kind = BackupFileName(path).kind else { return skipped.append(problem) }
         let unpackedPath: String = path.lastIndex(of: ".").map { String(path[..<$0]) } ?? path
         guard kind != .archive, let unpacked = try? FileFacts(of: unpackedPath) else {
-            return unusable.append(DamagedFile(path: path, kind: kind, problem: problem, packed: packed))
+            return unusable.append(DamagedFile(path: path, kind: kind, problem: problem))
         }
         // The timer extends an export every minute, so an unpacked file of the same name can be older.
         let mayBeLonger: Bool = Self.unpackedSize(ofGzip: path) ?? .max > unpacked.byteCount
         if kind == .export, mayBeLonger {
-            unusable.append(DamagedFile(path: path, kind: kind, problem: problem, exceedsCopy: true, packed: packed))
+            unusable.append(DamagedFile(path: path, kind: kind, problem: problem, exceedsCopy: true))
         } else {
             skipped.append("skipped \(path), which is \(format)")
         }

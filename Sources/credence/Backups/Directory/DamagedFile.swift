@@ -14,8 +14,4 @@ struct DamagedFile {
     var hasPartialEntry: Bool = false
     /// True for a compressed export that may be longer than the unpacked one of the same name.
     var exceedsCopy: Bool = false
-    /// Set for an archive or a compressed file.
-    var packed: PackedFile?
-    /// Nil unless the packed file has been read.
-    var content: PackedContent?
 }

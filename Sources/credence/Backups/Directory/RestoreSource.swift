@@ -84,7 +84,6 @@ struct RestoreSource {
         var lines: [String] = ["these archives are newer than the backup, and may have later changes:"]
         lines += archives.map { "  " + Table.printable($0) }
         lines.append("Unpack any backups and exports, and then move each archive out of the directory.")
-        lines.append("An archive that could not be read may be damaged, or need a program that is not installed.")
         return .refused(lines.joined(separator: "\n"))
     }
 
