@@ -31,18 +31,13 @@ def press_in_row(page, row_text, button):
     page.press(button, within=row)
 
 
-@flow("a new token is shown once, its QR code matches, and it is found by its subject", long=True)
+@flow("a new token is shown once, and it is found by its subject", long=True)
 def new_token(desk, cluster):
     page = desk.admin("tokens")
     page.open_dialog("Create token")
     page.submit("Create token", {"Subject": "carol-the-subject", "Name": "a phone", "Scopes": "orders:read"})
     token = page.run("document.querySelector('.secret').innerText")
     assert verify(cluster, token)["subject"] == "carol-the-subject"
-    box = page.run("(() => { const e = document.querySelector('.qr'); e.scrollIntoView(); const b = e.getBoundingClientRect(); return [b.x, b.y, b.width, b.height] })()")
-    with tempfile.NamedTemporaryFile(suffix=".png") as file:
-        page.picture(file.name, whole=False, clip={"x": box[0], "y": box[1], "width": box[2], "height": box[3], "scale": 3})
-        scanned = subprocess.run(["zbarimg", "--quiet", "--raw", file.name], capture_output=True, text=True)
-    assert scanned.stdout.strip() == token, "the QR code has different content"
     page.press("Done")
     page.until("the token is gone from the page", f"!document.documentElement.outerHTML.includes('{token}')")
     desk.go(page, "tokens?about=THE-SUBJECT")

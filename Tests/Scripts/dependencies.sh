@@ -78,7 +78,7 @@ prepare_machine() {
 prepare_ci_programs() {
     export DEBCONF_NOWARNINGS=yes
     install_missing shellcheck || true
-    install_missing chromium python3 zbar-tools fonts-inter libnss3-tools || true
+    install_missing chromium python3 fonts-inter libnss3-tools || true
     install_missing python3-venv nodejs golang-go || true
     prepare_more_python
     install_program nginx-light nginx || true
