@@ -33,6 +33,20 @@ package enum DurationText {
         return try total(of: parts(text), following: habit)
     }
 
+    /// Writes a duration with its largest units first, such as `1d 12h`. Months and years have no fixed length in other
+    /// software, so they are parsed but never written.
+    package static func text(_ seconds: Int64, _ habit: Habit = .usual, unitsMax: Int = .max) -> String {
+        let names: [String] = habit == .incus ? ["w", "d", "H", "M", "S"] : ["d", "h", "m", "s"]
+        var rest: Int64 = seconds
+        var parts: [String] = []
+        for name in names {
+            guard let unit: Int64 = unitSeconds(name), rest >= unit else { continue }
+            parts.append("\(rest / unit)\(name)")
+            rest %= unit
+        }
+        return parts.isEmpty ? "0" + names[names.count - 1] : parts.prefix(unitsMax).joined(separator: " ")
+    }
+
     /// Chooses the table of units, and rejects a unit that could mean either minutes or months.
     private static func total(of parts: [Part], following habit: Habit) throws(Flaw) -> Int64 {
         if habit == .incus, parts.allSatisfy({ incusUnits[$0.unit] != nil }) {

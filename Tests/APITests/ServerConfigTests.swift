@@ -11,7 +11,7 @@ struct ServerConfigTests {
     ] as [(String, Int64)])
     func spans(text: String, seconds: Int64) throws {
         #expect(try DurationText.seconds(text, .incus) == seconds)
-        #expect(try DurationText.seconds(ExpiryText.text(seconds), .incus) == seconds)
+        #expect(try DurationText.seconds(DurationText.text(seconds, .incus), .incus) == seconds)
     }
 
     @Test("what is no span is none", arguments: ["", " ", "H", "3", "3h 2m", "3H 4H", "-3H", "+3H", "9999999999999999999H", "1.55555H"])

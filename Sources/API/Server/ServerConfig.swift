@@ -12,8 +12,8 @@ enum ServerConfig {
     static func json(_ settings: ClusterSettings) -> JSON {
         let usual = ClusterSettings()
         var config = JSONObject()
-        if settings.addTokenSeconds != usual.addTokenSeconds { config[addTokenExpiry] = .string(ExpiryText.text(settings.addTokenSeconds)) }
-        if settings.joinTokenSeconds != usual.joinTokenSeconds { config[joinTokenExpiry] = .string(ExpiryText.text(settings.joinTokenSeconds)) }
+        if settings.addTokenSeconds != usual.addTokenSeconds { config[addTokenExpiry] = .string(DurationText.text(settings.addTokenSeconds, .incus)) }
+        if settings.joinTokenSeconds != usual.joinTokenSeconds { config[joinTokenExpiry] = .string(DurationText.text(settings.joinTokenSeconds, .incus)) }
         return .object(config)
     }
 

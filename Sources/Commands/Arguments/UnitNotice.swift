@@ -1,3 +1,4 @@
+import Intake
 import Notation
 
 /// Tells the user how a value was read, where a number without a unit can mean something unexpected.
@@ -7,9 +8,7 @@ package enum UnitNotice {
 
     /// A bare `--overlap` means days for the cluster CA, and seconds for a secret.
     static func overlap(seconds: Int64) -> String {
-        let units: [(seconds: Int64, name: String)] = [(86_400, "day"), (3_600, "hour"), (60, "minute")]
-        let unit = units.first { seconds > 0 && seconds.isMultiple(of: $0.seconds) } ?? (seconds: 1, name: "second")
-        return "The requested overlap is \(PlanText.counted(seconds / unit.seconds, unit.name))."
+        "The requested overlap is \(DurationText.text(seconds))."
     }
 
     /// Returns nil unless the time is a number that was probably meant as a duration.

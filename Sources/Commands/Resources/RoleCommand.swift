@@ -2,6 +2,7 @@ import ArgumentParser
 import Bodies
 import HTTP
 import HTTPTypes
+import Intake
 import JOSE
 
 /// `credence role`.
@@ -56,13 +57,6 @@ struct RoleCommand: Noun {
             "these certificates were issued through the role and stay trusted; see `credence revoke`")
         format.show(certificates, columns: [.init("NAME", \.name), .init("FINGERPRINT", \.fingerprint)])
     }
-
-    /// A lifetime in the largest unit that divides it.
-    static func lifetimeText(_ seconds: Int64) -> String {
-        let units: [(seconds: Int64, suffix: String)] = [(86_400, "d"), (3_600, "h"), (60, "m")]
-        guard let unit = units.first(where: { seconds % $0.seconds == 0 }) else { return "\(seconds)s" }
-        return "\(seconds / unit.seconds)\(unit.suffix)"
-    }
 }
 
 extension RoleCommand {
@@ -114,7 +108,7 @@ extension RoleCommand {
                     .init("SCOPES", \.scopes), .init("AUDIENCES", \.audiences).optional(priority: 1),
                     .init("PROJECTS", \.projects).optional(),
                     .init("MAX LIFETIME") { role in
-                        role.expiresInMax > 0 ? .string(RoleCommand.lifetimeText(role.expiresInMax)) : nil
+                        role.expiresInMax > 0 ? .string(DurationText.text(role.expiresInMax)) : nil
                     }.optional(),
                 ])
         }

@@ -1,4 +1,5 @@
 import Cluster
+import Intake
 import JOSE
 import Notation
 
@@ -35,12 +36,6 @@ enum BackupText {
 
     /// The two largest units.
     static func age(of backup: Backup, now: Int64) -> String {
-        var left = max(0, now - backup.madeAt)
-        var parts: [String] = []
-        for (unit, seconds) in [("d", Int64(86_400)), ("h", 3_600), ("min", 60), ("s", 1)] {
-            if left >= seconds || unit == "s" && parts.isEmpty { parts.append("\(left / seconds) \(unit)") }
-            left %= seconds
-        }
-        return parts.prefix(2).joined(separator: " ")
+        DurationText.text(now - backup.madeAt, unitsMax: 2)
     }
 }
