@@ -198,7 +198,10 @@ struct ConsoleSignInTests {
             #expect(answer.json["user"] == "laptop" && answer.json["scopes"] == ["admin"], "\(answer)")
             let token = try await owner.token()
             #expect(try await owner.status("GET", "/1.0/audit", token: token) == 200)
-            guard case .tlsWith(let certificate) = owner.channel else { return }
+            guard case .tlsWith(let certificate) = owner.channel else {
+                Issue.record("the browser has no certificate")
+                return
+            }
             _ = try await served.operate("POST", "/1.0/revocations", ["certificate": .string(certificate.fingerprint)])
             #expect(try await served.send("GET", "/1.0/audit", token: token).status == 403)
             for more in [["restricted": true], nil] as [JSONObject?] {

@@ -22,11 +22,11 @@ struct ByteStreamTests {
             let collected = Collector()
             pair.server.onBytes = { collected.append($0) }
             pair.client.write([1, 2, 3])
-            await exchangeOnAnotherConnection(on: loop)
+            try await exchangeOnAnotherConnection(on: loop)
             #expect(collected.bytes.isEmpty)
             #expect(await pair.server.read(3) == [1, 2, 3])
             pair.client.write([4])
-            await exchangeOnAnotherConnection(on: loop)
+            try await exchangeOnAnotherConnection(on: loop)
             #expect(await pair.server.read(1) == [4])
         }
     }
@@ -165,7 +165,7 @@ struct ByteStreamTests {
             let peer = try #require(pair.server.peerAddress)
             let closed = pair.server.closeReason()
             pair.server.write([1])
-            await exchangeOnAnotherConnection(on: loop)
+            try await exchangeOnAnotherConnection(on: loop)
             // Closing with unread input makes TCP reset the connection (RFC 2525 §2.17).
             pair.client.close()
             pair.server.resumeReading()
@@ -174,8 +174,8 @@ struct ByteStreamTests {
     }
 
     /// Proves that the kernel and the loop have had time for what was sent before, without a clock.
-    private func exchangeOnAnotherConnection(on loop: EventLoop) async {
-        guard let pair = try? await connection(.tcp, on: loop) else { return }
+    private func exchangeOnAnotherConnection(on loop: EventLoop) async throws {
+        let pair = try await connection(.tcp, on: loop)
         pair.client.write([9])
         #expect(await pair.server.read(1) == [9])
         pair.client.close()

@@ -164,9 +164,11 @@ extension ClusterTests {
             try await withCluster { cluster in
                 let first = await cluster[0]
                 #expect(try await first.operate("cluster", "wait", "--voters", "3").exitCode == 0)
+                let tolerance = "1 may fail"
+                #expect(try await first.operate("doctor", "--format", "csv").output.contains(tolerance))
                 try await cluster.kill(cluster[2])
                 let doctor = try await first.operate("doctor", "--format", "csv")
-                #expect(doctor.exitCode == 1 && !doctor.output.contains("1 may fail"), "\(doctor.transcript)")
+                #expect(doctor.exitCode == 1 && !doctor.output.contains(tolerance), "\(doctor.transcript)")
                 _ = try await cluster.end(first, by: .terminate)
                 try await cluster.kill(cluster[1])
                 try await cluster.launch(first, arguments: ["--advertise", "127.0.0.1:1"])
