@@ -112,6 +112,8 @@ package final class PrivateKey: Sendable {
         else {
             throw OpenSSLErrorQueue.drain("signing")
         }
+        // The context signs once, so OpenSSL need not copy it.
+        unsafe EVP_MD_CTX_set_flags(context, EVP_MD_CTX_FLAG_FINALISE)
         // DER is longer than r ‖ s by its headers and sign bytes.
         let signature = unsafe Self.sign(message, context, byteCountMax: byteCount + 16)
         guard !signature.isEmpty else { throw OpenSSLErrorQueue.drain("signing") }

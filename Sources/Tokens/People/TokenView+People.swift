@@ -18,7 +18,8 @@ extension TokenView {
         if token.issuerRevocationName != nil { return Principal.digest(of: token.subject) }
         if let digest: String = token.lineage.person { return digest }
         // An unnamed admin token from before `Feature.people` has no claim, but its record names its creator.
-        guard let record: NamedTokenRecord = state.namedTokens[token.tokenID], actsAsOrigin(token, aliases: []),
+        guard token.trace.steps.count == 1, let record: NamedTokenRecord = state.namedTokens[token.tokenID],
+            Self.isUnnamed(record),
             state.issuer(ofPrefixedSubject: record.createdBy) != nil
         else { return nil }
         return origin(of: token)
