@@ -57,6 +57,7 @@ package struct WebURL: Sendable, Hashable, CustomStringConvertible {
     package func absolute(_ reference: String) -> String {
         // Foundation rejects an empty reference.
         guard let url = URL(string: reference.isEmpty ? "#" : reference, relativeTo: URL(string: description)),
+            url.host() != nil,
             var parts = URLComponents(url: url.absoluteURL.standardized, resolvingAgainstBaseURL: false)
         else { return reference }
         parts.scheme = parts.scheme?.lowercased()
