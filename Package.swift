@@ -101,7 +101,7 @@ let package = Package(
         layer("Commands", ["CredenceCLinux", "Bodies", "Health", "SignIn", "Probing", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", "YAMLSyntax", httpTypes, arguments], settings: unoptimized),
         .executableTarget(
             name: "credence",
-            dependencies: ["Commands", "Bodies", "API", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", "YAMLSyntax", "Systemd", httpTypes, logging, arguments],
+            dependencies: ["Commands", "Bodies", "API", "Console", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", "YAMLSyntax", "Systemd", httpTypes, logging, arguments],
             swiftSettings: unoptimized),
         layer("CredenceClient", [httpTypes, logging] + httpClient, settings: strict),
         layer("CredenceHummingbird", ["CredenceClient", httpTypes, logging, hummingbird], settings: strict),

@@ -2,6 +2,7 @@ package import Crypto
 import FoundationEssentials
 internal import Glibc
 import Health
+import Notation
 import Synchronization
 
 /// What a command learns from the process around it and how it speaks to it: the main file here that

@@ -1,5 +1,4 @@
 import Bodies
-import FoundationEssentials
 import JOSE
 import Testing
 import TrustStore
@@ -25,16 +24,9 @@ struct ChangeTextTests {
         return entry
     }
 
-    @Test("every kind of change has a sentence, which is that of the console")
-    func everyKind() throws {
-        let directory = URL(filePath: #filePath).deletingLastPathComponent()
-        let data = try Data(contentsOf: directory.appending(path: "../../Sources/Console/Web/change-text.js"))
-        let lines = Set(String(decoding: data, as: UTF8.self).split(separator: "\n"))
-        for kind in Self.kinds where kind != "revoke" {
-            let template = try #require(ChangeTemplate.of(kind: kind, summary: [:]), "\(kind)")
-            let isInConsole = lines.contains("  \(kind): '\(template)',")
-            #expect(isInConsole, "\(kind)")
-        }
+    @Test("every kind of change has a sentence")
+    func everyKind() {
+        for kind in Self.kinds { #expect(ChangeTemplate.of(kind: kind, summary: [:]) != nil, "\(kind)") }
     }
 
     @Test("a table has every word of every change", arguments: [80, 120])

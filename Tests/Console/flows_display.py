@@ -121,7 +121,7 @@ def charts(desk, cluster):
 def audit_kinds(desk, cluster):
     sources = pathlib.Path(__file__).parents[2] / "Sources"
     kinds = {kind for file in (sources / "TrustStore").rglob("*.swift") for kind in re.findall(r'static let kind\b[^\n"]*"(\w+)"', file.read_text())}
-    described = set(re.findall(r"^  (\w+): '", (sources / "Console/Web/change-text.js").read_text(), re.M)) | {"revoke"}
+    described = set(re.findall(r'^    "(\w+)": ', (sources / "Console/Web/change-sentences.js").read_text(), re.M)) | {"revoke"}
     assert len(kinds) > 50 and not kinds - described, kinds - described
 
 

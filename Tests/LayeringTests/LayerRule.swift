@@ -47,7 +47,7 @@ struct LayerRule: Sendable, CustomTestStringConvertible {
         LayerRule("API", imports: ["Bodies", "Health", "SignIn", "Console", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Raft", "Notation"]),
         LayerRule(
             "credence",
-            imports: ["Commands", "Bodies", "API", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", "YAMLSyntax", "Systemd"]),
+            imports: ["Commands", "Bodies", "API", "Console", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", "YAMLSyntax", "Systemd"]),
         LayerRule("CredenceClient"),
         LayerRule("CredenceHummingbird", imports: ["CredenceClient"]),
     ]

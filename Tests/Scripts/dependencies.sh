@@ -65,7 +65,6 @@ prepare_machine() {
     install_missing "${chaos_packages[@]}" xz-utils || true
     install_missing strace || true
     install_missing sqlite3 || true
-    install_missing zip unzip || true
     if prepare_python; then
         CREDENCE_PYTHON="$(find_python)"
         export CREDENCE_PYTHON
