@@ -212,6 +212,22 @@ record_issuing() { # side
     OWNER=X-Auth-Token-Id check_issued "$name" "$verify_path"
 }
 
+record_granting() { # side
+    local name="$1-issue" basic
+    basic="$(jq --join-output '"\(.client_id):\(.client_secret)"' "$work/$name.client" | base64 --wrap 0)"
+    # The response has no ID, so the end of the signature stands for the token.
+    CREDENTIALS="$work/issued" TOKEN='"access_token":"([^"]+)"' OWNER='"access_token":"[^".]+%.[^".]+%.([^"]+)"' BODY="grant_type=client_credentials&scope=$scope" \
+        load issue "$name" --header "Authorization: Basic $basic" --header 'Content-Type: application/x-www-form-urlencoded' "${url[$name]}/oauth2/token"
+    record "issuing a token at /oauth2/token: CPU µs per request" "$1" "$load_cpu"
+    OWNER='' check_issued "$name" "$verify_path"
+}
+
+record_issuing_floor() {
+    OWNER='' present floor "$verify_path" "$tokens" 1
+    record "$issue_measurement" floor "$load_cpu"
+    record "issuing a token at /oauth2/token: CPU µs per request" floor "$load_cpu"
+}
+
 record_issuing_in_vault() {
     issue_in_vault batch "$work/issued"
     record "$issue_measurement" vault "$load_cpu"
@@ -226,8 +242,10 @@ row_issue() {
     step "Issuing tokens over TLS 1.3 with $connections connections"
     for side in "${credence_sides[@]}"; do
         start_pinned_member "$side" "$side-issue"
-        cases+=("record_issuing $side")
+        ask_member "$side-issue" client create bench --scope "$scope" --audience "$audience" --format json >"$work/$side-issue.client"
+        cases+=("record_issuing $side" "record_granting $side")
     done
+    if start_floor; then cases+=(record_issuing_floor); fi
     if start_vault; then cases+=(record_issuing_in_vault); fi
     interleave "${cases[@]}"
 }
