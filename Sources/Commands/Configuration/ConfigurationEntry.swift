@@ -1,5 +1,6 @@
 import Crypto
 import JOSE
+import Notation
 import TrustStore
 
 /// One resource, as the file describes it or as the cluster has it.
@@ -41,9 +42,10 @@ struct ConfigurationEntry: Sendable {
             values = kind.fields.canonical(.object(values))
         }
         self.values = values
-        if let pem = values["certificate"]?.stringValue, let certificate = try? Certificate(pem: pem) {
-            validity = Validity(from: certificate.notBeforeAt, until: certificate.notAfterAt)
-            id = certificate.fingerprint
+        // The reader or a member has checked the certificate, and OpenSSL is slow to decode one.
+        if let pem = values["certificate"]?.stringValue, let der: [UInt8] = (try? PEM.decode(pem))?.first?.bytes {
+            validity = CertificateEnd.validity(ofDER: der).map { Validity(from: $0.notBeforeAt, until: $0.notAfterAt) }
+            id = Hex.encode(SHA256.hash(der))
         } else {
             let idField = kind == .clients ? "client_id" : "name"
             validity = nil

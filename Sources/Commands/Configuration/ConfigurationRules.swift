@@ -134,16 +134,14 @@ enum ConfigurationRules {
     }
 
     private static func checkCertificate(_ entry: ConfigurationEntry) throws(Flaw) {
-        let isAuthority: Bool = (try? Certificate(pem: entry.text("certificate")))?.isAuthority == true
-        try require(
-            isAuthority || entry.kind == .certificates, "certificate",
-            "is not a CA certificate; list it under certificates")
         let projects: [String] = entry.texts("projects")
         guard entry.kind == .authorities else {
             return try check(
                 ChangeCertificate(
                     fingerprint: entry.id, name: entry.name, summary: entry.text("description"), projects: projects))
         }
+        let isAuthority: Bool = (try? Certificate(pem: entry.text("certificate")))?.isAuthority == true
+        try require(isAuthority, "certificate", "is not a CA certificate; list it under certificates")
         if let rule: String = RevocationListURL.flaw(in: entry.text("crl_url")) {
             try require(entry.text("crl_url").isEmpty, "crl_url", RefusalWording.text(forRule: rule))
         }

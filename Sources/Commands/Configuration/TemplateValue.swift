@@ -1,4 +1,5 @@
 import JOSE
+import Notation
 import YAMLSyntax
 
 /// A value that a template tool has probably left unfilled, or has written in its own notation.
@@ -46,7 +47,7 @@ struct TemplateValue: Sendable {
     }
 
     private static func hasPlaceholder(_ text: String) -> Bool {
-        guard text.utf8.contains(where: "${<".utf8.contains) else { return false }
+        guard "${<".utf8.contains(where: { text.utf8.span.firstIndex(of: $0, from: 0) != nil }) else { return false }
         let hasVariable: Bool = zip(text, text.dropFirst()).contains {
             $0 == "$" && ($1.isUppercase || "{(".contains($1))
         }
