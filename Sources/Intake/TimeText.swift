@@ -59,6 +59,7 @@ package enum TimeText {
 
     /// Returns nil if the text is not Unix seconds, a date or a timestamp.
     private static func absoluteRange(_ text: String) throws(Flaw) -> ClosedRange<Int64>? {
+        if let seconds = RFC3339.seconds(text) { return seconds...seconds }
         if let seconds = try unixSeconds(text) { return seconds...seconds }
         if text.utf8.count == dateLength, let seconds = midnight(of: text) { return wholeDay(seconds) }
         if let seconds = try TimestampText.seconds(text) { return seconds...seconds }
@@ -94,8 +95,9 @@ package enum TimeText {
                 "this Unix time is after the year 5000; use seconds, not milliseconds")
         }
         // A number such as 20260131 is probably meant as a date.
+        guard text.utf8.count == 8 else { return seconds }
         let date: String = "\(text.prefix(4))-\(text.dropFirst(4).prefix(2))-\(text.dropFirst(6))"
-        if text.utf8.count == 8, midnight(of: date) != nil {
+        if midnight(of: date) != nil {
             throw .ambiguous("write a date as \(date); as Unix seconds, this number is a time in 1970")
         }
         return seconds
