@@ -1,6 +1,6 @@
 package import Bodies
 package import JOSE
-import Notation
+package import Notation
 
 /// Text in columns, for people.
 package struct Table {
@@ -53,15 +53,14 @@ package struct Table {
         }
     }
 
-    private let lines: [[String]]
+    private let lines: [String]
     private let fits: [TableLayout.Fit]
 
     init<Row>(_ columns: [Column<Row>], rows: [Row]) { self.init(columns, lines: rows.map { Self.line(columns, $0) }) }
 
     init<Row>(_ columns: [Column<Row>], lines: [String]) {
-        let cells: [[String]] = lines.map { $0.utf8.split(separator: 0x09, omittingEmptySubsequences: false).map { String(Substring($0)) } }
         fits = columns.map(\.fit)
-        self.lines = [columns.map { $0.heading ?? $0.title }] + cells
+        self.lines = [columns.map { $0.heading ?? $0.title }.joined(separator: "\t")] + lines
     }
 
     /// The cells of a row, separated by tabs. A cell has no control characters.
@@ -71,7 +70,7 @@ package struct Table {
 
     /// - Parameter width: of the terminal; nil for no limit, as for a file.
     package func text(_ style: TextStyle, width: Int? = nil) -> String {
-        TableLayout(lines, fits: fits, width: width).text(style)
+        TableLayout(lines, fits: fits, width: width).text { style.paint($0, .bold) }
     }
 
     package static func lines(of object: JSON) -> String {

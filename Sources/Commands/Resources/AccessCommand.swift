@@ -3,6 +3,7 @@ import Bodies
 import HTTP
 import Intake
 import JOSE
+import Notation
 
 struct AccessCommand: Noun {
     static let configuration = CommandConfiguration(

@@ -3,6 +3,7 @@ import Bodies
 import HTTP
 import HTTPTypes
 import JOSE
+import Notation
 import TrustStore
 
 /// `credence client`.

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Bodies
 import JOSE
+import Notation
 
 /// `credence subject`.
 struct SubjectCommand: Noun {

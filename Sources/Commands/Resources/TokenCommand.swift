@@ -5,6 +5,7 @@ import Intake
 import JOSE
 import Tokens
 import TrustStore
+import Notation
 
 struct TokenCommand: Noun {
     static let configuration = CommandConfiguration(

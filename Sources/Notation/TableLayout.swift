@@ -1,5 +1,3 @@
-import Notation
-
 /// Fits a table into a terminal. Text wraps between words, and wrapping never splits a word, because someone may copy
 /// it.
 package struct TableLayout {
@@ -9,12 +7,14 @@ package struct TableLayout {
     }
 
     /// What may happen to a column if the table is too wide.
-    struct Fit {
+    package struct Fit {
         /// Columns with the lowest priority are omitted first. Nil if the column is always shown.
-        var priority: Int?
-        var shortForm: ShortForm?
+        package var priority: Int?
+        package var shortForm: ShortForm?
         /// Optional columns are omitted before this column wraps at a smaller width.
-        var preferredWidth: Int = 0
+        package var preferredWidth: Int = 0
+
+        package init() {}
     }
 
     private struct Column {
@@ -55,24 +55,31 @@ package struct TableLayout {
     private var omitted: [String] = []
     private let width: Int
 
-    /// - Parameter width: Nil for no limit.
-    init(_ lines: [[String]], fits: [Fit], width: Int?) {
+    /// - Parameters:
+    ///   - rows: The headings come first. Tabs separate the cells of a row.
+    ///   - width: Nil for no limit.
+    package init(_ rows: [String], fits: [Fit], width: Int?) {
+        let lines: [[String]] = rows.map { row in
+            row.utf8.split(separator: UInt8(ascii: "\t"), omittingEmptySubsequences: false).map {
+                String(Substring($0))
+            }
+        }
         columns = fits.enumerated().map { position, fit in Column(lines.map { $0[position] }, fit) }
         self.width = width ?? .max
         guard !self.fits(columns.map(\.width)) else { return }
         columns.removeAll(where: \.isEmpty)
         shortenTimesToDates()
-        let rows = rowsThatSetWidths()
-        var minimums = columns.map { $0.widthMin(ofRows: rows) }
+        let decisive: [Int] = rowsThatSetWidths()
+        var minimums = columns.map { $0.widthMin(ofRows: decisive) }
         omitOptionalColumns(minimums: &minimums)
         narrowWidestColumns(downTo: minimums)
     }
 
-    func text(_ style: TextStyle) -> String {
+    package func text(styleHeading: (String) -> String) -> String {
         var output: [String] = []
         for row in 0..<(columns.first?.cells.count ?? 0) {
             let isHeading = row == 0
-            output += lines(ofRow: row).map { isHeading ? style.paint($0, .bold) : $0 }
+            output += lines(ofRow: row).map { isHeading ? styleHeading($0) : $0 }
         }
         if !omitted.isEmpty {
             output += Self.wrapped("(--format csv also shows: \(omitted.joined(separator: ", ")))", width)
