@@ -24,7 +24,7 @@ package enum KeySetFile {
     }
 
     package static func key(_ bytes: [UInt8], keyID: String? = nil) throws(Flaw) -> JSONObject {
-        guard let json = try? JSON(parsing: PlainText.searchable(bytes)) else { throw .notJSON }
+        guard let json = try? JSON(parsing: PlainText.of(bytes)) else { throw .notJSON }
         return try key(json, keyID: keyID)
     }
 
@@ -35,7 +35,7 @@ package enum KeySetFile {
 extension KeySetFile.Flaw: CustomStringConvertible {
     package var description: String {
         switch self {
-        case .notJSON: "the data is not a JSON Web Key; expected a JSON object"
+        case .notJSON: "the data is not a JSON Web Key; expected a JSON object in UTF-8"
         case .none: "the key set contains no matching private or symmetric key"
         case .several(let ids):
             "the key set contains \(ids.count) keys (\(ids.map { String($0.prefix(64)) }.joined(separator: ", "))); select one of them by its kid"

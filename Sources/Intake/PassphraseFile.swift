@@ -5,7 +5,7 @@ package enum PassphraseFile {
     /// Text loses its byte order mark and its trailing line breaks. Binary data and text in a legacy encoding only lose the
     /// line breaks.
     package static func passphrase(in bytes: [UInt8]) -> [UInt8] {
-        guard let text = String(bytes: bytes, encoding: encoding(of: bytes)) else { return withoutLineBreaks(bytes) }
+        guard let text: String = text(of: bytes) else { return withoutLineBreaks(bytes) }
         let line: [UInt8] = withoutLineBreaks(Array(text.utf8))
         // Random bytes decode to control or replacement characters in any encoding.
         let isText: Bool = String(decoding: line, as: UTF8.self).unicodeScalars.allSatisfy {
@@ -13,6 +13,8 @@ package enum PassphraseFile {
         }
         return isText ? line : withoutLineBreaks(bytes)
     }
+
+    package static func text(of bytes: [UInt8]) -> String? { String(bytes: bytes, encoding: encoding(of: bytes)) }
 
     private static func encoding(of bytes: [UInt8]) -> String.Encoding {
         if PlainText.hasUTF16Mark(bytes) { return .utf16 }

@@ -17,16 +17,22 @@ package enum PlainText {
     /// Decodes UTF-8, or UTF-16 with a byte order mark.
     package static func of(_ bytes: [UInt8]) throws(EncodingError) -> String {
         let isUTF16: Bool = hasUTF16Mark(bytes)
-        // Foundation ignores an incomplete code unit. The zeros of unmarked UTF-16 and of UTF-32 are valid characters.
-        guard !isUTF16 || bytes.count.isMultiple(of: 2),
-            let text = String(bytes: bytes, encoding: isUTF16 ? .utf16 : .utf8), !text.utf8.contains(0)
+        // The zeros of unmarked UTF-16 and of UTF-32 are valid characters.
+        guard !isUTF16 || endsAsUTF16(bytes), let text = String(bytes: bytes, encoding: isUTF16 ? .utf16 : .utf8),
+            !text.utf8.contains(0)
         else { throw EncodingError() }
         return text
     }
 
-    /// For a search for ASCII, such as a PEM block or a secret, in surroundings that may not be text.
+    /// Foundation would ignore an incomplete code unit, and read appended lines of ASCII as other characters.
+    private static func endsAsUTF16(_ bytes: [UInt8]) -> Bool {
+        let hasAppendedLine: Bool = bytes.last == UInt8(ascii: "\n") && bytes.dropLast().last != 0
+        return bytes.count.isMultiple(of: 2) && !hasAppendedLine
+    }
+
+    /// For a search for ASCII, such as a PEM block or a secret. It is found in any encoding, and in a mixture of them.
     package static func searchable(_ bytes: [UInt8]) -> String {
-        (try? of(bytes)) ?? String(decoding: bytes, as: UTF8.self)
+        (try? of(bytes)) ?? String(decoding: bytes.filter { (1..<0xFE).contains($0) }, as: UTF8.self)
     }
 
     /// Replaces every Unicode space with an ASCII space and removes zero-width characters. Windows puts such characters

@@ -18,6 +18,7 @@ package struct PublicKeyFile: Sendable {
 
     package enum Flaw: Error, Equatable, Sendable {
         case unreadable
+        case encoding
         case brokenJSON(JSONError)
         case holdsPrivateKey
         case tooMany(Int)
@@ -101,12 +102,16 @@ package struct PublicKeyFile: Sendable {
     /// Returns nil if the input is not JSON. Input that mentions `"kty"` is meant as a JWK, so its error is reported.
     private static func parsedJSON(_ bytes: [UInt8]) throws(Flaw) -> JSON? {
         let text = PlainText.searchable(bytes)
+        let json: JSON
         do throws(JSONError) {
-            return .some(try JSON(parsing: text))
+            json = try JSON(parsing: text)
         } catch {
             guard !text.contains("\"kty\"") else { throw .brokenJSON(error) }
             return .none
         }
+        // A key's ID can have any character.
+        guard (try? PlainText.of(bytes)) != nil else { throw .encoding }
+        return .some(json)
     }
 
     /// Returns the elements of a JWKS, or a single JWK as the only element.
@@ -198,6 +203,7 @@ extension PublicKeyFile.Flaw: CustomStringConvertible {
         switch self {
         case .unreadable:
             "found no public keys; expected a JSON Web Key Set, or public keys or certificates in PEM format"
+        case .encoding: PlainText.EncodingError().description
         case .brokenJSON(let error): "cannot parse the JSON Web Key: \(error)"
         case .holdsPrivateKey:
             "found a private key, which only the issuer should have; provide the public key instead (openssl pkey -pubout)"

@@ -51,7 +51,7 @@ struct SettingsFileTests {
         ("listen: [::]:8443", 2, "put quotes around"), ("name: m1\n log-level: info", 3, ""), ("name m1", 2, "NAME: VALUE"), ("name: {a: b}", 2, "string or a list"),
         ("peer: [[a]]", 2, "list of strings"), ("name: \"m1", 2, ""), ("name: *x", 2, "alias"), ("name: a\nname: b", 2, "twice, here and on line 3"), ("- name", 2, "NAME: VALUE"),
         ("loglevel: debug", 2, "did you mean log-level?"), ("\nlog_level: debug", 3, "did you mean log-level?"), ("name: m1\nxyz: 1", 3, "the options are data, name"),
-        ("name: “m1”", 2, "typographic"), ("name:\n  first: m1", 3, "string or a list"),
+        ("name: “m1”", 2, "typographic"), ("name: m\u{FFFD}", 2, "UTF-8"), ("name:\n  first: m1", 3, "string or a list"),
     ])
     func refuses(text: String, line: Int, word: String) throws {
         let error = #expect(throws: SettingsFile.Failure.self, "\(text)") { try Self.parse("# first\n" + text) }

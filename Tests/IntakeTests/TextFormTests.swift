@@ -24,11 +24,21 @@ struct PlainTextTests {
     }
 
     @Test(
-        "Windows-1252, UTF-32, and unmarked or truncated UTF-16 are errors",
-        arguments: [[0xFC, 0x62], [0xFF, 0xFE, 0, 0, 0x61, 0, 0, 0], [0x61, 0], [0xFF, 0xFE, 0x61, 0, 0x62]]
+        "Windows-1252, UTF-32, and unmarked, truncated or extended UTF-16 are errors",
+        arguments: [
+            [0xFC, 0x62], [0xFF, 0xFE, 0, 0, 0x61, 0, 0, 0], [0x61, 0], [0xFF, 0xFE, 0x61, 0, 0x62],
+            [0xFF, 0xFE, 0x61, 0, 0x62, 0x0A],
+        ]
             as [[UInt8]])
     func otherEncodings(bytes: [UInt8]) {
         #expect(throws: PlainText.EncodingError.self) { try PlainText.of(bytes) }
+    }
+
+    @Test("a search finds both parts of a file that mixes UTF-8 and UTF-16")
+    func mixed() {
+        let wide = [0xFF, 0xFE] + Self.utf16("one\n", true)
+        let plain = Array("one\n".utf8)
+        for bytes in [wide + plain, plain + wide] { #expect(PlainText.searchable(bytes) == "one\none\n") }
     }
 
     @Test("a passphrase file yields the typed passphrase, and bytes in a legacy encoding are preserved")

@@ -33,9 +33,9 @@ package struct ClusterSecret: Sendable {
 
     /// Reads one secret per line. Blank lines, a byte order mark and whitespace around a secret are ignored.
     package init(file: [UInt8]) throws(Flaw) {
-        // A secret can also be binary.
-        let content: [UInt8] =
-            (try? PlainText.of(file)).map { Array($0.utf8) } ?? Array(file.trimmingPrefix("\u{FEFF}".utf8))
+        // A secret can be binary, so only a file that ends with a line break in UTF-16 is decoded.
+        let text: String? = file.suffix(2) == [0x0A, 0] ? try? PlainText.of(file) : nil
+        let content: [UInt8] = text.map { Array($0.utf8) } ?? Array(file.trimmingPrefix("\u{FEFF}".utf8))
         var secrets: [SecretBytes] = []
         let lines = content.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         for (index, line) in lines.enumerated() {

@@ -67,7 +67,7 @@ package enum Passphrase {
         if bytes.last == UInt8(ascii: "\r") { bytes.removeLast() }
         let former = SecretBytes(bytes)
         // Of `echo` on Windows the blank before the angle bracket is in the file too.
-        let trimmed = SecretBytes(Array(PlainText.trimmed(PlainText.searchable(bytes)).utf8))
+        let trimmed = SecretBytes(Array(PlainText.trimmed(PassphraseFile.text(of: bytes) ?? "").utf8))
         let others = [former, trimmed].filter { $0 != typed && $0.count > 0 }
         if !others.isEmpty, !opens(typed), let other = others.first(where: opens) { return other }
         return typed.count == 0 ? nil : typed

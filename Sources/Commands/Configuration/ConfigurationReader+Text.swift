@@ -5,8 +5,10 @@ extension ConfigurationReader {
     static func withoutSurrogateEscapes(_ text: String) -> String {
         let mayHaveSurrogates: Bool = text.utf8.contains(#"\ud"#.utf8) || text.utf8.contains(#"\uD"#.utf8)
         guard mayHaveSurrogates, (try? JSON(parsing: text)) != nil else { return text }
-        return text.replacing(/"(?:[^"\\]|\\.)*"/.matchingSemantics(.unicodeScalar)) { literal in
-            (try? JSON(parsing: String(literal.output)))?.encodedString ?? String(literal.output)
+        // The first alternative skips an escaped backslash.
+        return text.replacing(/\\\\|\\u[dD][89abAB]..\\u[dD].../.matchingSemantics(.unicodeScalar)) { escape in
+            let decoded: String? = (try? JSON(parsing: "\"\(escape.output)\""))?.encodedString
+            return decoded?.dropFirst().dropLast() ?? escape.output
         }
     }
 
@@ -16,7 +18,7 @@ extension ConfigurationReader {
         let causes: [(position: Int?, message: String)] = [
             (lines.firstIndex { $0.hasPrefix("```") }, "this line is a Markdown fence; delete it"),
             (
-                lines.firstIndex { $0.contains("\u{A0}") },
+                lines.firstIndex { $0.prefix { !"\"'#".contains($0) }.contains("\u{A0}") },
                 "this line has a no-break space; replace each with a plain space"
             ),
         ]

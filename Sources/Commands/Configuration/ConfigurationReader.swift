@@ -268,6 +268,10 @@ struct ConfigurationReader {
         }
         valuesLeft -= text.utf8.count / Self.textBytesPerValue
         guard valuesLeft >= 0 else { return nil }
+        // An editor writes this character for what it could not decode.
+        if text.unicodeScalars.contains("\u{FFFD}") {
+            report(node, "the value is not valid UTF-8; save the file as UTF-8")
+        }
         if name != "description", let value = TemplateValue(node, at: place(of: node), isCondition: isCondition) {
             templateValues.append(value)
         }

@@ -37,11 +37,7 @@ enum ServiceUnit {
         }
         guard isEncrypted else { return try Passphrase.read(path) }
         let command: String = "systemd-creds decrypt --name=\(credentialName) \(ShellWord.quoted(path)) -"
-        guard
-            let line: [UInt8] = ShellCommand.output(of: command).map({
-                Array(PlainText.trimmed(PlainText.searchable($0)).utf8)
-            }), !line.isEmpty
-        else {
+        guard let line: [UInt8] = ShellCommand.output(of: command).map(PassphraseFile.passphrase), !line.isEmpty else {
             throw .refused(
                 "the service reads its passphrase from \(path), but `\(command)` returns none, so nothing was changed")
         }

@@ -106,6 +106,9 @@ enum SettingsFile {
     }
 
     private static func json(_ text: String, _ style: YAML.Style, at place: YAML.Place) throws(Failure) -> JSON {
+        guard !text.unicodeScalars.contains("\u{FFFD}") else {
+            throw Failure(place, "the value is not valid UTF-8; save the file as UTF-8")
+        }
         if let first = text.first, typographicQuotes.contains(first), text.count > 1 {
             throw Failure(place, "typographic quotes would become part of the value; use \" or ' instead")
         }
