@@ -14,6 +14,8 @@ struct RedirectResolutionTests {
             ("", "https://ca.example/pki/old/list?v=1"), ("?", "https://ca.example/pki/old/list?"),
             ("a/b:c", "https://ca.example/pki/old/a/b:c"), ("//cdn.example/a/../b", "https://cdn.example/b"),
             ("HTTP://cdn.example:/a#b", "http://cdn.example/a"), ("//cdn.example#b", "https://cdn.example"),
+            ("/My%20CA x.crl", "https://ca.example/My%20CA%20x.crl"),
+            ("https://a.example/%2B[", "https://a.example/%2B["),
             ("//[::1]:8443?a", "https://[::1]:8443?a"), ("http:/.//cdn.example/", "http:/.//cdn.example/"),
         ])
     func example(reference: String, expected: String) throws {

@@ -55,8 +55,11 @@ package struct WebURL: Sendable, Hashable, CustomStringConvertible {
 
     /// Resolves a reference relative to this URL (RFC 3986 §5.2). The result has no fragment, and is not validated.
     package func absolute(_ reference: String) -> String {
-        // Foundation rejects an empty reference.
-        guard let url = URL(string: reference.isEmpty ? "#" : reference, relativeTo: URL(string: description)),
+        // Foundation rejects an empty reference. To encode one invalid character, it would encode all escapes again.
+        let text: String = reference.isEmpty ? "#" : reference.replacing(" ", with: "%20")
+        guard
+            let url = URLComponents(string: text, encodingInvalidCharacters: false)?.url(
+                relativeTo: URL(string: description)),
             url.host() != nil,
             var parts = URLComponents(url: url.absoluteURL.standardized, resolvingAgainstBaseURL: false)
         else { return reference }
