@@ -47,6 +47,14 @@ package enum DurationText {
         return parts.isEmpty ? "0" + names[names.count - 1] : parts.prefix(unitsMax).joined(separator: " ")
     }
 
+    /// Writes a duration as one word, in the largest unit that divides it.
+    package static func word(_ seconds: Int64) -> String {
+        for name in ["d", "h", "m"] where seconds > 0 {
+            if let unit: Int64 = unitSeconds(name), seconds.isMultiple(of: unit) { return "\(seconds / unit)\(name)" }
+        }
+        return "\(seconds)s"
+    }
+
     /// Chooses the table of units, and rejects a unit that could mean either minutes or months.
     private static func total(of parts: [Part], following habit: Habit) throws(Flaw) -> Int64 {
         if habit == .incus, parts.allSatisfy({ incusUnits[$0.unit] != nil }) {

@@ -6,7 +6,7 @@ import Testing
 struct UnitNoticeTests {
     @Test(
         "an overlap is stated exactly",
-        arguments: [(0, "0s"), (7, "7s"), (5_400, "1h 30m"), (3_600, "1h"), (604_800, "7d")])
+        arguments: [(0, "0s"), (7, "7s"), (5_400, "90m"), (3_600, "1h"), (604_800, "7d")])
     func overlap(seconds: Int64, text: String) {
         #expect(UnitNotice.overlap(seconds: seconds) == "The requested overlap is \(text).")
     }

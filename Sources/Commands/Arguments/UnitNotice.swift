@@ -8,7 +8,7 @@ package enum UnitNotice {
 
     /// A bare `--overlap` means days for the cluster CA, and seconds for a secret.
     static func overlap(seconds: Int64) -> String {
-        "The requested overlap is \(DurationText.text(seconds))."
+        "The requested overlap is \(DurationText.word(seconds))."
     }
 
     /// Returns nil unless the time is a number that was probably meant as a duration.

@@ -108,7 +108,7 @@ extension RoleCommand {
                     .init("SCOPES", \.scopes), .init("AUDIENCES", \.audiences).optional(priority: 1),
                     .init("PROJECTS", \.projects).optional(),
                     .init("MAX LIFETIME") { role in
-                        role.expiresInMax > 0 ? .string(DurationText.text(role.expiresInMax)) : nil
+                        role.expiresInMax > 0 ? .string(DurationText.word(role.expiresInMax)) : nil
                     }.optional(),
                 ])
         }
