@@ -125,8 +125,10 @@ struct LeakedTextTests {
     }
 
     @Test(
-        "a secret is found if source code joins it from one string on each line",
-        arguments: [#"  "@" +"#, "    '@'", #"$token .= "@";"#, #"  + f"@""#, "  `@`,", #""@" & _"#])
+        "a secret is found if source code joins it from several strings",
+        arguments: [
+            #"  "@" +"#, "    '@'", #"$token .= "@";"#, #"  + f"@""#, "  `@`,", #""@" & _"#, #""@"  # it's "prod""#,
+        ])
     func concatenated(form: String) {
         var random = SplitMix64(seed: 1)
         for secret in [Self.jwt, LeakSamples.apiKey(using: &random)] {
@@ -135,6 +137,7 @@ struct LeakedTextTests {
                 let leak = LeakedText(
                     "token =\n" + pieces.map { form.replacing("@", with: $0) }.joined(separator: "\n"))
                 #expect(leak.candidates.contains(secret) && leak.cutJWTs.isEmpty, "width \(width)")
+                #expect(LeakedText("t = '" + pieces.joined(separator: "' + '") + "'").candidates.contains(secret))
             }
         }
     }

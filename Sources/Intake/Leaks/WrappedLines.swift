@@ -10,6 +10,8 @@ struct WrappedLines {
     private static let signs = ByteClass("+-")
     private static let quotes = ByteClass("\"'`")
 
+    private static let operators = ByteClass(" \t+.&|")
+
     let lines: [ArraySlice<UInt8>]
     /// A shell continues a line with a backslash. Quoted-printable mail uses `=`.
     private var trailingMarks: ByteClass = Self.shellMarks
@@ -38,20 +40,32 @@ struct WrappedLines {
     /// The same, for lines that each have a prefix: the sign of a diff, the offset of a dump, the fields of a log, or the
     /// code around a string.
     var wordsJoinedPastPrefixes: [ArraySlice<UInt8>] {
-        guard lines.count > 1 else { return [] }
         let isVisible: (UInt8) -> Bool = ByteClass.visible.contains
         let withoutSigns: [ArraySlice<UInt8>] = lines.map {
             $0.first.map(Self.signs.contains) == true ? $0.dropFirst() : []
         }
         let withoutFirstWords: [ArraySlice<UInt8>] = lines.map { withoutMarks($0).drop(while: isVisible) }
         let lastWords: [ArraySlice<UInt8>] = lines.map { $0.suffix($0.reversed().prefix(while: isVisible).count) }
-        return [withoutSigns, withoutFirstWords, lastWords, lines.map(Self.quotedPart)].flatMap(joinedWords(of:))
+        let strings: [[ArraySlice<UInt8>]] = lines.map(Self.strings)
+        let readings = [
+            withoutSigns, withoutFirstWords, lastWords, strings.map { $0.first ?? [] }, strings.map { $0.last ?? [] },
+        ]
+        return readings.flatMap(joinedWords(of:)) + strings.joined()
     }
 
-    /// What is between the first and the last quotation mark.
-    private static func quotedPart(of line: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
-        let rest: ArraySlice<UInt8> = line.drop { !quotes.contains($0) }.dropFirst()
-        return rest.lastIndex(where: quotes.contains).map { rest[..<$0] } ?? []
+    /// The quoted strings in a line of code. Those that only an operator separates count as one.
+    private static func strings(in line: ArraySlice<UInt8>) -> [ArraySlice<UInt8>] {
+        guard let quote: UInt8 = line.first(where: quotes.contains) else { return [] }
+        let parts: [ArraySlice<UInt8>] = line.split(separator: quote, omittingEmptySubsequences: false)
+        var strings: [ArraySlice<UInt8>] = []
+        for position in stride(from: 1, to: parts.count - 1, by: 2) {
+            if !strings.isEmpty, parts[position - 1].allSatisfy(operators.contains) {
+                strings[strings.count - 1] += parts[position]
+            } else {
+                strings.append(parts[position])
+            }
+        }
+        return strings
     }
 
     private func joinedWords(of lines: [ArraySlice<UInt8>]) -> [ArraySlice<UInt8>] {
