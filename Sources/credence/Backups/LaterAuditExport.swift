@@ -36,10 +36,14 @@ enum LaterAuditExport {
         let newer: ListedBackup? = files.backups.first {
             $0.backup.clusterID == backup.clusterID && $0.backup.index > known.lastIndex
         }
-        let afterGap: String? = files.exportPaths.first {
-            ExportOutline(reading: $0).base?.index ?? 0 > known.lastIndex
+        let afterGap: String? = files.exportPaths.first { path in
+            guard ExportOutline(reading: path).base?.index ?? 0 > known.lastIndex else { return false }
+            let clusterID: String? = ExportContents(reading: path).spans.first?.clusterID
+            return clusterID ?? backup.clusterID == backup.clusterID
         }
-        let damaged: DamagedFile? = files.unusable.first { $0.kind != .archive }
+        let damaged: DamagedFile? = files.unusable.first {
+            $0.kind != .archive || files.mayHideChanges(archive: $0.path, after: backup)
+        }
         guard let later: String = export(continuing: known, in: files) ?? newer?.path ?? afterGap ?? damaged?.path
         else {
             return
@@ -47,7 +51,7 @@ enum LaterAuditExport {
         throw .refused(
             Table.printable(
                 "\(later) may have revocations that this restore lacks; restore the directory \(files.directory) instead, "
-                    + "or undo all later revocations with --no-keep-revocations"))
+                    + "move an unrelated file away, or undo all later revocations with --no-keep-revocations"))
     }
 
     /// Throws if an export that `member wipe` has left in the data directory has a change that the restore has not read.

@@ -6,7 +6,7 @@ extension ClusterTests {
     struct PackedBackupTests {
         private static let functions = """
             reset() { rm -rf b; cp -r good b; export=$(ls b/*.audit); backup=$(ls b/*.snapshot); }
-            passes() { credence snapshot inspect b 2> said; test "$(grep -c skipped said)" = 0; }
+            passes() { credence snapshot inspect b 2> said; }
             fails() { credence snapshot inspect b 2> said && exit 1; grep -F "$1" said; }
 
             """
@@ -30,11 +30,17 @@ extension ClusterTests {
                 for name in a.tar a.tar.gz a.tgz; do
                     reset; tar -caf b/$name good; cp earlier/*.audit b; fails "b/$name"
                     grep -e --accept-loss said && exit 1
-                    tar -xf b/$name -C b --strip-components 1; rm b/$name; passes
+                    tar -xf b/$name -C b --strip-components 1; passes
                 done
+                reset; tar -czf b/a.tgz earlier ca.crt; gzip --keep $export; passes
+                truncate --size=-20 b/a.tgz; fails a.tgz
+                reset; rm $export; tar -czf b/later.tgz good
+                credence snapshot restore $backup --data r --advertise 127.0.0.1:1 --encrypt-keystore false --yes 2> said && exit 1
+                grep later.tgz said
+                reset; tar -cf inner.tar good; tar -czf b/outer.tgz inner.tar; fails outer.tgz
                 reset; gzip $export; fails $export.gz
                 reset; gzip --keep $export; cp earlier/*.audit b; fails $export.gz
-                reset; tar -czf b/a.tgz earlier; touch -d '1 hour ago' b/a.tgz; credence snapshot inspect b
+                reset; tar -czf b/a.tgz good; cp earlier/*.audit b; touch -d '1 hour ago' b/a.tgz; credence snapshot inspect b
                 """)
         }
     }

@@ -1,5 +1,4 @@
 import Cluster
-import EventLoop
 
 /// Finds the files that have later entries, which no restore can use.
 extension BackupCatalog {
@@ -46,7 +45,7 @@ extension BackupCatalog {
         let name = BackupFileName(file.path)
         let isOutdated: Bool? = reach.isOutdated(name)
         switch file.kind {
-        case .archive: return (try? FileFacts(of: file.path))?.modifiedAt ?? .max >= reach.backup.backup.madeAt
+        case .archive: return files.mayHideChanges(archive: file.path, after: reach.backup.backup)
         case .export where file.exceedsCopy: return isOutdated != true
         case .backup: return isOutdated == false && !hasIntactFile(namedLike: name)
         case .export: return losesEntries(ofExport: file, name, isOutdated: isOutdated == true, reach)

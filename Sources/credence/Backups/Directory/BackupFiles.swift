@@ -118,7 +118,7 @@ struct BackupFiles {
             return unusable.append(DamagedFile(path: path, kind: kind, problem: problem))
         }
         // The timer extends an export every minute, so an unpacked file of the same name can be older.
-        let mayBeLonger: Bool = Self.unpackedSize(ofGzip: path) ?? .max > unpacked.byteCount
+        let mayBeLonger: Bool = Self.unpackedSize(of: path) ?? .max > unpacked.byteCount
         if kind == .export, mayBeLonger {
             unusable.append(DamagedFile(path: path, kind: kind, problem: problem, exceedsCopy: true))
         } else {
@@ -126,12 +126,8 @@ struct BackupFiles {
         }
     }
 
-    /// A gzip file ends with this size, modulo 2^32 (RFC 1952, section 2.3.1). Nil for another format.
-    private static func unpackedSize(ofGzip path: String) -> UInt64? {
-        let count: Int = MemoryLayout<UInt32>.size
-        guard path.hasSuffix(".gz"), let size = (try? FileFacts(of: path))?.byteCount, size > count,
-            let bytes = try? PrivateFile.read(path, from: size - UInt64(count), countMax: count)
-        else { return nil }
-        return bytes.reversed().reduce(0) { $0 << 8 | UInt64($1) }
+    /// Whether the archive is as new as the backup, and may have a file that the directory lacks.
+    func mayHideChanges(archive path: String, after backup: Backup) -> Bool {
+        (try? FileFacts(of: path))?.modifiedAt ?? .max >= backup.madeAt && mayLackFile(ofArchive: path)
     }
 }
