@@ -6,6 +6,7 @@ import EventLoop
 import FoundationEssentials
 import JOSE
 import Logging
+import Notation
 import Testing
 
 @testable import Commands

@@ -161,8 +161,9 @@ struct APIKeyFileTests {
     @Test("a subject in a legacy encoding is an error, because it would become another subject")
     func encoding() {
         #expect(throws: APIKeyFile.Flaw.self) { try Self.keys(Array("sha256,subject\n\(Self.hex),Zo".utf8) + [0xEB]) }
-        let line = Array(#"{"sha256":"\#(Self.hex)","subject":"Zo"#.utf8) + [0xEB] + Array(#""}"#.utf8)
-        for bytes in [line, "sha256,subject\n".utf8.flatMap { [$0, 0] }] {
+        let line: [UInt8] = Array(#"{"sha256":"\#(Self.hex)","subject":"Zo"#.utf8) + [0xEB] + Array(#""}"#.utf8)
+        let unmarked: [UInt8] = "sha256,subject\n".utf8.flatMap { [$0, 0] }
+        for bytes in [line, unmarked] {
             let flaw = #expect(throws: APIKeyFile.Flaw.self) { try Self.keys(bytes) }
             #expect(flaw?.message.contains("UTF-8") == true)
         }
