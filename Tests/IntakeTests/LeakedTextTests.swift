@@ -137,7 +137,13 @@ struct LeakedTextTests {
                 let leak = LeakedText(
                     "token =\n" + pieces.map { form.replacing("@", with: $0) }.joined(separator: "\n"))
                 #expect(leak.candidates.contains(secret) && leak.cutJWTs.isEmpty, "width \(width)")
-                #expect(LeakedText("t = '" + pieces.joined(separator: "' + '") + "'").candidates.contains(secret))
+                for text in [
+                    #"h["key"] = '\#(pieces.joined(separator: "' + '"))'"#,
+                    #"{"key": "Bearer " + "\#(pieces.joined(separator: "\" +\n \""))", "accept": "x"}"#,
+                    #"{"code":"t = \"\#(pieces.joined(separator: #"\" +\n \""#))\""}"#,
+                ] {
+                    #expect(LeakedText(text).candidates.contains(secret), "\(text)")
+                }
             }
         }
     }

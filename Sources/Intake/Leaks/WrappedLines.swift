@@ -47,23 +47,26 @@ struct WrappedLines {
         let withoutFirstWords: [ArraySlice<UInt8>] = lines.map { withoutMarks($0).drop(while: isVisible) }
         let lastWords: [ArraySlice<UInt8>] = lines.map { $0.suffix($0.reversed().prefix(while: isVisible).count) }
         let strings: [[ArraySlice<UInt8>]] = lines.map(Self.strings)
-        let readings = [
-            withoutSigns, withoutFirstWords, lastWords, strings.map { $0.first ?? [] }, strings.map { $0.last ?? [] },
-        ]
-        return readings.flatMap(joinedWords(of:)) + strings.joined()
+        let allStrings: [ArraySlice<UInt8>] = strings.map { ArraySlice($0.joined(separator: " ".utf8)) }
+        // A comment after a string can have quotes too.
+        let firstStrings: [ArraySlice<UInt8>] = strings.map { $0.first ?? [] }
+        return [withoutSigns, withoutFirstWords, lastWords, allStrings, firstStrings].flatMap(joinedWords(of:))
+            + allStrings
     }
 
-    /// The quoted strings in a line of code. Those that only an operator separates count as one.
+    /// What is between the quotation marks in a line of code. Strings that only an operator separates count as one.
     private static func strings(in line: ArraySlice<UInt8>) -> [ArraySlice<UInt8>] {
-        guard let quote: UInt8 = line.first(where: quotes.contains) else { return [] }
-        let parts: [ArraySlice<UInt8>] = line.split(separator: quote, omittingEmptySubsequences: false)
+        let parts: [ArraySlice<UInt8>] = line.split(omittingEmptySubsequences: false, whereSeparator: quotes.contains)
         var strings: [ArraySlice<UInt8>] = []
-        for position in stride(from: 1, to: parts.count - 1, by: 2) {
-            if !strings.isEmpty, parts[position - 1].allSatisfy(operators.contains) {
-                strings[strings.count - 1] += parts[position]
-            } else {
-                strings.append(parts[position])
+        var followsOperator: Bool = false
+        for part in parts.dropFirst().dropLast() where !part.isEmpty {
+            let isOperator: Bool = !strings.isEmpty && !followsOperator && part.allSatisfy(operators.contains)
+            if followsOperator {
+                strings[strings.count - 1] += part
+            } else if !isOperator {
+                strings.append(part)
             }
+            followsOperator = isOperator
         }
         return strings
     }
