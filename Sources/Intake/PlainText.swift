@@ -10,6 +10,9 @@ package enum PlainText {
         package init() {}
     }
 
+    /// Japanese in UTF-16 can have shorter runs of bytes that are all ASCII.
+    private static let insertedBytesMin: Int = 32
+
     package static func hasUTF16Mark(_ bytes: [UInt8]) -> Bool {
         bytes.starts(with: [0xFF, 0xFE]) || bytes.starts(with: [0xFE, 0xFF])
     }
@@ -18,16 +21,22 @@ package enum PlainText {
     package static func of(_ bytes: [UInt8]) throws(EncodingError) -> String {
         let isUTF16: Bool = hasUTF16Mark(bytes)
         // The zeros of unmarked UTF-16 and of UTF-32 are valid characters.
-        guard !isUTF16 || endsAsUTF16(bytes), let text = String(bytes: bytes, encoding: isUTF16 ? .utf16 : .utf8),
+        guard !isUTF16 || isOnlyUTF16(bytes), let text = String(bytes: bytes, encoding: isUTF16 ? .utf16 : .utf8),
             !text.utf8.contains(0)
         else { throw EncodingError() }
         return text
     }
 
-    /// Foundation would ignore an incomplete code unit, and read appended lines of ASCII as other characters.
-    private static func endsAsUTF16(_ bytes: [UInt8]) -> Bool {
+    /// Foundation would ignore an incomplete code unit, and read inserted lines of ASCII as other characters.
+    private static func isOnlyUTF16(_ bytes: [UInt8]) -> Bool {
         let hasAppendedLine: Bool = bytes.last == UInt8(ascii: "\n") && bytes.dropLast().last != 0
-        return bytes.count.isMultiple(of: 2) && !hasAppendedLine
+        guard bytes.count.isMultiple(of: 2), !hasAppendedLine else { return false }
+        var start: Int = 0
+        for end in 0...bytes.count where end == bytes.count || !(1..<0x80).contains(bytes[end]) {
+            if end - start >= insertedBytesMin, bytes[start + 1..<end - 2].contains(UInt8(ascii: "\n")) { return false }
+            start = end + 1
+        }
+        return true
     }
 
     /// For a search for ASCII, such as a PEM block or a secret. It is found in any encoding, and in a mixture of them.

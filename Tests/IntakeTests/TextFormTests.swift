@@ -39,6 +39,8 @@ struct PlainTextTests {
         let wide = [0xFF, 0xFE] + Self.utf16("one\n", true)
         let plain = Array("one\n".utf8)
         for bytes in [wide + plain, plain + wide] { #expect(PlainText.searchable(bytes) == "one\none\n") }
+        let lines = String(repeating: "two\n", count: 10)
+        #expect(PlainText.searchable(wide + Array(lines.utf8) + wide.dropFirst(2)) == "one\n" + lines + "one\n")
     }
 
     @Test("a passphrase file yields the typed passphrase, and bytes in a legacy encoding are preserved")
