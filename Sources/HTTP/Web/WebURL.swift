@@ -62,7 +62,11 @@ package struct WebURL: Sendable, Hashable, CustomStringConvertible {
                 relativeTo: URL(string: description)),
             url.host() != nil,
             var parts = URLComponents(url: url.absoluteURL.standardized, resolvingAgainstBaseURL: false)
-        else { return reference }
+        else {
+            // With its origin, an invalid path gets the error for a path.
+            let isPath: Bool = reference.hasPrefix("/") && !reference.hasPrefix("//")
+            return isPath ? description.dropLast(target.count) + reference : reference
+        }
         parts.scheme = parts.scheme?.lowercased()
         // An empty port means the default port (§3.2.3).
         if parts.port == nil { parts.port = nil }
