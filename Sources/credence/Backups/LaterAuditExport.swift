@@ -36,10 +36,8 @@ enum LaterAuditExport {
         let newer: ListedBackup? = files.backups.first {
             $0.backup.clusterID == backup.clusterID && $0.backup.index > known.lastIndex
         }
-        let afterGap: String? = files.exportPaths.first { path in
-            guard ExportOutline(reading: path).base?.index ?? 0 > known.lastIndex else { return false }
-            let clusterID: String? = ExportContents(reading: path).spans.first?.clusterID
-            return clusterID ?? backup.clusterID == backup.clusterID
+        let afterGap: String? = files.exportPaths.first {
+            ExportOutline(reading: $0).base?.index ?? 0 > known.lastIndex
         }
         let damaged: DamagedFile? = files.unusable.first {
             $0.kind != .archive || files.mayHideChanges(archive: $0.path, after: backup)

@@ -38,6 +38,8 @@ extension ClusterTests {
                 credence snapshot restore $backup --data r --advertise 127.0.0.1:1 --encrypt-keystore false --yes 2> said && exit 1
                 grep later.tgz said
                 reset; tar -cf inner.tar good; tar -czf b/outer.tgz inner.tar; fails outer.tgz
+                cp inner.tar b; passes
+                reset; mv $export audit.jsonl; tar -czf b/a.tgz audit.jsonl; fails a.tgz
                 reset; gzip $export; fails $export.gz
                 reset; gzip --keep $export; cp earlier/*.audit b; fails $export.gz
                 reset; tar -czf b/a.tgz good; cp earlier/*.audit b; touch -d '1 hour ago' b/a.tgz; credence snapshot inspect b

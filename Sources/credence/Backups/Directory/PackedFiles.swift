@@ -1,3 +1,4 @@
+import Cluster
 import Commands
 import EventLoop
 import Notation
@@ -15,44 +16,64 @@ extension BackupFiles {
         return output(of: "\(program) -tq < \(file) && \(program) -dc < \(file) | wc -c")?.first.flatMap { UInt64($0) }
     }
 
-    /// False if `tar` can read the archive, and the directory has each file in it that is named like a backup or an export.
+    /// False if `tar` can read the archive, and the directory has each file in it that may be a backup or an export.
     func mayLackFile(ofArchive path: String) -> Bool {
-        let describe: String = ShellWord.quoted(
-            #"printf '%s %s %s\n' "$TAR_SIZE" "$(sha256sum | cut -c 1-64)" "$TAR_FILENAME""#)
-        guard
-            let lines: [Substring] = Self.output(
-                of: "tar --force-local -xf \(ShellWord.quoted(path)) --to-command=\(describe)")
-        else { return true }
-        let own: [(path: String, size: UInt64)] = (backups.map(\.path) + exportPaths).compactMap { path in
-            (try? FileFacts(of: path)).map { (path, $0.byteCount) }
-        }
-        return lines.contains { line in
-            let fields: [Substring] = line.split(separator: " ", maxSplits: 2)
-            guard fields.count == 3, let size = UInt64(fields[0]) else { return true }
-            // On macOS, tar stores the attributes of each file in another file.
-            guard BackupFileName(String(fields[2])).kind != nil, !("/" + fields[2]).contains("/._") else {
-                return false
-            }
-            return !own.contains { file in
-                guard file.size == size else {
-                    return file.size > size && Self.isSameScheduledExport(String(fields[2]), file.path)
-                }
-                return Self.output(of: "sha256sum < \(ShellWord.quoted(file.path))")?.first?.hasPrefix(fields[1])
-                    == true
-            }
-        }
+        let script: String = ShellWord.quoted(ArchivedFile.script(size: "$TAR_SIZE", name: "$TAR_FILENAME"))
+        let command: String =
+            "TAR_OPTIONS= tar --force-local --ignore-zeros -xf \(ShellWord.quoted(path)) --to-command=\(script)"
+        guard let lines: [Substring] = Self.output(of: command) else { return true }
+        return lines.contains { line in ArchivedFile(line).map { $0.mayHaveEntries && !contain($0) } ?? true }
     }
 
-    /// The timer extends such an export every minute.
-    private static func isSameScheduledExport(_ first: String, _ second: String) -> Bool {
-        let name = BackupFileName(first)
-        return name.kind == .export && name.stem != nil
-            && first.split(separator: "/").last == second.split(separator: "/").last
+    private func contain(_ file: ArchivedFile) -> Bool {
+        (backups.map(\.path) + exportPaths + unusable.map(\.path)).contains { path in
+            guard let size: UInt64 = (try? FileFacts(of: path))?.byteCount else { return false }
+            // The timer extends a scheduled export every minute.
+            if size > file.size, file.isScheduledExport, path.hasSuffix("/" + file.name) { return true }
+            guard size == file.size else { return false }
+            let command: String = "\(ArchivedFile.script(size: "0", name: "-")) < \(ShellWord.quoted(path))"
+            let own: ArchivedFile? = Self.output(of: command)?.first.flatMap(ArchivedFile.init)
+            return own?.start == file.start && own?.hashOfRest == file.hashOfRest
+        }
     }
 
     private static func output(of command: String) -> [Substring]? {
         ShellCommand.output(of: "{ \(command); } </dev/null 2>/dev/null").map {
             String(decoding: $0, as: UTF8.self).split(separator: "\n")
         }
+    }
+}
+
+/// One line of output about a file in an archive.
+private struct ArchivedFile {
+    let size: UInt64
+    let start: [UInt8]
+    let hashOfRest: Substring
+    /// Without its directories.
+    let name: String
+
+    /// A shell command that prints the line for its standard input.
+    static func script(size: String, name: String) -> String {
+        let start: String = #"$(head -c 64 | od -An -v -tx1 | tr -d ' \n')"#
+        return #"{ printf '%s %s %s %s\n' "\#(size)" "\#(start)" "$(sha256sum | cut -c 1-64)" "\#(name)"; }"#
+    }
+
+    init?(_ line: Substring) {
+        let fields: [Substring] = line.split(separator: " ", maxSplits: 3, omittingEmptySubsequences: false)
+        guard fields.count == 4, let size = UInt64(fields[0]), let start: [UInt8] = Hex.decode(String(fields[1])) else {
+            return nil
+        }
+        self.size = size
+        self.start = start
+        hashOfRest = fields[2]
+        name = String(fields[3].split(separator: "/").last ?? "")
+    }
+
+    var isScheduledExport: Bool { BackupFileName(name).stem != nil && name.hasSuffix(LogExport.suffix) }
+
+    var mayHaveEntries: Bool {
+        // On macOS, tar stores the attributes of each file in another file, whose name has this prefix.
+        let isNamedSo: Bool = BackupFileName(name).kind != nil && !name.hasPrefix("._")
+        return isNamedSo || Backup.isBeginning(start) || start.contains(ExportOutline.headerField.utf8)
     }
 }
