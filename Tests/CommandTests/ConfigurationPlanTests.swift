@@ -252,7 +252,7 @@ struct ConfigurationPlanTests {
             #expect(
                 try marks(entry("restricted: true")) == [false]
                     && marks(entry("type: metrics, restricted: false")) == [false])
-            #expect(try marks(entry("description: d"), on: open) == [false])
+            #expect(try marks(entry("description: d, restricted: false"), on: open) == [false])
         }
         let client: String = "clients: [{name: c, scopes: [admin]}]"
         #expect(try marks(client, on: client.replacing("admin", with: "read")) == [true])
@@ -325,7 +325,7 @@ struct ConfigurationPlanTests {
         #expect(
             try bodies(limited) == [["name": "c", "scopes": ["a"], "audiences": ["z", "b"], "exchange_from": ["g"]]])
         #expect(try bodies(limited.replacing("z, b", with: "b, z"), on: limited) == [["audiences": ["b", "z"]]])
-        #expect(try bodies(open, on: limited) == [["exchange_from": []]])
+        #expect(try bodies("version: 1\n" + open, on: limited) == [["exchange_from": []]])
         #expect(!ConfigurationText.yaml(try ConfigurationReader.read(open)).contains("audiences"))
         #expect(ConfigurationText.yaml(try ConfigurationReader.read(limited)).contains("audiences: [z, b]"))
 
