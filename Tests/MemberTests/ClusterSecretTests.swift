@@ -48,6 +48,13 @@ struct ClusterSecretTests {
         #expect(try isAccepted("\u{FEFF}\r\n \(Self.old)\t\r\n\n", by: Self.old))
     }
 
+    @Test("a line in UTF-16 is the same secret")
+    func utf16() throws {
+        let wide: [UInt8] = [0xFF, 0xFE] + "\(Self.old)\r\n".utf8.flatMap { [$0, 0] }
+        let proof = try ClusterSecret(file: wide).proof(as: .client, channelBinding: [1])
+        #expect(try proof == secret(Self.old).proof(as: .client, channelBinding: [1]))
+    }
+
     @Test("a file without a usable secret is rejected")
     func flaws() {
         #expect(throws: ClusterSecret.Flaw.empty) { try secret(" \n") }
