@@ -1799,7 +1799,7 @@ paths:
                   type:
                     - boolean
                     - "null"
-                  description: "Set to false to get the status 404 for a subject that has no stored token."
+                  description: "Whether to accept a subject that has no stored token. Default: true, except for an email address in a cluster with single sign-on."
                 wait:
                   type:
                     - string
@@ -1934,7 +1934,7 @@ paths:
                   type:
                     - boolean
                     - "null"
-                  description: "Set to false to get the status 404 for a subject that has no stored token."
+                  description: "Whether to accept a subject that has no stored token. Default: true, except for an email address in a cluster with single sign-on."
                 wait:
                   type:
                     - string
