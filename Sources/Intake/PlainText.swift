@@ -11,7 +11,8 @@ package enum PlainText {
     }
 
     /// Japanese in UTF-16 can have shorter runs of bytes that are all ASCII.
-    private static let insertedBytesMin: Int = 32
+    private static let insertedBytesMin: Int = 64
+    private static let asciiText: ByteClass = ByteClass { (0x20...0x7E).contains($0) || "\t\r\n".utf8.contains($0) }
 
     package static func hasUTF16Mark(_ bytes: [UInt8]) -> Bool {
         bytes.starts(with: [0xFF, 0xFE]) || bytes.starts(with: [0xFE, 0xFF])
@@ -30,13 +31,8 @@ package enum PlainText {
     /// Foundation would ignore an incomplete code unit, and read inserted lines of ASCII as other characters.
     private static func isOnlyUTF16(_ bytes: [UInt8]) -> Bool {
         let hasAppendedLine: Bool = bytes.last == UInt8(ascii: "\n") && bytes.dropLast().last != 0
-        guard bytes.count.isMultiple(of: 2), !hasAppendedLine else { return false }
-        var start: Int = 0
-        for end in 0...bytes.count where end == bytes.count || !(1..<0x80).contains(bytes[end]) {
-            if end - start >= insertedBytesMin, bytes[start + 1..<end - 2].contains(UInt8(ascii: "\n")) { return false }
-            start = end + 1
-        }
-        return true
+        let hasInsertedText: Bool = !asciiText.runs(in: bytes[...], lengthMin: insertedBytesMin).isEmpty
+        return bytes.count.isMultiple(of: 2) && !hasAppendedLine && !hasInsertedText
     }
 
     /// For a search for ASCII, such as a PEM block or a secret. It is found in any encoding, and in a mixture of them.

@@ -3,7 +3,7 @@ import Testing
 
 @Suite("Text file encodings")
 struct PlainTextTests {
-    private static let text = "name: m1\r\nüber: 1\r\n"
+    private static let text = "name: m1\r\n# สิทธิ์สำหรับผู้ใช้งานทั่วไปสิทธิ์สำหรับผู้ใช้งานทั่วไป\r\nüber: 1\r\n"
 
     private static func utf16(_ text: String, _ isLittleEndian: Bool) -> [UInt8] {
         text.utf16.flatMap {
@@ -39,7 +39,7 @@ struct PlainTextTests {
         let wide = [0xFF, 0xFE] + Self.utf16("one\n", true)
         let plain = Array("one\n".utf8)
         for bytes in [wide + plain, plain + wide] { #expect(PlainText.searchable(bytes) == "one\none\n") }
-        let lines = String(repeating: "two\n", count: 10)
+        let lines = String(repeating: "two", count: 23) + "\n"
         #expect(PlainText.searchable(wide + Array(lines.utf8) + wide.dropFirst(2)) == "one\n" + lines + "one\n")
     }
 
