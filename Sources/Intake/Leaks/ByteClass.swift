@@ -12,6 +12,7 @@ struct ByteClass: Sendable {
 
     /// Printable ASCII without the space.
     static let visible = ByteClass { (0x21...0x7E).contains($0) }
+    static let alphanumeric = ByteClass(lettersAndDigits)
     static let lowercaseHex = ByteClass("0123456789abcdef")
     static let standardBase64 = ByteClass(lettersAndDigits + "+/")
     /// The digits of both alphabets, without the padding.

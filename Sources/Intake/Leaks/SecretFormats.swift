@@ -13,6 +13,26 @@ enum SecretFormats {
     /// Documentation abbreviates a JWT to less than this.
     private static let cutPayloadBytesMin: Int = 32
 
+    /// Lists show less than this of the random part of an API key.
+    private static let keyStartDigitsMin: Int = 12
+
+    /// Each beginning of an API key with the default prefix that ends inside its random part.
+    static func cutAPIKeys(in line: ArraySlice<UInt8>) -> [ArraySlice<UInt8>] {
+        let prefix: String = APIKeyText.defaultPrefix + "_"
+        return line.positions(of: prefix).compactMap { start in
+            let rest: ArraySlice<UInt8> = line[start...].dropFirst(prefix.utf8.count).prefix(APIKeyText.randomCount)
+            let digits: ArraySlice<UInt8> = rest.prefix(while: ByteClass.alphanumeric.contains)
+            let isCut: Bool =
+                (keyStartDigitsMin..<APIKeyText.randomCount).contains(digits.count) && !isPlaceholder(digits)
+            return isCut ? line[start..<digits.endIndex] : nil
+        }
+    }
+
+    private static func isPlaceholder(_ digits: ArraySlice<UInt8>) -> Bool {
+        let text = String(decoding: digits, as: UTF8.self)
+        return text == text.lowercased() || text == text.uppercased()
+    }
+
     static func randomSecrets(in word: ArraySlice<UInt8>) -> [ArraySlice<UInt8>] {
         ByteClass.lowercaseHex.runs(in: word, lengthMin: randomSecretLength).flatMap { run in
             let starts: ClosedRange<Int> = run.startIndex...(run.endIndex - randomSecretLength)
@@ -55,10 +75,8 @@ enum SecretFormats {
     }
 
     private static func isCut(signature: ArraySlice<UInt8>, algorithm: String) -> Bool {
-        let text = String(decoding: signature, as: UTF8.self)
-        let isPlaceholder: Bool =
-            signature.count < LeakSearch.wordBytesMin || text == text.lowercased() || text == text.uppercased()
-        return !isPlaceholder && PastedToken.signatureLengths(of: algorithm).allSatisfy { signature.count < $0 }
+        signature.count >= LeakSearch.wordBytesMin && !isPlaceholder(signature)
+            && PastedToken.signatureLengths(of: algorithm).allSatisfy { signature.count < $0 }
     }
 
     /// The places in a part at which a JOSE header begins that ends with the part.

@@ -48,10 +48,11 @@ struct WrappedLines {
         let lastWords: [ArraySlice<UInt8>] = lines.map { $0.suffix($0.reversed().prefix(while: isVisible).count) }
         let strings: [[ArraySlice<UInt8>]] = lines.map(Self.strings)
         let allStrings: [ArraySlice<UInt8>] = strings.map { ArraySlice($0.joined(separator: " ".utf8)) }
-        // A comment after a string can have quotes too.
+        // A comment after a string can have quotes, and so can the code before it.
         let firstStrings: [ArraySlice<UInt8>] = strings.map { $0.first ?? [] }
-        return [withoutSigns, withoutFirstWords, lastWords, allStrings, firstStrings].flatMap(joinedWords(of:))
-            + allStrings
+        let lastStrings: [ArraySlice<UInt8>] = strings.map { $0.last ?? [] }
+        let readings = [withoutSigns, withoutFirstWords, lastWords, allStrings, firstStrings, lastStrings]
+        return readings.flatMap(joinedWords(of:)) + allStrings
     }
 
     /// What is between the quotation marks in a line of code. Strings that only an operator separates count as one.
