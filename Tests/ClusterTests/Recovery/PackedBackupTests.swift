@@ -39,6 +39,8 @@ extension ClusterTests {
                 grep later.tgz said
                 reset; tar -cf inner.tar good; tar -czf b/outer.tgz inner.tar; fails outer.tgz
                 cp inner.tar b; passes
+                reset; tar -cf b/a.tar good; truncate --size=512 b/a.tar; fails a.tar
+                reset; mv $export b/$'M\\xe4rz.audit'; fails rz.audit
                 reset; mv $export audit.jsonl; tar -czf b/a.tgz audit.jsonl; fails a.tgz
                 reset; gzip $export; fails $export.gz
                 reset; gzip --keep $export; cp earlier/*.audit b; fails $export.gz

@@ -65,7 +65,11 @@ struct BackupFiles {
         let fileNames: [String]
         let directoryNames: [String]
         do throws(FileError) {
-            fileNames = try SharedDirectory.fileNames(in: path)
+            // A name that is not UTF-8 cannot be opened, but the file must be reported.
+            let misnamed: [String] = try SharedDirectory.names(in: path).filter {
+                $0.contains("\u{FFFD}") && SharedDirectory.isBrokenLink("\(path)/\($0)")
+            }
+            fileNames = try SharedDirectory.fileNames(in: path) + misnamed
             directoryNames = try SharedDirectory.directoryNames(in: path)
         } catch {
             guard path != directory else { throw .cannot("list \(path)", because: error) }

@@ -21,8 +21,14 @@ extension BackupFiles {
         let script: String = ShellWord.quoted(ArchivedFile.script(size: "$TAR_SIZE", name: "$TAR_FILENAME"))
         let command: String =
             "TAR_OPTIONS= tar --force-local --ignore-zeros -xf \(ShellWord.quoted(path)) --to-command=\(script)"
-        guard let lines: [Substring] = Self.output(of: command) else { return true }
+        guard !Self.isTruncatedTar(path), let lines: [Substring] = Self.output(of: command) else { return true }
         return lines.contains { line in ArchivedFile(line).map { $0.mayHaveEntries && !contain($0) } ?? true }
+    }
+
+    /// GNU tar accepts an archive that lacks the zeros at its end. A compressed one has a checksum.
+    private static func isTruncatedTar(_ path: String) -> Bool {
+        path.hasSuffix(".tar")
+            && output(of: "tail -c 1024 < \(ShellWord.quoted(path)) | tr -d '\\000' | wc -c") != ["0"]
     }
 
     private func contain(_ file: ArchivedFile) -> Bool {
@@ -74,6 +80,6 @@ private struct ArchivedFile {
     var mayHaveEntries: Bool {
         // On macOS, tar stores the attributes of each file in another file, whose name has this prefix.
         let isNamedSo: Bool = BackupFileName(name).kind != nil && !name.hasPrefix("._")
-        return isNamedSo || Backup.isBeginning(start) || start.contains(ExportOutline.headerField.utf8)
+        return isNamedSo || Backup.isBeginning(start) || start.contains("\"\(ExportOutline.headerField)\"".utf8)
     }
 }
