@@ -131,7 +131,7 @@ extension RemoteCommand {
             if server.auth == "trusted" {
                 Terminal.error("added the remote \(name); to test it, run: credence cluster status --remote \(ShellWord.quoted(name))")
             } else {
-                Terminal.error("added the remote \(name), but the cluster does not trust you yet. Sign in with `credence login --remote \(ShellWord.quoted(name))`. Alternatively, run 'credence trust add NAME' on a member, with --admin or --project, then add the remote again with that token and --force")
+                Terminal.error("added the remote \(name). To use it, sign in with `credence login --remote \(ShellWord.quoted(name))`. Alternatively, run 'credence trust add NAME' on a member, with --admin or --project, then add the remote again with that token and --force")
             }
         }
 

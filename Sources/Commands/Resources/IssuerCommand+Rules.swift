@@ -63,6 +63,7 @@ extension IssuerCommand {
                 let rule = try await connection.remote().post(IssuerCommand.target(issuer) + "/rules", body.object)
                     .decoded(as: CreatedIssuerRuleFields.self)
                 await UnknownRoleWarning.print(for: body.scopes, try connection.remote())
+                Terminal.error(Table.printable("Added the rule \(rule.name) to the issuer \(issuer)."))
                 Terminal.out(connection.format.text(of: rule.json) ?? Table.printable(rule.name))
             }
 
@@ -95,6 +96,7 @@ extension IssuerCommand {
                     .delete,
                     IssuerCommand.target(issuer) + "/rules/\(PercentEncoding.encode(rule))"
                         + (force ? "?force=true" : ""))
+                Terminal.error(Table.printable("Removed the rule \(rule) from the issuer \(issuer)."))
             }
         }
     }

@@ -87,7 +87,18 @@ extension IssuerCommand {
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
-            connection.format.show(try await connection.remote().get(IssuerCommand.target(name)))
+            let issuer: JSON = try await connection.remote().get(IssuerCommand.target(name))
+            guard connection.format == .table, var fields: JSONObject = issuer.objectValue,
+                let rules: JSON = fields["rules"], rules != []
+            else { return connection.format.show(issuer) }
+            fields["rules"] = nil
+            Terminal.out(Table.lines(of: .object(fields)) + "\n")
+            connection.format.show(
+                rules,
+                columns: [
+                    .init("RULE", "name"), .init("MATCH") { $0["match"].map { .string(ConfigurationText.inline($0)) } },
+                    .init("SCOPES", "scopes"), .init("AUDIENCES", "audiences"), .init("PROJECTS", "projects"),
+                ])
         }
     }
 
@@ -120,6 +131,7 @@ extension IssuerCommand {
 
         func perform() async throws(CommandFailure) {
             try await connection.remote().confirm(.delete, IssuerCommand.target(name))
+            Terminal.error("Removed the issuer \(Table.printable(name)).")
         }
     }
 }
