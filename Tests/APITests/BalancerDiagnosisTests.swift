@@ -58,6 +58,12 @@ struct BalancerDiagnosisTests {
         #expect(try finding("https://m2", two, named: "m2").detail.contains("is the address of m2"))
         #expect(try finding("https://m0:8443", isDefault: true, two, named: "m0").detail.contains("removed member"))
         #expect(try finding("https://auth.example", two, named: "auth.example").outcome == .good)
+        let local = ["m1": ["127.0.0.1:8441"], "m2": ["127.0.0.1:8442"]]
+        #expect(
+            IssuerURLFinding(
+                issuer: "https://127.0.0.1:8441", isDefault: true, members: local, certificate: nil,
+                isCertificateCustom: false
+            ).finding.outcome == .good)
         let uncovered = try finding("https://auth.example", two, named: "m1")
         #expect(uncovered.outcome == .warning && !uncovered.advice.contains("--reset"))
     }

@@ -257,7 +257,8 @@ struct ConfigurationPlanTests {
         let client: String = "clients: [{name: c, scopes: [admin]}]"
         #expect(try marks(client, on: client.replacing("admin", with: "read")) == [true])
         func listing(_ audience: String) -> String { client.replacing("}", with: ", audiences: ['\(audience)']}") }
-        #expect(try marks(listing("@cluster"), on: listing("a")) == [true] && marks(client, on: listing("a")) == [])
+        #expect(try marks(listing("@cluster"), on: listing("a")) == [true])
+        #expect(try marks("version: 1\n" + client, on: listing("a")) == [])
         #expect(try marks(listing("a"), on: listing("**")) == [false])
         #expect(try marks(client.replacing("admin", with: "read")) == [false])
 

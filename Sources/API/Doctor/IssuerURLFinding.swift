@@ -29,7 +29,9 @@ struct IssuerURLFinding {
             addresses.contains { [url, url + ":443"].contains("https://" + $0.lowercased()) }
         }
         let detail: String
-        if let owner = owners.first, owners.count == 1, members.count > 1 {
+        // A cluster on loopback serves only its own machine, as in the quickstart.
+        let isLocal: Bool = url.hasPrefix("https://127.")
+        if let owner = owners.first, owners.count == 1, members.count > 1, !isLocal {
             detail =
                 "\(issuer) is the address of \(owner.key), so applications cannot fetch keys while that member is down"
         } else if owners.isEmpty, isDefault {
