@@ -22,7 +22,7 @@ from desk import Desk
 from features_data import Member, fill
 from members import pin_of
 
-# These need a second party, a secret or a state that the benchmark does not have. Other routes of their groups are timed.
+# These need a second party, a secret or a state that the benchmark lacks. Other routes of their groups are timed.
 UNTIMED_PATHS = (
     "/1.0/events",
     "/1.0/cluster/join",
@@ -90,7 +90,14 @@ def example_paths(member: Member, subject: str) -> dict[str, str]:
     }
     for name in ("certificates", "authorities"):
         paths[f"/1.0/{name}/{{fingerprint}}"] = member.call("GET", f"/1.0/{name}")[0]
-    fields = {"tokens": "id", "revocations": "id", "keys": "id", "clients": "client_id", "issuers": "name", "roles": "name"}
+    fields = {
+        "tokens": "id",
+        "revocations": "id",
+        "keys": "id",
+        "clients": "client_id",
+        "issuers": "name",
+        "roles": "name",
+    }
     for name, field in fields.items():
         value = urllib.parse.quote(member.call("GET", f"/1.0/{name}")[-1][field], safe="")
         paths[f"/1.0/{name}/{{{field.removeprefix('client_')}}}"] = f"/1.0/{name}/{value}"
@@ -102,7 +109,9 @@ def time_routes(member: Member, subject: str) -> None:
     routes = json.loads(member.send("GET", "/openapi.json"))["paths"]
     examples = example_paths(member, subject)
     requests: list[tuple[str, str, Any]] = [
-        ("get", path, None) for path, methods in routes.items() if "get" in methods and not path.startswith(UNTIMED_PATHS)
+        ("get", path, None)
+        for path, methods in routes.items()
+        if "get" in methods and not path.startswith(UNTIMED_PATHS)
     ]
     call = {"jsonrpc": "2.0", "id": 1, "method": "Filecoin.AuthVerify", "params": [member.token]}
     requests += [

@@ -138,7 +138,9 @@ def add_configuration(member: Member, scale: int, run: Callable[[str], None]) ->
     configuration = {
         "roles": [{"name": f"team-{n}", **limits} for n in range(ROLES * scale)],
         "clients": [{"name": word(), **access} for _ in range(CLIENTS * scale)],
-        "issuers": [{"name": f"sso-{n}", "issuer": f"https://sso-{n}.example", **issuer} for n in range(ISSUERS * scale)],
+        "issuers": [
+            {"name": f"sso-{n}", "issuer": f"https://sso-{n}.example", **issuer} for n in range(ISSUERS * scale)
+        ],
     }
     Path("configuration.json").write_text(json.dumps(configuration))
     run("credence apply -f configuration.json")
@@ -150,9 +152,13 @@ def add_configuration(member: Member, scale: int, run: Callable[[str], None]) ->
 
 def add_certificates(member: Member, scale: int, run: Callable[[str], None]) -> None:
     key = ec.generate_private_key(ec.SECP256R1())
-    Path("signing.key").write_bytes(key.private_bytes(PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()))
+    Path("signing.key").write_bytes(
+        key.private_bytes(PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
+    )
     request = x509.CertificateSigningRequestBuilder(x509.Name([])).sign(key, hashes.SHA256()).public_bytes(PEM).decode()
-    bodies = ({"name": word(), "certificate_request": request, "projects": ["plant"]} for _ in range(CERTIFICATES * scale))
+    bodies = (
+        {"name": word(), "certificate_request": request, "projects": ["plant"]} for _ in range(CERTIFICATES * scale)
+    )
     member.post_all("/1.0/certificates/issue", bodies)
     for number in range(AUTHORITIES * scale):
         write_certificate(f"ca-{number}", SERIALS)
@@ -176,7 +182,9 @@ def fill(member: Member, scale: int, run: Callable[[str], None]) -> str:
 
     revoked = [hashlib.sha256(secret.encode()).hexdigest() for _, secret in keys[: len(keys) // 100]]
     Path("revoked.txt").write_text("\n".join(revoked) + "\n")
-    lines = [f'{{"path": "/orders/{word()}", "trace": "{numbers.randbytes(16).hex()}"}}' for _ in range(LOG_LINES * scale)]
+    lines = [
+        f'{{"path": "/orders/{word()}", "trace": "{numbers.randbytes(16).hex()}"}}' for _ in range(LOG_LINES * scale)
+    ]
     Path("access.log").write_text("\n".join([*lines, f"GET /?key={keys[-1][1]}"]) + "\n")
     Path("passphrase").write_text(numbers.randbytes(16).hex())
     return owners[0]
