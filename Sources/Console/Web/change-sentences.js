@@ -2,7 +2,7 @@
 //
 // {field} is a field of the entry's summary. A sentence that starts in lowercase follows the actor. For a revocation, the first of the
 // listed fields that its summary has selects the sentence.
-export const { kinds: sentences, revocations: revocationSentences } = JSON.parse(String.raw`{
+export const { kinds: sentences, revocations: revocationSentences } = JSON.parse(`{
   "kinds": {
     "found_cluster": "The cluster was bootstrapped",
     "rebuild_cluster": "restored the cluster from a backup",
