@@ -39,6 +39,7 @@ package enum CertificateEnd {
         let minute: Int64 = number(at: yearDigits + 6)
         let second: Int64 = number(at: yearDigits + 8)
         guard (1...12).contains(month), (1...31).contains(day), hour < 24, minute < 60, second <= 60 else { return nil }
-        return UTCTime.seconds(year: year, month: month, day: day, hour: hour, minute: minute, second: second)
+        let days: Int64 = CivilDate(year: year, month: month, day: day).daysSince1970
+        return ((days * 24 + hour) * 60 + minute) * 60 + second
     }
 }

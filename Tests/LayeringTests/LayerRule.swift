@@ -57,7 +57,7 @@ struct LayerRule: Sendable, CustomTestStringConvertible {
     static let filesThatMayImportC: Set = [
         "Commands/Terminal.swift", "credence/InheritedState.swift", "Commands/Arguments/StreamArgument.swift", "Notation/WordScan.swift",
         "Commands/Renewal/StagedFile.swift", "Commands/Renewal/RenewalLock.swift", "Commands/ShellCommand.swift",
-        "Commands/Renewal/FileLocation.swift", "Commands/Renewal/FileAccess.swift", "Notation/UTCTime.swift",
+        "Commands/Renewal/FileLocation.swift", "Commands/Renewal/FileAccess.swift",
         "Commands/Arguments/InputPreview.swift",
     ]
 }
