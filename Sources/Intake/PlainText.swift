@@ -11,7 +11,7 @@ package enum PlainText {
     }
 
     /// Japanese in UTF-16 can have shorter runs of bytes that are all ASCII.
-    private static let insertedBytesMin: Int = 64
+    private static let insertedBytesMin: Int = 32
     private static let asciiText: ByteClass = ByteClass { (0x20...0x7E).contains($0) || "\t\r\n".utf8.contains($0) }
 
     package static func hasUTF16Mark(_ bytes: [UInt8]) -> Bool {
@@ -31,7 +31,10 @@ package enum PlainText {
     /// Foundation would ignore an incomplete code unit, and read inserted lines of ASCII as other characters.
     private static func isOnlyUTF16(_ bytes: [UInt8]) -> Bool {
         let hasAppendedLine: Bool = bytes.last == UInt8(ascii: "\n") && bytes.dropLast().last != 0
-        let hasInsertedText: Bool = !asciiText.runs(in: bytes[...], lengthMin: insertedBytesMin).isEmpty
+        // In UTF-16, a line break has a zero beside it, so it is at one end of a run.
+        let hasInsertedText: Bool = asciiText.runs(in: bytes[...], lengthMin: insertedBytesMin).contains {
+            $0.dropFirst().dropLast().contains(UInt8(ascii: "\n"))
+        }
         return bytes.count.isMultiple(of: 2) && !hasAppendedLine && !hasInsertedText
     }
 
