@@ -41,6 +41,8 @@ extension ClusterTests {
                 cp inner.tar b; passes
                 reset; tar -cf b/a.tar good; truncate --size=512 b/a.tar; fails a.tar
                 reset; mv $export b/$'M\\xe4rz.audit'; fails rz.audit
+                reset; mkdir b/$'M\\xe4rz'; mv $export b/M*; fails 'not UTF-8'
+                reset; tar -czf b/a.tar good; passes
                 reset; mv $export audit.jsonl; tar -czf b/a.tgz audit.jsonl; fails a.tgz
                 reset; gzip $export; fails $export.gz
                 reset; gzip --keep $export; cp earlier/*.audit b; fails $export.gz

@@ -10,7 +10,7 @@ struct BackupFiles {
     /// A search ends after this many subdirectories.
     static let directoriesMax: Int = 1_000
     private static let unrelatedNamesShownMax: Int = 10
-    private static let magicBytes: Int = 16
+    static let magicBytes: Int = 16
 
     let directory: String
     var backups: [ListedBackup] = []
@@ -65,11 +65,8 @@ struct BackupFiles {
         let fileNames: [String]
         let directoryNames: [String]
         do throws(FileError) {
-            // A name that is not UTF-8 cannot be opened, but the file must be reported.
-            let misnamed: [String] = try SharedDirectory.names(in: path).filter {
-                $0.contains("\u{FFFD}") && SharedDirectory.isBrokenLink("\(path)/\($0)")
-            }
-            fileNames = try SharedDirectory.fileNames(in: path) + misnamed
+            fileNames = try SharedDirectory.fileNames(in: path)
+            for name in try SharedDirectory.names(in: path) { checkEncoding(of: "\(path)/\(name)") }
             directoryNames = try SharedDirectory.directoryNames(in: path)
         } catch {
             guard path != directory else { throw .cannot("list \(path)", because: error) }
@@ -84,6 +81,13 @@ struct BackupFiles {
             }
         }
         return directoryNames.filter { $0 != "lost+found" }.map { "\(path)/\($0)" }
+    }
+
+    /// A name that is not UTF-8 cannot be opened, so it may hide an export or a directory of them.
+    private mutating func checkEncoding(of path: String) {
+        guard path.contains("\u{FFFD}"), SharedDirectory.isBrokenLink(path) else { return }
+        unusable.append(
+            DamagedFile(path: path, kind: .export, problem: "skipped \(path), whose name is not UTF-8; rename it"))
     }
 
     private mutating func add(_ path: String) throws(CommandFailure) {

@@ -1,6 +1,7 @@
 import Cluster
 import Commands
 import EventLoop
+import Intake
 import Notation
 
 /// Asks the system's programs whether an archive or a compressed file has anything that its directory lacks.
@@ -27,8 +28,9 @@ extension BackupFiles {
 
     /// GNU tar accepts an archive that lacks the zeros at its end. A compressed one has a checksum.
     private static func isTruncatedTar(_ path: String) -> Bool {
-        path.hasSuffix(".tar")
-            && output(of: "tail -c 1024 < \(ShellWord.quoted(path)) | tr -d '\\000' | wc -c") != ["0"]
+        let start: [UInt8] = (try? PrivateFile.read(path, from: 0, countMax: magicBytes)) ?? []
+        guard BinaryInput.compression(of: start[...]) == nil else { return false }
+        return output(of: "tail -c 1024 < \(ShellWord.quoted(path)) | tr -d '\\000' | wc -c") != ["0"]
     }
 
     private func contain(_ file: ArchivedFile) -> Bool {
