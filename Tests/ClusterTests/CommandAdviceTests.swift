@@ -10,7 +10,7 @@ extension ClusterTests {
                 _ = try await member.operate(
                     "client", "create", "billing", "--scope", "orders:read", "--audience", "orders")
                 let notices = [
-                    "client rotate billing --overlap 7": "overlap is 7 seconds",
+                    "client rotate billing --overlap 7": "overlap is 7s",
                     "audit list --since 30": "read as Unix seconds",
                     "snapshot restore missing --until 1800000000": "read as an index",
                     "token list --limit 5": "pipe it to `head`",

@@ -228,11 +228,12 @@ struct ReleasedDataChecks {
 
     // MARK: - Data from feature level 3
 
-    /// A new export has every line of the released one, and applying the released one changes nothing.
+    /// A new export has every line of the released one except its version, and applying the released one changes nothing.
     func configuration() async throws {
         let file = "\(cluster.directory)/expected.configuration.yaml"
         let before = try await succeed(["export"])
-        let released = Files.text(file).split(separator: "\n").filter { line in
+        let upgraded = Files.text(file).replacing("version: 1\n", with: "version: 2\n", maxReplacements: 1)
+        let released = upgraded.split(separator: "\n").filter { line in
             !AnswerComparison.removed.contains(where: line.contains)
         }
         #expect(before.split(separator: "\n").difference(from: released).removals == [])
