@@ -40,6 +40,7 @@ extension ClusterTests {
                 reset; tar -cf inner.tar good; tar -czf b/outer.tgz inner.tar; fails outer.tgz
                 cp inner.tar b; passes
                 reset; tar -cf b/a.tar good; truncate --size=512 b/a.tar; fails a.tar
+                gzip b/a.tar; fails a.tar.gz
                 reset; mv $export b/$'M\\xe4rz.audit'; fails rz.audit
                 reset; mkdir b/$'M\\xe4rz'; mv $export b/M*; fails 'not UTF-8'
                 reset; tar -czf b/a.tar good; passes

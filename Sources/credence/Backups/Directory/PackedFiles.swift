@@ -1,7 +1,6 @@
 import Cluster
 import Commands
 import EventLoop
-import Intake
 import Notation
 
 /// Asks the system's programs whether an archive or a compressed file has anything that its directory lacks.
@@ -26,11 +25,11 @@ extension BackupFiles {
         return lines.contains { line in ArchivedFile(line).map { $0.mayHaveEntries && !contain($0) } ?? true }
     }
 
-    /// GNU tar accepts an archive that lacks the zeros at its end. A compressed one has a checksum.
+    /// GNU tar accepts an archive that lacks the zeros at its end. Each decompressor fails for another's format.
     private static func isTruncatedTar(_ path: String) -> Bool {
-        let start: [UInt8] = (try? PrivateFile.read(path, from: 0, countMax: magicBytes)) ?? []
-        guard BinaryInput.compression(of: start[...]) == nil else { return false }
-        return output(of: "tail -c 1024 < \(ShellWord.quoted(path)) | tr -d '\\000' | wc -c") != ["0"]
+        let readers: [String] = decompressors.values.sorted().map { "\($0) -dc" } + ["cat"]
+        let read: String = readers.map { "\($0) < \(ShellWord.quoted(path))" }.joined(separator: " || ")
+        return output(of: "{ \(read); } | tail -c 1024 | tr -d '\\000' | wc -c") != ["0"]
     }
 
     private func contain(_ file: ArchivedFile) -> Bool {
