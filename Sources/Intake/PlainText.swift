@@ -11,7 +11,7 @@ package enum PlainText {
     }
 
     /// Japanese in UTF-16 can have shorter runs of bytes that are all ASCII.
-    private static let insertedBytesMin: Int = 32
+    private static let insertedBytesMin: Int = 64
     private static let asciiText: ByteClass = ByteClass { (0x20...0x7E).contains($0) || "\t\r\n".utf8.contains($0) }
 
     package static func hasUTF16Mark(_ bytes: [UInt8]) -> Bool {
