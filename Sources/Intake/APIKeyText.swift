@@ -6,9 +6,7 @@ package enum APIKeyText {
     package static let defaultPrefix: String = "crd"
     package static let prefixBytesMax: Int = 24
     /// 43 base62 characters hold 256 bits.
-    package static let randomCount: Int = 43
-    /// A key that a log has masked with one letter has fewer different characters.
-    private static let distinctRandomCountMin: Int = 18
+    static let randomCount: Int = 43
     private static let checksumCount: Int = 6
     /// The number of characters after the underscore that ends the prefix.
     private static let tailCount: Int = randomCount + checksumCount
@@ -45,13 +43,6 @@ package enum APIKeyText {
     /// Whether the text has the form of a key and a correct checksum.
     package static func isWellFormed(_ text: ArraySlice<UInt8>) -> Bool {
         hasShape(text) && text.suffix(checksumCount).elementsEqual(checksum(of: text.dropLast(checksumCount)))
-    }
-
-    /// Whether the text has the default prefix and the whole random part, from which a missing or wrong checksum follows.
-    package static func hasRandomPart(_ text: ArraySlice<UInt8>) -> Bool {
-        let tail: ArraySlice<UInt8> = text.dropFirst(defaultPrefix.utf8.count + 1)
-        return text.starts(with: "\(defaultPrefix)_".utf8) && (randomCount...tailCount).contains(tail.count)
-            && tail.allSatisfy(isBase62) && Set(tail).count >= distinctRandomCountMin
     }
 
     /// The words of a text that have the form of a key. A mistyped key counts, because it is almost the whole secret.

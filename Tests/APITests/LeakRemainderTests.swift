@@ -41,6 +41,33 @@ struct LeakRemainderTests {
         }
     }
 
+    @Test("a part of an API key remains, unless the text also has all of it", arguments: ["crd", "acme_live"])
+    func partialKey(prefix: String) async throws {
+        try await ServedMember.with { served in
+            let body: JSON = [
+                "subject": "shop", "scopes": ["app"], "audience": "api", "api_key": true, "prefix": .string(prefix),
+            ]
+            let key = try #require(try await served.operate("POST", "/1.0/tokens", body)["token"]?.stringValue)
+            let other = try await secrets(of: served)[0]
+            func remaining(in text: String) async throws -> JSON? {
+                let request: JSON = ["secrets": .strings(LeakedText("\(text)\n\n\(other)").all), "dry_run": true]
+                let plan = try await served.operate("POST", "/1.0/revoke", request)
+                #expect(!plan.encodedString.contains(key.dropFirst(prefix.count).prefix(12)))
+                return plan["unrevoked_count"]
+            }
+            let split = #""\#(key.dropLast(19))".concat("\#(key.suffix(19))")"#
+            for text in [split, "\(key.dropLast(6))", "API_KEY_\(key.dropLast(3))", "x-\(key.dropLast(19))..."] {
+                #expect(try await remaining(in: text) == 1, "\(text)")
+            }
+            let harmless = [
+                split + "\n" + key, "API_KEY_\(key)x", "\(key.prefix(prefix.count + 8))...",
+                "\(prefix)_" + String(repeating: "x", count: 49), "\(prefix)_YourApiKeyGoesHere",
+                "ghp_" + key.suffix(36),
+            ]
+            for text in harmless { #expect(try await remaining(in: text) == nil, "\(text)") }
+        }
+    }
+
     @Test("the keys of the cluster's CA and server certificate remain, even beside their certificates")
     func clusterKeys() async throws {
         try await ServedMember.with { served in

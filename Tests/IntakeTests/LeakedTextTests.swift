@@ -104,7 +104,7 @@ struct LeakedTextTests {
             let isFound = leak.all.contains(sample.candidate)
             #expect(isFound, "\(stack): \(text)")
             #expect(
-                leak.isComplete && !leak.hasUnreadableKey && leak.cutJWTs.isEmpty && !leak.hasCutAPIKey,
+                leak.isComplete && !leak.hasUnreadableKey && leak.cutJWTs.isEmpty,
                 "\(stack): \(text)")
         }
     }
@@ -147,16 +147,6 @@ struct LeakedTextTests {
                     #expect(LeakedText(text).candidates.contains(secret), "\(text)")
                 }
             }
-        }
-    }
-
-    @Test("the beginning of an API key is reported, unless the text also has all of it")
-    func cutAPIKey() {
-        let key = APIKeyText.make(prefix: "crd") { (0..<$0).map { UInt8(truncatingIfNeeded: $0 * 7) } }
-        let split = #""\#(key.prefix(20))".concat("\#(key.dropFirst(20))")"#
-        #expect(LeakedText(split).hasCutAPIKey)
-        for harmless in [split + "\n" + key, key.prefix(12) + "...", "crd_" + String(repeating: "x", count: 20)] {
-            #expect(!LeakedText(harmless).hasCutAPIKey, "\(harmless)")
         }
     }
 

@@ -76,10 +76,6 @@ struct LeakBatches {
         if leak.hasUnreadableKey {
             warnings.append("A private key in the input could not be read. Revoke its certificate by name or by file.")
         }
-        if leak.hasCutAPIKey {
-            warnings.append(
-                "An API key in the input is cut short or split. Pass the whole key, or revoke it by its name.")
-        }
         let cut: [JSON] = unexpiredCutJWTs(in: leak)
         warnings += cut.prefix(namedJWTsMax).map { claims in
             let subject: String = claims["sub"]?.stringValue.map { " of \(QuotedText.quoted($0))" } ?? ""

@@ -22,7 +22,6 @@ struct LeakSearch {
 
     /// The JWTs that end too early in their line. They may continue on the next one.
     private var jwtStarts: Set<ArraySlice<UInt8>> = []
-    private var keyStarts: Set<ArraySlice<UInt8>> = []
     private var layers: [Layer]
     private var bytesLeft: Int
     private var seenLayers: Set<ArraySlice<UInt8>> = []
@@ -42,16 +41,13 @@ struct LeakSearch {
         }
     }
 
-    var cutJWTs: [ArraySlice<UInt8>] { unfinished(among: jwtStarts) }
-    var hasCutAPIKey: Bool { !unfinished(among: keyStarts).isEmpty }
-
-    /// The texts with which no whole secret begins.
-    private func unfinished(among starts: Set<ArraySlice<UInt8>>) -> [ArraySlice<UInt8>] {
-        guard !starts.isEmpty else { return [] }
+    /// The beginnings of JWTs that no whole secret continues.
+    var cutJWTs: [ArraySlice<UInt8>] {
+        guard !jwtStarts.isEmpty else { return [] }
         var cut: [ArraySlice<UInt8>] = []
         // If any secret continues a text, the first one after it in sorted order does.
         var following: ArraySlice<UInt8> = []
-        for text in starts.union(secrets).sorted(by: { $1.lexicographicallyPrecedes($0) }) {
+        for text in jwtStarts.union(secrets).sorted(by: { $1.lexicographicallyPrecedes($0) }) {
             if secrets.contains(text) { following = text }
             if !following.starts(with: text) { cut.append(text) }
         }
@@ -64,7 +60,6 @@ struct LeakSearch {
         for line in wrapped.lines {
             searchWords(of: line, depth: layer.depth)
             jwtStarts.formUnion(SecretFormats.cutJWTs(in: line))
-            keyStarts.formUnion(SecretFormats.cutAPIKeys(in: line))
         }
         // The lines were searched as they are, because a secret can contain what looks like an escape.
         for passage in Self.unescapedPassages(of: wrapped.lines) { add(passage, depth: layer.depth + 1) }

@@ -21,8 +21,6 @@ package struct LeakedText: Sendable {
     package let hasUnreadableKey: Bool
     /// The claims of each JWT that is cut short, so that no member can verify it. Null if they are incomplete.
     package let cutJWTs: [JSON]
-    /// Whether the text has the beginning of an API key, whose rest may be somewhere else in it.
-    package let hasCutAPIKey: Bool
     /// False if the text has so many nested encodings that the search stopped early.
     package let isComplete: Bool
     /// Names the certificates that do not count as compromised, although the user may have meant them.
@@ -59,7 +57,6 @@ package struct LeakedText: Sendable {
             let payload: ArraySlice<UInt8> = signed.drop { $0 != UInt8(ascii: ".") }.dropFirst()
             return (try? JSON(parsing: EmbeddedBase64.decode(payload))) ?? .null
         }
-        hasCutAPIKey = search.hasCutAPIKey
         isComplete = search.isComplete
     }
 

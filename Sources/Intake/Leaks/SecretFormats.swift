@@ -13,22 +13,7 @@ enum SecretFormats {
     /// Documentation abbreviates a JWT to less than this.
     private static let cutPayloadBytesMin: Int = 32
 
-    /// Lists show less than this of the random part of an API key.
-    private static let keyStartDigitsMin: Int = 12
-
-    /// Each beginning of an API key with the default prefix that ends inside its random part.
-    static func cutAPIKeys(in line: ArraySlice<UInt8>) -> [ArraySlice<UInt8>] {
-        let prefix: String = APIKeyText.defaultPrefix + "_"
-        return line.positions(of: prefix).compactMap { start in
-            let rest: ArraySlice<UInt8> = line[start...].dropFirst(prefix.utf8.count).prefix(APIKeyText.randomCount)
-            let digits: ArraySlice<UInt8> = rest.prefix(while: ByteClass.alphanumeric.contains)
-            let isCut: Bool =
-                (keyStartDigitsMin..<APIKeyText.randomCount).contains(digits.count) && !isPlaceholder(digits)
-            return isCut ? line[start..<digits.endIndex] : nil
-        }
-    }
-
-    private static func isPlaceholder(_ digits: ArraySlice<UInt8>) -> Bool {
+    static func isPlaceholder(_ digits: ArraySlice<UInt8>) -> Bool {
         let text = String(decoding: digits, as: UTF8.self)
         return text == text.lowercased() || text == text.uppercased()
     }

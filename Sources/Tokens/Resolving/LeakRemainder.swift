@@ -10,7 +10,6 @@ internal import TrustStore
 package struct LeakRemainder: Sendable {
     private static let unknownHere: String =
         "is unknown to this cluster. It may be valid in another one, or may have been copied incorrectly."
-    private static let keyStartLength: Int = 16
 
     private let view: TokenView
     private let matchedIDs: Set<String>
@@ -53,19 +52,30 @@ package struct LeakRemainder: Sendable {
         return found + repeatElement(unknown, count: keys.unmatchedCount(in: view.state))
     }
 
+    /// A key without a correct checksum is recognized by its prefix.
     private func apiKeys(among candidates: [String]) -> [String] {
-        let keys: [String] = candidates.filter {
-            let bytes = ArraySlice<UInt8>($0.utf8)
-            return APIKeyText.isWellFormed(bytes) || APIKeyText.hasRandomPart(bytes)
-        }
+        func isStored(_ key: String) -> Bool { view.apiKey(withSecret: key) != nil }
         // A wrapped key is also a candidate without its last line.
-        let byStart = [Substring: [String]](grouping: keys) {
-            $0.split(separator: "_").last?.prefix(Self.keyStartLength) ?? ""
+        var byStart: [ArraySlice<UInt8>: [APIKeyFragment]] = [:]
+        var knownStarts: Set<ArraySlice<UInt8>> = []
+        for candidate in candidates {
+            for fragment in APIKeyFragment.all(in: candidate) {
+                byStart[fragment.start, default: []].append(fragment)
+                if isStored(candidate) || fragment.wholeKey.map(isStored) == true { knownStarts.insert(fragment.start) }
+            }
         }
-        let unknown: [[String]] = byStart.values.filter { texts in
-            !texts.contains { view.apiKey(withSecret: $0.utf8.span) != nil }
-        }
-        return unknown.map { "The API key that ends in \($0[0].suffix(4)) \(Self.unknownHere)" }.sorted()
+        let unknown: [[APIKeyFragment]] = byStart.filter { !knownStarts.contains($0.key) }.map(\.value)
+        guard !unknown.isEmpty else { return [] }
+        let prefixes: Set<String> = view.state.namedTokens.apiKeyPrefixes.union([APIKeyText.defaultPrefix])
+        return unknown.compactMap { (fragments) -> String? in
+            if let key: String = fragments.compactMap(\.wholeKey).first {
+                return "The API key that ends in \(key.suffix(4)) \(Self.unknownHere)"
+            }
+            return fragments.first { $0.hasPrefix(among: prefixes) }.map {
+                "The text that ends in \($0.lastFour) looks like an API key that is cut short, split or mistyped. "
+                    + "Pass the whole key, or revoke it by its name."
+            }
+        }.sorted()
     }
 
     private func jwts(among candidates: [String]) -> [String] {

@@ -46,6 +46,16 @@ struct PackedTokens: Sendable {
         return volumes[address.volume][address.page].slots[address.place].profile?.unpack(&reader)
     }
 
+    var apiKeyPrefixes: Set<String> {
+        var prefixes: Set<String> = []
+        var previous: TokenProfile?
+        for slot in volumes.joined().lazy.flatMap(\.slots) where slot.profile !== previous {
+            previous = slot.profile
+            if let prefix: String = previous?.template.apiKey?.prefix { prefixes.insert(prefix) }
+        }
+        return prefixes
+    }
+
     /// The slot must not be free.
     func sortKey(of slot: UInt32) -> SortKey {
         var reader: PackedReader = reader(at: Address(slot))

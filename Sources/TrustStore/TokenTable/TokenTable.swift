@@ -40,6 +40,9 @@ package struct TokenTable: Sendable {
         AnySequence((0..<packed.slotCount).lazy.compactMap { packed[$0] })
     }
 
+    /// The prefixes of the generated API keys. This visits every record, but unpacks none.
+    package var apiKeyPrefixes: Set<String> { packed.apiKeyPrefixes }
+
     package subscript(id: String) -> NamedTokenRecord? { slot(of: id).flatMap { packed[$0] } }
 
     package func contains(_ id: String) -> Bool { slot(of: id) != nil }

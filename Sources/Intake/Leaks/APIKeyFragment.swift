@@ -1,0 +1,45 @@
+/// A part of a word that could be an API key, or the beginning of one: an underscore, and random characters after it.
+package struct APIKeyFragment {
+    /// Fewer characters cannot be told from an identifier.
+    private static let digitsMin: Int = 12
+
+    private let head: ArraySlice<UInt8>
+    private let digits: ArraySlice<UInt8>
+
+    package static func all(in word: String) -> [APIKeyFragment] {
+        guard word.utf8.contains(UInt8(ascii: "_")) else { return [] }
+        let bytes = ArraySlice<UInt8>(word.utf8)
+        return bytes.positions(of: "_").compactMap { position in
+            let digits: ArraySlice<UInt8> = bytes[(position + 1)...].prefix(while: ByteClass.alphanumeric.contains)
+            let fragment = APIKeyFragment(head: bytes[..<position], digits: digits)
+            return fragment.isRandom || fragment.wholeKey != nil ? fragment : nil
+        }
+    }
+
+    /// Equal for all fragments of one key.
+    package var start: ArraySlice<UInt8> { digits.prefix(Self.digitsMin) }
+    package var lastFour: String { String(decoding: digits.suffix(4), as: UTF8.self) }
+
+    /// The key, if it is complete and has a correct checksum.
+    package var wholeKey: String? {
+        let text: ArraySlice<UInt8> = head.suffix(APIKeyText.prefixBytesMax) + "_".utf8 + digits
+        return APIKeyText.embedded(in: text).last.map { String(decoding: $0, as: UTF8.self) }
+    }
+
+    package func hasPrefix(among prefixes: Set<String>) -> Bool {
+        head.suffix(APIKeyText.prefixBytesMax).indices.contains {
+            prefixes.contains(String(decoding: head[$0...], as: UTF8.self))
+        }
+    }
+
+    private var isRandom: Bool {
+        digits.count >= Self.digitsMin && !SecretFormats.isPlaceholder(digits) && !isCamelCase
+    }
+
+    /// Whether each capital begins a word of at least three letters, as in `YourApiKeyGoesHere`.
+    private var isCamelCase: Bool {
+        let capitals: ClosedRange<UInt8> = UInt8(ascii: "A")...UInt8(ascii: "Z")
+        let words: [ArraySlice<UInt8>] = digits.split(omittingEmptySubsequences: false, whereSeparator: capitals.contains)
+        return digits.allSatisfy { $0 >= capitals.lowerBound } && words.dropFirst().allSatisfy { $0.count >= 2 }
+    }
+}
