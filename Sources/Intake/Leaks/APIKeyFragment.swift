@@ -11,6 +11,7 @@ package struct APIKeyFragment {
         let bytes = ArraySlice<UInt8>(word.utf8)
         return bytes.positions(of: "_").compactMap { position in
             let digits: ArraySlice<UInt8> = bytes[(position + 1)...].prefix(while: ByteClass.alphanumeric.contains)
+            guard digits.count >= digitsMin else { return nil }
             let fragment = APIKeyFragment(head: bytes[..<position], digits: digits)
             return fragment.isRandom || fragment.wholeKey != nil ? fragment : nil
         }
@@ -33,7 +34,7 @@ package struct APIKeyFragment {
     }
 
     private var isRandom: Bool {
-        digits.count >= Self.digitsMin && !SecretFormats.isPlaceholder(digits) && !isCamelCase
+        !SecretFormats.isPlaceholder(digits) && !isCamelCase
     }
 
     /// Whether each capital begins a word of at least three letters, as in `YourApiKeyGoesHere`.

@@ -44,6 +44,7 @@ extension ClusterTests {
                 reset; mv $export b/$'M\\xe4rz.audit'; fails rz.audit
                 reset; mkdir b/$'M\\xe4rz'; mv $export b/M*; fails 'not UTF-8'
                 reset; tar -czf b/a.tar good; passes
+                reset; tar -cf b/a.tgz good; passes; cp earlier/*.audit b; fails a.tgz
                 reset; mv $export audit.jsonl; tar -czf b/a.tgz audit.jsonl; fails a.tgz
                 reset; gzip $export; fails $export.gz
                 reset; gzip --keep $export; cp earlier/*.audit b; fails $export.gz

@@ -104,8 +104,8 @@ struct BackupFiles {
         }
         if let compression = BinaryInput.compression(of: start[...]) {
             add(packed: path, format: compression.description)
-        } else if path.hasSuffix(".tar") {
-            add(packed: path, format: "a tar archive")
+        } else if BackupFileName(path).kind == .archive, !isNamedAsBackup, !isNamedAsExport {
+            add(packed: path, format: "an archive")
         } else if isNamedAsBackup || Backup.isOne(path) {
             do throws(BackupFault) { backups.append(ListedBackup(path: path, backup: try Backup.describe(path))) } catch
             {
