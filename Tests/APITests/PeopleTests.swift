@@ -186,6 +186,27 @@ struct PeopleTests {
         }
     }
 
+    @Test("a suspension lists the subjects whose earlier tokens it cannot attribute", arguments: [false, true])
+    func omittedAliases(exceedsLimit: Bool) async throws {
+        try await StaffKit.with { kit in
+            try await kit.signIn("pat")
+            let member = kit.served.member
+            let trace = member.view.tokens.trace(ofCaller: "corp:pat", at: WallClock.nowSeconds())
+            let actor = Actor(id: "corp:pat", method: "token", address: nil, trace: trace)
+            var requests = (0...(exceedsLimit ? SuspensionRecord.aliasesMax : 1)).map {
+                MintRequest(subject: "a\($0)", scopes: ["admin"])
+            }
+            if !exceedsLimit {
+                requests.append(requests[0])
+                requests[0].name = "backend"
+            }
+            for request in requests { _ = try await member.mint(request, by: actor) }
+            let result = try await kit.served.operate("POST", "/1.0/subjects/suspend", ["subject": "corp:pat"])
+            let listed = result["still_works"]?.arrayValue?.filter { $0["kind"] == "descendant_tokens" }
+            #expect(listed?.count == 1 && (exceedsLimit || listed?.first?["id"] == "a0"))
+        }
+    }
+
     @Test("a mistyped address is suspended only on request")
     func mistyped() async throws {
         try await StaffKit.with { kit in

@@ -11,7 +11,7 @@ package struct SuspensionRemainder: Sendable {
     package init(of subject: String, roles: [RoleRecord]?, in view: TokenView, at now: Int64) {
         let revocation = AccessRevocation(of: .holder(subject), extent: .own, roles: roles)
         let plan = RevocationPlan(of: revocation, in: view, at: now, isApplied: true)
-        stillWorks = plan.stillWorks.compactMap { entry in
+        let planned: [PlanEntry] = plan.stillWorks.compactMap { entry in
             switch AccessItem.Kind(rawValue: entry.kind) {
             case .token: return Self.unlessCovered(token: entry, by: subject, in: view, at: now)
             case .oauthClient where view.state.oauthClient(withSubject: subject)?.id == entry.id: return nil
@@ -23,7 +23,19 @@ package struct SuspensionRemainder: Sendable {
                 return isSuspendedOwner ? nil : entry
             }
         }
+        stillWorks = (roles == nil ? Self.untracedTokens(of: subject, in: view) : []) + planned
         warnings = plan.identityWarnings
+    }
+
+    /// See `TokenView.aliases(of:)`.
+    private static func untracedTokens(of subject: String, in view: TokenView) -> [PlanEntry] {
+        guard let person: String = view.state.suspension(of: subject)?.person else { return [] }
+        return view.aliases(of: person).omitted.map { alias in
+            PlanEntry(
+                kind: "descendant_tokens", id: alias,
+                summary: "Any unnamed tokens that this person issued as \(alias) before feature level 9",
+                remedy: .revoke(alias, kind: .owner, options: ["--with-descendants"]))
+        }
     }
 
     /// Nil if a suspension rejects the token. An admin token is marked as such.
