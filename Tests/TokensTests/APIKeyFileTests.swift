@@ -158,6 +158,16 @@ struct APIKeyFileTests {
         #expect(throws: APIKeyFile.Flaw.self) { try file.read(Array(repeating: 0, count: 1 << 17)) }
     }
 
+    @Test("a file in UTF-16 is refused beyond its size limit")
+    func largeUTF16() throws {
+        var file = APIKeyFile(secondsMax: 0, now: Self.now)
+        try file.read([0xFF, 0xFE])
+        let flaw = #expect(throws: APIKeyFile.Flaw.self) {
+            try file.read(Array(repeating: 0, count: APIKeyFile.utf16BytesMax))
+        }
+        #expect(flaw?.message.contains("too large") == true)
+    }
+
     @Test("a subject in a legacy encoding is an error, because it would become another subject")
     func encoding() {
         #expect(throws: APIKeyFile.Flaw.self) { try Self.keys(Array("sha256,subject\n\(Self.hex),Zo".utf8) + [0xEB]) }

@@ -12,7 +12,7 @@ package struct APIKeyFile: Sendable {
     /// The format is chosen once this much has been read.
     private static let startBytes: Int = 1_024
     /// A file in UTF-16 is decoded as a whole. That of the most keys that a cluster stores is about half as large.
-    private static let utf16BytesMax: Int = 1 << 30
+    static let utf16BytesMax: Int = 1 << 30
     /// A longer heading is not shown, because it could be a key.
     private static let headingLengthMax: Int = 24
     /// The first byte of U+FFFD in UTF-8. Searching for it is much cheaper than searching for the character.
