@@ -110,6 +110,9 @@ struct ApplyTests {
                 func file(_ entry: JSON) -> JSON { .object(JSONObject([(section, JSON.array([entry]))])) }
                 let holder = try Holder(section, isAuthority: section == "authorities")
                 let omitting: JSON = file(["name": "c", "certificate": .string(holder.certificate.pem)])
+                var earlier = try #require(omitting.objectValue)
+                earlier["version"] = 1
+                #expect(try await bench.refusal(of: .object(earlier)).contains("would become an administrator"))
                 try await bench.apply(omitting)
                 let created: JSON = try await bench.exported()
                 #expect(created[section]?.arrayValue?.first?["restricted"] == true, "\(section)")
@@ -119,19 +122,22 @@ struct ApplyTests {
                     let exported: JSON = try await bench.exported()
                     #expect(
                         exported[section]?.arrayValue?.first?["restricted"]?.boolValue == isRestricted, "\(section)")
-                    try await expectKept(by: omitting, isDrift: !isRestricted, on: bench)
+                    try await expectKept(by: omitting, inVersion1: !isRestricted, inVersion2: isRestricted, on: bench)
                 }
             }
         }
     }
 
-    /// A file of version 1 keeps a grant that it omits. Any other file is refused.
-    private func expectKept(by file: JSON, isDrift: Bool, on bench: ApplyBench) async throws {
-        #expect(try await bench.refusal(of: file).contains("the file does not say so") == isDrift)
-        var earlier = try #require(file.objectValue)
-        earlier["version"] = 1
-        let plan = try await bench.plan(.object(earlier))
-        #expect(plan.changes.isEmpty && plan.hasDrift == isDrift)
+    /// The file either matches the cluster without a warning, or is refused.
+    private func expectKept(by file: JSON, inVersion1: Bool, inVersion2: Bool, on bench: ApplyBench) async throws {
+        for (version, matches) in [(1 as JSON, inVersion1), (2, inVersion2)] {
+            var versioned = try #require(file.objectValue)
+            versioned["version"] = version
+            #expect(try await bench.refusal(of: .object(versioned)).contains("; set ") == !matches)
+            guard matches else { continue }
+            let plan = try await bench.plan(.object(versioned))
+            #expect(!plan.hasDrift && plan.notices.isEmpty)
+        }
     }
 
     @Test("omitted audiences do not hide a client's list, and an empty list is rejected")
@@ -141,7 +147,7 @@ struct ApplyTests {
             for audience in ["**", "@cluster", "shop.example"] {
                 let client: JSON = ["name": "c", "scopes": ["read"], "audiences": [.string(audience)]]
                 try await bench.apply(["clients": [client]])
-                try await expectKept(by: omitting, isDrift: audience != "@cluster", on: bench)
+                try await expectKept(by: omitting, inVersion1: audience != "shop.example", inVersion2: audience == "@cluster", on: bench)
             }
             let emptying: JSON = ["clients": [["name": "c", "scopes": ["admin"], "audiences": []]]]
             #expect(throws: ConfigurationProblems.self) { try ConfigurationReader.read(emptying.encodedString) }

@@ -145,9 +145,10 @@ struct ConfigurationPlanTests {
         file.entries[.certificates] = [
             ConfigurationEntry(.certificates, try ApplyBench.Holder("c").entry("c", restricted: true))
         ]
-        #expect(
-            Self.problem { try ConfigurationPlan(file, for: cluster, prunes: false, now: Self.now) }.contains("differs")
-        )
+        let problems = #expect(throws: ConfigurationProblems.self) {
+            try ConfigurationPlan(file, for: cluster, prunes: false, now: Self.now)
+        }
+        #expect(problems?.all.contains { $0.message.contains("differs") } == true)
     }
 
     @Test("a certificate is trusted if it only has the name of an entry that was never renewed")
@@ -258,7 +259,7 @@ struct ConfigurationPlanTests {
         #expect(try marks(client, on: client.replacing("admin", with: "read")) == [true])
         func listing(_ audience: String) -> String { client.replacing("}", with: ", audiences: ['\(audience)']}") }
         #expect(try marks(listing("@cluster"), on: listing("a")) == [true])
-        #expect(try marks("version: 1\n" + client, on: listing("a")) == [])
+        #expect(try marks("version: 1\n" + client, on: listing("**")) == [])
         #expect(try marks(listing("a"), on: listing("**")) == [false])
         #expect(try marks(client.replacing("admin", with: "read")) == [false])
 
@@ -326,7 +327,7 @@ struct ConfigurationPlanTests {
         #expect(
             try bodies(limited) == [["name": "c", "scopes": ["a"], "audiences": ["z", "b"], "exchange_from": ["g"]]])
         #expect(try bodies(limited.replacing("z, b", with: "b, z"), on: limited) == [["audiences": ["b", "z"]]])
-        #expect(try bodies("version: 1\n" + open, on: limited) == [["exchange_from": []]])
+        #expect(try bodies("version: 1\n" + open, on: limited.replacing("z, b", with: "'**'")) == [["exchange_from": []]])
         #expect(!ConfigurationText.yaml(try ConfigurationReader.read(open)).contains("audiences"))
         #expect(ConfigurationText.yaml(try ConfigurationReader.read(limited)).contains("audiences: [z, b]"))
 
@@ -386,11 +387,16 @@ struct ConfigurationPlanTests {
 
         var file = TrustConfiguration()
         file.entries[.certificates] = try [
-            revoked, resource(until: Self.now - 1), resource(until: Self.now + 1, ["name": "sensor"]),
+            revoked, resource(until: Self.now - 1), resource(until: Self.now - 1, ["name": "sensor"]),
         ]
         .map { ConfigurationEntry(.certificates, $0) }
         let plan = try ConfigurationPlan(file, for: cluster, prunes: true, now: Self.now)
         #expect(plan.changes.isEmpty && plan.notices.count == 3, "\(plan.notices)")
+
+        let unexpired: JSON = try resource(until: Self.now + 1, ["name": "sensor"])
+        file.entries[.certificates] = [ConfigurationEntry(.certificates, unexpired)]
+        func problem() -> String { Self.problem { try ConfigurationPlan(file, for: cluster, prunes: true, now: Self.now) } }
+        #expect(problem().contains("is not trusted"))
 
         let replaced = ConfigurationEntry(.certificates, try resource(until: Self.now + 1))
         let successor: JSON = try resource(until: Self.now + 1, ["former_fingerprints": [.string(replaced.id)]])
@@ -399,5 +405,7 @@ struct ConfigurationPlanTests {
         ]
         file.entries[.certificates] = [replaced]
         #expect(try ConfigurationPlan(file, for: cluster, prunes: true, now: Self.now).changes.isEmpty)
+        cluster.configuration.entries[.certificates]?[0].values["projects"] = ["shop"]
+        #expect(problem().contains("its field projects differs"))
     }
 }

@@ -23,7 +23,7 @@ struct ConfigurationEntry: Sendable {
     var fieldPlaces: [String: FilePlace] = [:]
     var templateValues: [TemplateValue] = []
     /// Whether the file has `TrustConfiguration.versionWithImpliedGrants`.
-    var mayImplyGrants: Bool = false
+    var hasImpliedGrants: Bool = false
     /// The role through which this entry of the cluster was created.
     var roleName: String?
     /// Why `export` omits this entry of the cluster and `apply` leaves it alone. Nil if they manage it.

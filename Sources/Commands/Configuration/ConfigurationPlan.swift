@@ -139,6 +139,7 @@ struct ConfigurationPlan {
             } else if let successor = successors[entry.id] {
                 // The file lists an earlier certificate of this entry, so pruning must keep the entry.
                 matched.insert(successor)
+                requireSameAccess(entry, as: existing[successor], whichIsSkipped: "has been replaced by its holder")
                 leave("\(entry.label) is skipped, because its holder has replaced it; export the file again")
             } else if let namesakes: [Int] = renewing[entry.name],
                 namesakes.contains(where: { existing[$0].mayHaveReplaced(entry) })
@@ -146,6 +147,12 @@ struct ConfigurationPlan {
                 // The file may have a certificate that the entry has replaced, which must not be trusted again.
                 matched.insert(namesakes[0])
                 for position in namesakes { skip(entry, matching: existing[position], because: .renewable) }
+                if let validity = entry.validity, now <= validity.until {
+                    report(
+                        entry.place,
+                        "\(entry.label) is not trusted, and a newer one with this name renews itself; list that certificate, or choose another name",
+                        isDrift: true)
+                }
             } else {
                 planCreation(of: entry, among: existing + wanted)
             }
@@ -250,6 +257,7 @@ struct ConfigurationPlan {
                     "\(other.label) has the same issuer URL; use that name, or remove that issuer first")
             }
         }
+        checkOmittedRestriction(in: entry, of: nil)
         problems += entry.templateValues.map(\.problem)
         changes.append(.create(entry.withoutRandomID))
     }
@@ -264,7 +272,8 @@ struct ConfigurationPlan {
                 "the client_id of \(old.label) cannot be changed; add a client with another name")
         }
         if new.kind == .clients { new.values["client_id"] = .string(old.id) }
-        noteOmittedGrant(of: old, in: entry)
+        checkOmittedRestriction(in: entry, of: old)
+        checkOmittedAudiences(in: entry, of: old)
         guard new.values != old.values else { return }
         problems += entry.templateValues.filter { !$0.isStored(in: old) }.map(\.problem)
         if !file.manages(old) {
@@ -282,34 +291,54 @@ struct ConfigurationPlan {
         changes.append(.update(old: old, new: new))
     }
 
-    /// The omission may be what the file's author meant, or may hide a change by hand.
-    private mutating func noteOmittedGrant(of old: ConfigurationEntry, in entry: ConfigurationEntry) {
-        let message: String
-        if entry.fieldPlaces["restricted"] == nil, old.values["restricted"] == false, old.text("type") != "metrics" {
-            message = "\(old.label) is not restricted, and the file does not say so; set restricted to true or false"
-        } else if old.kind == .clients, entry.fieldPlaces["audiences"] == nil,
-            old.texts("audiences").contains(where: { $0 != Audiences.cluster })
-        {
-            let audiences: String = ConfigurationText.inline(old.values["audiences"] ?? .null)
-            message = "\(old.label) has the audiences \(audiences), and the file does not say so; set audiences"
+    /// An omission never changes access. It must mean what the entry already has, or would hide a change by hand.
+    private mutating func checkOmittedRestriction(in entry: ConfigurationEntry, of old: ConfigurationEntry?) {
+        let isOmitted: Bool = entry.values["restricted"] != nil && entry.fieldPlaces["restricted"] == nil
+        guard isOmitted, entry.text("type") != "metrics" else { return }
+        let isOpen: Bool = old?.values["restricted"] == false
+        let isAdministrator: Bool = isOpen && old?.text("type") != "metrics"
+        let cause: String
+        if entry.hasImpliedGrants, !isAdministrator {
+            cause = "would become an administrator, because a file of version 1 omits restricted"
+        } else if !entry.hasImpliedGrants, isOpen {
+            cause = "is not restricted, and the file does not say so"
         } else {
             return
         }
-        if entry.mayImplyGrants { leave(message) } else { report(entry.place, message, isDrift: true) }
+        report(entry.place, "\(entry.label) \(cause); set restricted to true or false", isDrift: true)
+    }
+
+    private mutating func checkOmittedAudiences(in entry: ConfigurationEntry, of old: ConfigurationEntry) {
+        guard old.kind == .clients, entry.fieldPlaces["audiences"] == nil else { return }
+        let implied: [String] = entry.hasImpliedGrants ? [Audiences.cluster, "**"] : [Audiences.cluster]
+        guard !old.texts("audiences").allSatisfy(implied.contains) else { return }
+        let audiences: String = ConfigurationText.inline(old.values["audiences"] ?? .null)
+        report(
+            entry.place, "\(old.label) has the audiences \(audiences), and the file does not say so; set audiences",
+            isDrift: true)
+    }
+
+    /// For an entry of the cluster that `apply` does not change.
+    private mutating func requireSameAccess(
+        _ entry: ConfigurationEntry, as old: ConfigurationEntry, whichIsSkipped reason: String
+    ) {
+        checkOmittedRestriction(in: entry, of: old)
+        let listed: ConfigurationEntry = entry.keepingOmittedGrants(of: old)
+        guard let field = ["type", "restricted", "projects"].first(where: { old.values[$0] != listed.values[$0] })
+        else { return }
+        report(
+            entry.place(of: field),
+            "\(old.label) \(reason), and its field \(field) differs; change the file, or run `credence trust edit`",
+            isDrift: true)
     }
 
     private mutating func skip(
         _ entry: ConfigurationEntry, matching old: ConfigurationEntry, because reason: UnmanagedReason
     ) {
         let notice: String = "\(old.label) is skipped, because it \(reason.rawValue)"
-        let differing: String? = ["type", "restricted", "projects"].first { old.values[$0] != entry.values[$0] }
-        if reason == .renewable, let differing {
-            report(
-                entry.place(of: differing),
-                "\(old.label) renews itself, and its field \(differing) differs; change the file, or run `credence trust edit`",
-                isDrift: true
-            )
-        } else if old.kind == .clients {
+        let hasAccess: Bool = reason != .revoked && reason != .expired
+        if hasAccess, old.validity != nil { requireSameAccess(entry, as: old, whichIsSkipped: reason.rawValue) }
+        if old.kind == .clients {
             report(entry.place, "\(old.label) \(reason.rawValue); remove it from the cluster or from the file")
         } else if reason == .expired || reason == .renewable {
             notices.append(notice)

@@ -33,7 +33,7 @@ struct ConfigurationReader {
 
     private let file: String
     private var problems: [ConfigurationProblem] = []
-    private var mayImplyGrants: Bool = false
+    private var hasImpliedGrants: Bool = false
     /// Those that no entry has taken.
     private var templateValues: [TemplateValue] = []
     /// How many more values may be read. An aliased value counts each time that it is used. The number is negative once
@@ -74,7 +74,7 @@ struct ConfigurationReader {
         var result = TrustConfiguration()
         var patterns: [String]?
         let sections: [Pair] = pairs(root, "the file", names: Self.sectionNames, allowsExtensions: true)
-        mayImplyGrants = sections.contains {
+        hasImpliedGrants = sections.contains {
             $0.name == "version" && $0.value.text == String(TrustConfiguration.versionWithImpliedGrants)
         }
         for section in sections {
@@ -89,7 +89,7 @@ struct ConfigurationReader {
                 readSettings(node, into: &result)
             } else if name == "manages" {
                 patterns = texts(node, name).texts
-            } else if node.text != String(TrustConfiguration.formatVersion), !mayImplyGrants {
+            } else if node.text != String(TrustConfiguration.formatVersion), !hasImpliedGrants {
                 report(node, "version must be \(TrustConfiguration.formatVersion); a newer file needs a newer credence")
             }
         }
@@ -138,7 +138,7 @@ struct ConfigurationReader {
         var entry = ConfigurationEntry(kind, object.json)
         entry.place = place(of: node)
         entry.fieldPlaces = object.fieldPlaces
-        entry.mayImplyGrants = mayImplyGrants
+        entry.hasImpliedGrants = hasImpliedGrants
         entry.templateValues = Array(templateValues[valuesBefore...])
         return entry
     }
