@@ -147,7 +147,8 @@ struct ApplyTests {
             for audience in ["**", "@cluster", "shop.example"] {
                 let client: JSON = ["name": "c", "scopes": ["read"], "audiences": [.string(audience)]]
                 try await bench.apply(["clients": [client]])
-                try await expectKept(by: omitting, inVersion1: audience != "shop.example", inVersion2: audience == "@cluster", on: bench)
+                try await expectKept(
+                    by: omitting, inVersion1: audience != "shop.example", inVersion2: audience == "@cluster", on: bench)
             }
             let emptying: JSON = ["clients": [["name": "c", "scopes": ["admin"], "audiences": []]]]
             #expect(throws: ConfigurationProblems.self) { try ConfigurationReader.read(emptying.encodedString) }

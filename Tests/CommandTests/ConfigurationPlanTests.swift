@@ -327,7 +327,8 @@ struct ConfigurationPlanTests {
         #expect(
             try bodies(limited) == [["name": "c", "scopes": ["a"], "audiences": ["z", "b"], "exchange_from": ["g"]]])
         #expect(try bodies(limited.replacing("z, b", with: "b, z"), on: limited) == [["audiences": ["b", "z"]]])
-        #expect(try bodies("version: 1\n" + open, on: limited.replacing("z, b", with: "'**'")) == [["exchange_from": []]])
+        #expect(
+            try bodies("version: 1\n" + open, on: limited.replacing("z, b", with: "'**'")) == [["exchange_from": []]])
         #expect(!ConfigurationText.yaml(try ConfigurationReader.read(open)).contains("audiences"))
         #expect(ConfigurationText.yaml(try ConfigurationReader.read(limited)).contains("audiences: [z, b]"))
 
@@ -395,7 +396,9 @@ struct ConfigurationPlanTests {
 
         let unexpired: JSON = try resource(until: Self.now + 1, ["name": "sensor"])
         file.entries[.certificates] = [ConfigurationEntry(.certificates, unexpired)]
-        func problem() -> String { Self.problem { try ConfigurationPlan(file, for: cluster, prunes: true, now: Self.now) } }
+        func problem() -> String {
+            Self.problem { try ConfigurationPlan(file, for: cluster, prunes: true, now: Self.now) }
+        }
         #expect(problem().contains("is not trusted"))
 
         let replaced = ConfigurationEntry(.certificates, try resource(until: Self.now + 1))

@@ -310,7 +310,7 @@ struct ConfigurationPlan {
 
     private mutating func checkOmittedAudiences(in entry: ConfigurationEntry, of old: ConfigurationEntry) {
         guard old.kind == .clients, entry.fieldPlaces["audiences"] == nil else { return }
-        let implied: [String] = entry.hasImpliedGrants ? [Audiences.cluster, "**"] : [Audiences.cluster]
+        let implied: [String] = entry.hasImpliedGrants ? [Audiences.cluster, Audiences.any] : [Audiences.cluster]
         guard !old.texts("audiences").allSatisfy(implied.contains) else { return }
         let audiences: String = ConfigurationText.inline(old.values["audiences"] ?? .null)
         report(

@@ -40,7 +40,8 @@ package struct APIKeyFragment {
     /// Whether each capital begins a word of at least three letters, as in `YourApiKeyGoesHere`.
     private var isCamelCase: Bool {
         let capitals: ClosedRange<UInt8> = UInt8(ascii: "A")...UInt8(ascii: "Z")
-        let words: [ArraySlice<UInt8>] = digits.split(omittingEmptySubsequences: false, whereSeparator: capitals.contains)
+        let words: [ArraySlice<UInt8>] = digits.split(
+            omittingEmptySubsequences: false, whereSeparator: capitals.contains)
         return digits.allSatisfy { $0 >= capitals.lowerBound } && words.dropFirst().allSatisfy { $0.count >= 2 }
     }
 }
