@@ -142,7 +142,15 @@ struct ValidityTests {
     func permission() async throws {
         try await ServedMember.with { served async throws in
             let kit = RoleKit(served: served)
-            let holder: String = try await kit.holder(of: ["name": "resource", "allow": ["introspect"]])
+            func status(_ method: String, _ path: String, _ body: JSON) async throws -> Int {
+                try await served.send(method, path, body, token: served.adminToken).status
+            }
+            #expect(try await status("POST", "/1.0/roles", ["name": "resource", "allow": ["introspect"]]) == 400)
+            // Earlier releases stored such a role.
+            let stored = PutRole(name: "resource", newID: "stored", limits: RoleLimits(allow: [.introspect]))
+            _ = try await served.member.propose(stored, by: Actor(id: "test", method: "unix", address: nil))
+            #expect(try await status("PATCH", "/1.0/roles/resource", ["allow": ["introspect", "audit"]]) == 200)
+            let holder: String = try await served.mint("resource-team", ["role:resource"])
             let client: String = try await kit.client(scopes: ["role:resource"])
             let tokens: [String] = [
                 try await served.mint("alice", ["x"], ["audience": ["other", "reports.example"]]),
@@ -159,6 +167,7 @@ struct ValidityTests {
             }
             #expect(try await activity() == [true, true, true])
             _ = try await served.operate("PATCH", "/1.0/roles/resource", ["audiences": ["reports.*"]])
+            #expect(try await status("PATCH", "/1.0/roles/resource", ["audiences": []]) == 400)
             #expect(try await activity() == [true, false, false])
             for path in ["/1.0/tokens", "/1.0/clients", "/1.0/certificates"] {
                 #expect(try await served.send("GET", path, token: holder).status == 403, "\(path)")

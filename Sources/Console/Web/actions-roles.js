@@ -37,7 +37,7 @@ const limitFields = (role = {}) => [
   {
     name: 'audiences', label: 'Audiences', type: 'textarea', value: role.audiences?.join('\n'),
     when: values => values.tokens || values.clients || values.introspect,
-    hint: 'One pattern per line. Required for tokens and clients. If this is empty, the role can introspect any token.',
+    hint: 'One pattern per line. Use ** for any audience.',
   },
   {
     name: 'projects', label: 'Projects', value: role.projects?.join(' '), when: values => values.certificates,

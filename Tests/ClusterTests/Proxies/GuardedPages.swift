@@ -74,7 +74,7 @@ extension GuardedPages {
         let authority = try await member.operate("cluster", "certificate", "--authority")
         try Files.write(authority.output, to: "\(folder)/credence-authority.crt")
         try Files.write(try await member.operate("key", "export").output, to: "\(folder)/credence-key.pem")
-        _ = try await member.operate("role", "create", "proxy", "--allow", "introspect")
+        _ = try await member.operate("role", "create", "proxy", "--allow", "introspect", "--audience", "**")
         let token = try await member.mint("apache", scopes: ["role:proxy"], by: admin)
         try Files.write("OIDCOAuthIntrospectionClientAuthBearerToken \"\(token)\"\n", to: "\(folder)/credence-token.conf")
         try Files.write(try GuardExample("credence.lua").text, to: "\(folder)/credence.lua")

@@ -73,6 +73,7 @@ enum RoleEndpoints {
             throw Problem.field("audiences", "cannot have \(Audiences.cluster) in a role; use the cluster's issuer URL")
         }
         if change.newID == nil { before = try await currentView(exchange) }
+        try requireIntrospectionAudiences(of: change, replacing: before?.state.role(named: change.name)?.limits)
         _ = try await exchange.propose(change)
         let view: TokenView = exchange.newestView.tokens
         let now: Int64 = exchange.member.time.roughSeconds
@@ -88,6 +89,17 @@ enum RoleEndpoints {
             }
         }
         return StoredRole(json: stored.json, entityTag: VersionCondition.tag(role.version))
+    }
+
+    /// A stored role without audiences can introspect every token. No change may create such a role.
+    private static func requireIntrospectionAudiences(of change: PutRole, replacing old: RoleLimits?) throws(Problem) {
+        func isUnlimited(_ allow: [RolePermission]?, _ audiences: [String]?) -> Bool {
+            allow?.contains(.introspect) == true && audiences?.isEmpty != false
+        }
+        guard isUnlimited(change.allow ?? old?.allow, change.audiences ?? old?.audiences),
+            !isUnlimited(old?.allow, old?.audiences)
+        else { return }
+        throw .field("audiences", "must not be empty for a role that allows introspect; ** stands for any audience")
     }
 
     private static func change(_ name: String, allow: [String]?, _ limits: Body<RoleLimitFields>) -> PutRole {
@@ -145,6 +157,7 @@ enum RoleEndpoints {
         _ = try VersionCondition(exchange, version: role.version)
         let change: PutRole = Self.change(role.name, allow: request.change.allow, request.change.limits)
         try change.check()
+        try requireIntrospectionAudiences(of: change, replacing: role.limits)
         role.limits = try change.limits(replacing: role.limits)
         let id: String = role.id
         let changed: RoleRecord? = request.remove ? nil : role
