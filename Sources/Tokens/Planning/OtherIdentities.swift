@@ -6,13 +6,9 @@ internal import TrustStore
 /// - An owner may also have identities at trusted CAs and issuers.
 /// - After a restore, an unknown certificate may belong to a trust store entry that has another fingerprint.
 struct OtherIdentities {
-    /// A warning lists the names of CAs or issuers only if there are at most this many.
-    private static let namesMax: Int = 5
-
     /// The owner's possible identities that the cluster has seen, and that still have access.
     private(set) var entries: [PlanEntry] = []
-    /// At most one warning, about identities that the cluster cannot find. The warning about a restore is only for a
-    /// certificate and the other one is only for an owner, so neither assignment overwrites the other.
+    /// About a certificate whose entry the cluster cannot find.
     private(set) var warnings: [String] = []
 
     init(of revocation: AccessRevocation, in view: TokenView, at now: Int64) {
@@ -39,19 +35,6 @@ struct OtherIdentities {
                     kind: "owner", id: subject, summary: "The credentials of \(subject), who may be the same person",
                     remedy: .revoke(subject, kind: .owner)))
         }
-
-        let authorities: [String] = state.authorities.values.map(\.name).sorted()
-        // `roles` is nil for an administrator. A caller with roles may not see CAs and issuers.
-        let showsNames = revocation.roles == nil
-        let uncovered: [String] = [
-            Self.describe("certificates from trusted CAs", names: authorities, showsNames: showsNames),
-            Self.describe("sign-ins through issuers", names: otherIssuers, showsNames: showsNames),
-        ].compactMap(\.self)
-        if !uncovered.isEmpty {
-            warnings = [
-                "Not covered: \(uncovered.joined(separator: " and ")). The cluster cannot tell whether this owner has any."
-            ]
-        }
     }
 
     /// Whether the holder is a fingerprint of which a restored cluster has no record. It may come from a renewal after
@@ -68,12 +51,5 @@ struct OtherIdentities {
         guard let ownIssuer else { return otherIssuers.map { "\($0):\(subject)" } }
         let name = String(subject.dropFirst(ownIssuer.count + ":".count))
         return otherIssuers.map { "\($0):\(name)" } + [name]
-    }
-
-    /// Returns nil if there are no sources of this kind.
-    private static func describe(_ kind: String, names: [String], showsNames: Bool) -> String? {
-        guard !names.isEmpty else { return nil }
-        guard showsNames, names.count <= namesMax else { return kind }
-        return "\(kind) (\(names.joined(separator: ", ")))"
     }
 }

@@ -10,8 +10,6 @@ package struct RevocationPlan: Sendable {
     package let stops: [PlanEntry]
     package let stillWorks: [PlanEntry]
     package let warnings: [String]
-    /// The warnings about the holder's identities that the cluster cannot find. They are among `warnings`.
-    let identityWarnings: [String]
     /// The stored credentials in `stops`.
     package let loss: CredentialLoss
     /// Whether this view already rejects everything that the revocation is meant to stop.
@@ -40,7 +38,7 @@ package struct RevocationPlan: Sendable {
         let authority = AuthorityRevocation(of: revocation, in: view, at: now)
         let unnamedTokens: [PlanEntry] = Self.unnamedTokens(of: revocation, graph, stopping, in: view.state)
         stops = Self.stops(classes: authority.stops + unnamedTokens, items: stopping, permanence: permanence)
-        loss = CredentialLoss(of: stopping, in: view.state, isPermanent: permanence?.isTotal ?? false)
+        loss = CredentialLoss(of: stopping, in: view.state, isPermanent: permanence?.isTotal == true && !isEnforced)
 
         var working: [PlanEntry] = authority.stillWorks
         // `roles` is nil for an administrator.
@@ -58,7 +56,6 @@ package struct RevocationPlan: Sendable {
         working += tokens.filter { $0.standing != .works }.map { PlanEntry($0) }
         stillWorks = Self.entries(working, except: stopping)
 
-        identityWarnings = otherIdentities.warnings
         warnings =
             Self.warnings(about: holder, in: view, at: now) + authority.warnings + otherIdentities.warnings
             + Self.crlWarnings(for: revocation, graph, in: view, at: now)

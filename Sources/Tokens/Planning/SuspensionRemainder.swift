@@ -5,7 +5,6 @@ package import TrustStore
 /// The access of an owner that the suspension of its subject does not reach. It comes from the plan of a revocation.
 package struct SuspensionRemainder: Sendable {
     package let stillWorks: [PlanEntry]
-    package let warnings: [String]
 
     /// - Parameter roles: The caller's roles, or nil for an administrator.
     package init(of subject: String, roles: [RoleRecord]?, in view: TokenView, at now: Int64) {
@@ -24,7 +23,6 @@ package struct SuspensionRemainder: Sendable {
             }
         }
         stillWorks = (roles == nil ? Self.untracedTokens(of: subject, in: view) : []) + planned
-        warnings = plan.identityWarnings
     }
 
     /// See `TokenView.aliases(of:)`.
