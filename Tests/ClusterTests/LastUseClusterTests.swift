@@ -77,7 +77,8 @@ extension ClusterTests {
 
                 let unused: Command = try await run(member, "trust", "list", "--unused-for", "0d")
                 #expect(
-                    unused.output.contains("idle") && unused.output.contains("not since") && unused.errorOutput.isEmpty,
+                    unused.output.contains("idle") && unused.output.contains("none recorded")
+                        && unused.errorOutput.isEmpty,
                     "\(unused.transcript)")
                 for list in ["token", "trust", "client"] {
                     #expect(try await run(member, list, "list", "--unused-for", "90d", "--format", "json").line == "[]")

@@ -26,6 +26,8 @@ private enum LastUseText {
         if let day: String = current ?? previous { return day }
 
         guard let trackedSince: String = credential[trackedSince]?.stringValue else { return nil }
+        // Uses are reported with a delay.
+        guard !RFC3339.text(WallClock.nowSeconds()).hasPrefix(trackedSince) else { return "none recorded" }
         guard isTerminal, let createdAt = credential["created_at"]?.stringValue,
             createdAt.hasPrefix(trackedSince)
         else { return "not since \(trackedSince)" }
