@@ -148,7 +148,7 @@ struct ValidityTests {
             #expect(try await status("POST", "/1.0/roles", ["name": "resource", "allow": ["introspect"]]) == 400)
             // Earlier releases stored such a role.
             let stored = PutRole(name: "resource", newID: "stored", limits: RoleLimits(allow: [.introspect]))
-            _ = try await served.member.propose(stored, by: Actor(id: "test", method: "unix", address: nil))
+            _ = try await served.member.propose(stored, by: TrustStore.Actor(id: "test", method: "unix", address: nil))
             #expect(try await status("PATCH", "/1.0/roles/resource", ["allow": ["introspect", "audit"]]) == 200)
             let holder: String = try await served.mint("resource-team", ["role:resource"])
             let client: String = try await kit.client(scopes: ["role:resource"])

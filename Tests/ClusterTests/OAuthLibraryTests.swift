@@ -24,7 +24,9 @@ extension ClusterTests {
                 let member = await cluster[0]
                 let authority: String = "\(member.directory)/ca.crt"
                 try Files.write(try await member.operate("cluster", "certificate", "--authority").output, to: authority)
-                #expect(try await member.operate("role", "create", "django", "--allow", "introspect", "--audience", "**").exitCode == 0)
+                #expect(
+                    try await member.operate("role", "create", "django", "--allow", "introspect", "--audience", "**")
+                        .exitCode == 0)
                 let client = try JSON(
                     parsing: try await member.operate(
                         "client", "create", "django", "--scope", "role:django", "--format", "json"
