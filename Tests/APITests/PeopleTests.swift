@@ -201,9 +201,16 @@ struct PeopleTests {
                 requests[0].name = "backend"
             }
             for request in requests { _ = try await member.mint(request, by: actor) }
-            let result = try await kit.served.operate("POST", "/1.0/subjects/suspend", ["subject": "corp:pat"])
-            let listed = result["still_works"]?.arrayValue?.filter { $0["kind"] == "descendant_tokens" }
-            #expect(listed?.count == 1 && (exceedsLimit || listed?.first?["id"] == "a0"))
+            func listed() async throws -> [JSON] {
+                let result = try await kit.served.operate("POST", "/1.0/subjects/suspend", ["subject": "corp:pat"])
+                return try #require(result["still_works"]?.arrayValue).filter { $0["kind"] == "descendant_tokens" }
+            }
+            let before = try await listed()
+            #expect(before.count == 1)
+            #expect(exceedsLimit || before.first?["id"] == "a0")
+            #expect(before.first?["command"] == "credence revoke --kind owner --with-descendants corp:pat")
+            _ = try await kit.served.operate("POST", "/1.0/revoke", ["text": "corp:pat", "with_descendants": true])
+            #expect(try await listed() == [])
         }
     }
 

@@ -30,7 +30,7 @@ extension TokenView {
         let isUser: Bool = state.issuer(ofPrefixedSubject: subject) != nil || state.person(subject) != nil
         guard isUser, state.supports(.people) else { return SuspendSubject(subject, reason: reason) }
         let person: String = Principal.digest(of: subject)
-        return SuspendSubject(subject, reason: reason, person: person, aliases: aliases(of: person).covered)
+        return SuspendSubject(subject, reason: reason, person: person, aliases: aliases(of: person))
     }
 
     /// The suspension of the token's subject, or of the person as whom it acts.
@@ -47,7 +47,7 @@ extension TokenView {
         guard isUser, let person: String = origin(of: token), person == Principal.digest(of: subject) else {
             return false
         }
-        return actsAsOrigin(token, aliases: state.suspension(of: subject)?.aliases ?? aliases(of: person).covered)
+        return actsAsOrigin(token, aliases: state.suspension(of: subject)?.aliases ?? aliases(of: person))
     }
 
     /// The principal as whom the token may act. A token from before `Feature.people` has no claim for it, but has a trace.
@@ -62,8 +62,8 @@ extension TokenView {
     }
 
     /// See `SuspensionRecord.aliases`. A trace has only subjects, so a subject is left out if the person also gave it to a
-    /// named token that can create others. `omitted` has those subjects, and any beyond the limit.
-    func aliases(of person: String) -> (covered: [String], omitted: [String]) {
+    /// named token that can create others.
+    private func aliases(of person: String) -> [String] {
         func isOfPerson(_ record: NamedTokenRecord) -> Bool { record.trace.steps.first?.principal == person }
         func isOfService(_ record: NamedTokenRecord) -> Bool {
             let createsTokens: Bool = record.scopes.contains {
@@ -73,19 +73,24 @@ extension TokenView {
         }
         let records: [NamedTokenRecord] = state.administratorTokens.filter { isOfPerson($0) && Self.isUnnamed($0) }
         var aliases: Set<String> = []
-        var omitted: Set<String> = []
         for record in records.sorted(by: { $0.trace.steps.count < $1.trace.steps.count }) {
             let alias: String = Principal.digest(of: record.subject)
             let actsAsPerson: Bool = record.trace.steps.dropFirst().allSatisfy { aliases.contains($0.principal) }
-            guard actsAsPerson, !aliases.contains(alias), !omitted.contains(record.subject) else { continue }
-            let isFull: Bool = aliases.count == SuspensionRecord.aliasesMax
-            if isFull || state.tokens(ofSubject: record.subject).contains(where: isOfService) {
-                omitted.insert(record.subject)
-            } else {
-                aliases.insert(alias)
-            }
+            guard actsAsPerson, !aliases.contains(alias), aliases.count < SuspensionRecord.aliasesMax else { continue }
+            if !state.tokens(ofSubject: record.subject).contains(where: isOfService) { aliases.insert(alias) }
         }
-        return (aliases.sorted(), omitted.sorted())
+        return aliases.sorted()
+    }
+
+    /// The subjects of a suspended person's unnamed admin tokens that are not among the aliases. Earlier tokens that those
+    /// created work until the person's descendants are revoked.
+    func omittedAliases(of suspension: SuspensionRecord) -> [String] {
+        guard let person: String = suspension.person else { return [] }
+        let subjects: [String] = state.administratorTokens.filter {
+            $0.trace.steps.first?.principal == person && Self.isUnnamed($0) && state.revocation(covering: $0.trace) == nil
+                && $0.trace.steps.dropFirst().allSatisfy { suspension.aliases.contains($0.principal) }
+        }.map(\.subject)
+        return Set(subjects).filter { !suspension.aliases.contains(Principal.digest(of: $0)) }.sorted()
     }
 
     /// An admin token is always stored, and gets a default name if it has none.

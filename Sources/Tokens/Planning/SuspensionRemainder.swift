@@ -25,14 +25,13 @@ package struct SuspensionRemainder: Sendable {
         stillWorks = (roles == nil ? Self.untracedTokens(of: subject, in: view) : []) + planned
     }
 
-    /// See `TokenView.aliases(of:)`.
     private static func untracedTokens(of subject: String, in view: TokenView) -> [PlanEntry] {
-        guard let person: String = view.state.suspension(of: subject)?.person else { return [] }
-        return view.aliases(of: person).omitted.map { alias in
+        guard let suspension: SuspensionRecord = view.state.suspension(of: subject) else { return [] }
+        return view.omittedAliases(of: suspension).map { alias in
             PlanEntry(
                 kind: "descendant_tokens", id: alias,
                 summary: "Any unnamed tokens that this person issued as \(alias) before feature level 9",
-                remedy: .revoke(alias, kind: .owner, options: ["--with-descendants"]))
+                remedy: .revoke(subject, kind: .owner, options: ["--with-descendants"]))
         }
     }
 
