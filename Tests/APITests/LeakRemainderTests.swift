@@ -68,6 +68,24 @@ struct LeakRemainderTests {
         }
     }
 
+    @Test("the plan for an owner mentions CAs after a theft or if they admit administrators", arguments: [false, true])
+    func authorities(isRestricted: Bool) async throws {
+        try await ServedMember.with { served in
+            let key = try PrivateKey.generate(.p256)
+            let template = CertificateTemplate(
+                commonName: "ca", notBeforeAt: 1, notAfterAt: 4_000_000_000, isAuthority: true, usages: [])
+            let pem = try Certificate.issue(template, publicKey: key.publicKey, issuer: nil, key: key).pem
+            _ = try await served.operate(
+                "POST", "/1.0/authorities", ["certificate": .string(pem), "restricted": .bool(isRestricted)])
+            _ = try await secrets(of: served)
+            for isTheft in [false, true] {
+                let plan = try await served.operate(
+                    "POST", "/1.0/revoke", ["text": "shop", "with_descendants": .bool(isTheft), "dry_run": true])
+                #expect((plan["warnings"]?.texts.count ?? 0) == (isTheft || !isRestricted ? 1 : 0))
+            }
+        }
+    }
+
     @Test("the keys of the cluster's CA and server certificate remain, even beside their certificates")
     func clusterKeys() async throws {
         try await ServedMember.with { served in

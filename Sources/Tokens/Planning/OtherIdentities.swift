@@ -8,7 +8,7 @@ internal import TrustStore
 struct OtherIdentities {
     /// The owner's possible identities that the cluster has seen, and that still have access.
     private(set) var entries: [PlanEntry] = []
-    /// About a certificate whose entry the cluster cannot find.
+    /// About identities that the cluster cannot find.
     private(set) var warnings: [String] = []
 
     init(of revocation: AccessRevocation, in view: TokenView, at now: Int64) {
@@ -34,6 +34,12 @@ struct OtherIdentities {
                 PlanEntry(
                     kind: "owner", id: subject, summary: "The credentials of \(subject), who may be the same person",
                     remedy: .revoke(subject, kind: .owner)))
+        }
+
+        let followsTheft: Bool = revocation.extent != .own
+        if state.authorities.values.contains(where: { followsTheft || $0.access == .administrator }) {
+            warnings.append(
+                "Not covered: certificates from trusted CAs. If this owner has one, revoke it by its file or at its CA.")
         }
     }
 

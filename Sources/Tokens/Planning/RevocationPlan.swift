@@ -10,6 +10,8 @@ package struct RevocationPlan: Sendable {
     package let stops: [PlanEntry]
     package let stillWorks: [PlanEntry]
     package let warnings: [String]
+    /// The warnings about the holder's identities that the cluster cannot find. They are among `warnings`.
+    let identityWarnings: [String]
     /// The stored credentials in `stops`.
     package let loss: CredentialLoss
     /// Whether this view already rejects everything that the revocation is meant to stop.
@@ -56,6 +58,7 @@ package struct RevocationPlan: Sendable {
         working += tokens.filter { $0.standing != .works }.map { PlanEntry($0) }
         stillWorks = Self.entries(working, except: stopping)
 
+        identityWarnings = otherIdentities.warnings
         warnings =
             Self.warnings(about: holder, in: view, at: now) + authority.warnings + otherIdentities.warnings
             + Self.crlWarnings(for: revocation, graph, in: view, at: now)

@@ -5,6 +5,7 @@ package import TrustStore
 /// The access of an owner that the suspension of its subject does not reach. It comes from the plan of a revocation.
 package struct SuspensionRemainder: Sendable {
     package let stillWorks: [PlanEntry]
+    package let warnings: [String]
 
     /// - Parameter roles: The caller's roles, or nil for an administrator.
     package init(of subject: String, roles: [RoleRecord]?, in view: TokenView, at now: Int64) {
@@ -23,6 +24,7 @@ package struct SuspensionRemainder: Sendable {
             }
         }
         stillWorks = (roles == nil ? Self.untracedTokens(of: subject, in: view) : []) + planned
+        warnings = plan.identityWarnings
     }
 
     private static func untracedTokens(of subject: String, in view: TokenView) -> [PlanEntry] {

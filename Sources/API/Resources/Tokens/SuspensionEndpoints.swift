@@ -132,6 +132,7 @@ enum SuspensionEndpoints {
             return result.warnings.append("The member was too busy to check what still works. Repeat the request.")
         }
         result.remainder = PlanReport.remainder(remainder.stillWorks)
+        result.warnings += remainder.warnings
     }
 
     /// Throws unless the newest state has the result that the request wanted.
