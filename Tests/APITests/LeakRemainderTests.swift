@@ -62,7 +62,7 @@ struct LeakRemainderTests {
             let harmless = [
                 split + "\n" + key, "API_KEY_\(key)x", "\(key.prefix(prefix.count + 8))...",
                 "\(prefix)_" + String(repeating: "x", count: 49), "\(prefix)_YourApiKeyGoesHere",
-                "ghp_" + key.suffix(36),
+                "ghp_" + key.suffix(36), "un\(prefix)_" + key.suffix(20),
             ]
             for text in harmless { #expect(try await remaining(in: text) == nil, "\(text)") }
         }

@@ -28,8 +28,9 @@ package struct APIKeyFragment {
     }
 
     package func hasPrefix(among prefixes: Set<String>) -> Bool {
-        head.suffix(APIKeyText.prefixBytesMax).indices.contains {
-            prefixes.contains(String(decoding: head[$0...], as: UTF8.self))
+        head.suffix(APIKeyText.prefixBytesMax).indices.contains { start in
+            let beginsWord: Bool = start == head.startIndex || !ByteClass.alphanumeric.contains(head[start - 1])
+            return beginsWord && prefixes.contains(String(decoding: head[start...], as: UTF8.self))
         }
     }
 
