@@ -43,7 +43,9 @@ extension ClusterTests {
                 gzip b/a.tar; fails a.tar.gz
                 reset; mv $export b/$'M\\xe4rz.audit'; fails rz.audit
                 reset; mkdir b/$'M\\xe4rz'; mv $export b/M*; fails 'not UTF-8'
-                reset; tar -czf b/a.tar good; passes
+                reset; tar -czf b/a.tar good; sha256sum b/a.tar > b/a.tar.sha256; gzip < ca.crt > b/ca.gz; passes
+                reset; tar -czf b/a.gz good; passes; cp earlier/*.audit b; fails a.gz
+                reset; gzip < $export > b/audit.jsonl.gz; cp earlier/*.audit b; fails audit.jsonl.gz
                 reset; tar -cf b/a.tgz good; passes; cp earlier/*.audit b; fails a.tgz
                 reset; mv $export audit.jsonl; tar -czf b/a.tgz audit.jsonl; fails a.tgz
                 reset; gzip $export; fails $export.gz

@@ -10,7 +10,7 @@ struct BackupFiles {
     /// A search ends after this many subdirectories.
     static let directoriesMax: Int = 1_000
     private static let unrelatedNamesShownMax: Int = 10
-    static let magicBytes: Int = 16
+    static let magicBytes: Int = 512
 
     let directory: String
     var backups: [ListedBackup] = []
@@ -104,8 +104,8 @@ struct BackupFiles {
         }
         if let compression = BinaryInput.compression(of: start[...]) {
             add(packed: path, format: compression.description)
-        } else if BackupFileName(path).kind == .archive, !isNamedAsBackup, !isNamedAsExport {
-            add(packed: path, format: "an archive")
+        } else if path.hasSuffix(".tar") || Self.kind(ofStart: start) == .archive {
+            add(packed: path, format: "a tar archive")
         } else if isNamedAsBackup || Backup.isOne(path) {
             do throws(BackupFault) { backups.append(ListedBackup(path: path, backup: try Backup.describe(path))) } catch
             {
@@ -120,7 +120,7 @@ struct BackupFiles {
 
     private mutating func add(packed path: String, format: String) {
         let problem: String = "skipped \(path), which is \(format); unpack any backups and exports, and move it away"
-        guard let kind: BackupFileName.Kind = BackupFileName(path).kind else { return skipped.append(problem) }
+        guard let kind: BackupFileName.Kind = BackupFileName(path).kind ?? Self.kind(ofUnpacked: path) else { return skipped.append(problem) }
         let unpackedPath: String = path.lastIndex(of: ".").map { String(path[..<$0]) } ?? path
         guard kind != .archive, let unpacked = try? FileFacts(of: unpackedPath) else {
             return unusable.append(DamagedFile(path: path, kind: kind, problem: problem))

@@ -9,6 +9,8 @@ extension BackupFiles {
         "gz": "gzip", "xz": "xz", "zst": "zstd", "bz2": "bzip2", "lz4": "lz4",
     ]
 
+    private static let tarMagicOffset: Int = 257
+
     /// Nil if the file cannot be read.
     static func unpackedSize(of path: String) -> UInt64? {
         guard let program: String = path.split(separator: ".").last.flatMap({ decompressors[$0] }) else { return nil }
@@ -25,11 +27,26 @@ extension BackupFiles {
         return lines.contains { line in ArchivedFile(line).map { $0.mayHaveEntries && !contain($0) } ?? true }
     }
 
-    /// GNU tar accepts an archive that lacks the zeros at its end. Each decompressor fails for another's format.
+    /// GNU tar accepts an archive that lacks the zeros at its end.
     private static func isTruncatedTar(_ path: String) -> Bool {
+        output(of: "\(unpacking(path)) | tail -c 1024 | tr -d '\\000' | wc -c") != ["0"]
+    }
+
+    /// A shell command that prints the content. Each decompressor fails for another's format.
+    private static func unpacking(_ path: String) -> String {
         let readers: [String] = decompressors.values.sorted().map { "\($0) -dc" } + ["cat"]
         let read: String = readers.map { "\($0) < \(ShellWord.quoted(path))" }.joined(separator: " || ")
-        return output(of: "{ \(read); } | tail -c 1024 | tr -d '\\000' | wc -c") != ["0"]
+        return "{ \(read); } 2>/dev/null"
+    }
+
+    static func kind(ofUnpacked path: String) -> BackupFileName.Kind? {
+        ShellCommand.output(of: "\(unpacking(path)) | head -c \(magicBytes)").flatMap(kind(ofStart:))
+    }
+
+    static func kind(ofStart start: [UInt8]) -> BackupFileName.Kind? {
+        if Backup.isBeginning(start) { return .backup }
+        if start.dropFirst(tarMagicOffset).starts(with: "ustar".utf8) { return .archive }
+        return start.contains("\"\(ExportOutline.headerField)\"".utf8) ? .export : nil
     }
 
     private func contain(_ file: ArchivedFile) -> Bool {
@@ -81,6 +98,6 @@ private struct ArchivedFile {
     var mayHaveEntries: Bool {
         // On macOS, tar stores the attributes of each file in another file, whose name has this prefix.
         let isNamedSo: Bool = BackupFileName(name).kind != nil && !name.hasPrefix("._")
-        return isNamedSo || Backup.isBeginning(start) || start.contains("\"\(ExportOutline.headerField)\"".utf8)
+        return isNamedSo || BackupFiles.kind(ofStart: start) != nil
     }
 }
