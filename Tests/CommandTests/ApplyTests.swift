@@ -144,11 +144,16 @@ struct ApplyTests {
     func omittedAudiences() async throws {
         try await ApplyBench.with { bench in
             let omitting: JSON = ["clients": [["name": "c", "scopes": ["read"]]]]
+            let earlier: JSON = ["version": 1, "clients": [["name": "c", "scopes": ["admin"]]]]
+            #expect(try await bench.refusal(of: earlier).contains("would get every audience"))
+            var limited = try #require(earlier.objectValue)
+            limited["settings"] = ["client_audiences": "required"]
+            #expect(try await bench.refusal(of: .object(limited)) == "")
             for audience in ["**", "@cluster", "shop.example"] {
                 let client: JSON = ["name": "c", "scopes": ["read"], "audiences": [.string(audience)]]
                 try await bench.apply(["clients": [client]])
                 try await expectKept(
-                    by: omitting, inVersion1: audience != "shop.example", inVersion2: audience == "@cluster", on: bench)
+                    by: omitting, inVersion1: audience == "**", inVersion2: audience == "@cluster", on: bench)
             }
             let emptying: JSON = ["clients": [["name": "c", "scopes": ["admin"], "audiences": []]]]
             #expect(throws: ConfigurationProblems.self) { try ConfigurationReader.read(emptying.encodedString) }

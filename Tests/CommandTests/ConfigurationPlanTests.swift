@@ -145,6 +145,7 @@ struct ConfigurationPlanTests {
         file.entries[.certificates] = [
             ConfigurationEntry(.certificates, try ApplyBench.Holder("c").entry("c", restricted: true))
         ]
+        file.entries[.certificates]?[0].fieldPlaces["restricted"] = FilePlace(file: "file", line: 1)
         let problems = #expect(throws: ConfigurationProblems.self) {
             try ConfigurationPlan(file, for: cluster, prunes: false, now: Self.now)
         }

@@ -22,7 +22,7 @@ struct ConfigurationEntry: Sendable {
     var place: FilePlace?
     var fieldPlaces: [String: FilePlace] = [:]
     var templateValues: [TemplateValue] = []
-    /// Whether the file has `TrustConfiguration.versionWithImpliedGrants`.
+    /// Whether an omission means the most access. See `TrustConfiguration.versionWithImpliedGrants`.
     var hasImpliedGrants: Bool = false
     /// The role through which this entry of the cluster was created.
     var roleName: String?

@@ -258,6 +258,7 @@ struct ConfigurationPlan {
             }
         }
         checkOmittedRestriction(in: entry, of: nil)
+        checkOmittedAudiences(in: entry, of: nil)
         problems += entry.templateValues.map(\.problem)
         changes.append(.create(entry.withoutRandomID))
     }
@@ -308,14 +309,20 @@ struct ConfigurationPlan {
         report(entry.place, "\(entry.label) \(cause); set restricted to true or false", isDrift: true)
     }
 
-    private mutating func checkOmittedAudiences(in entry: ConfigurationEntry, of old: ConfigurationEntry) {
-        guard old.kind == .clients, entry.fieldPlaces["audiences"] == nil else { return }
-        let implied: [String] = entry.hasImpliedGrants ? [Audiences.cluster, Audiences.any] : [Audiences.cluster]
-        guard !old.texts("audiences").allSatisfy(implied.contains) else { return }
-        let audiences: String = ConfigurationText.inline(old.values["audiences"] ?? .null)
-        report(
-            entry.place, "\(old.label) has the audiences \(audiences), and the file does not say so; set audiences",
-            isDrift: true)
+    private mutating func checkOmittedAudiences(in entry: ConfigurationEntry, of old: ConfigurationEntry?) {
+        guard entry.kind == .clients, entry.fieldPlaces["audiences"] == nil else { return }
+        let meansAny: Bool = entry.hasImpliedGrants
+        let implied: String = meansAny ? Audiences.any : Audiences.cluster
+        let cause: String
+        if meansAny, old?.texts("audiences").allSatisfy({ $0 == implied }) != true {
+            cause = "would get every audience, because a file of version 1 omits them"
+        } else if let old, old.texts("audiences").contains(where: { $0 != implied }) {
+            let audiences: String = ConfigurationText.inline(old.values["audiences"] ?? .null)
+            cause = "has the audiences \(audiences), and the file does not say so"
+        } else {
+            return
+        }
+        report(entry.place, "\(entry.label) \(cause); set audiences", isDrift: true)
     }
 
     /// For an entry of the cluster that `apply` does not change.

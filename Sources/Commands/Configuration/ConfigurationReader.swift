@@ -33,7 +33,7 @@ struct ConfigurationReader {
 
     private let file: String
     private var problems: [ConfigurationProblem] = []
-    private var hasImpliedGrants: Bool = false
+    private var requiresClientAudiences: Bool = false
     /// Those that no entry has taken.
     private var templateValues: [TemplateValue] = []
     /// How many more values may be read. An aliased value counts each time that it is used. The number is negative once
@@ -74,7 +74,7 @@ struct ConfigurationReader {
         var result = TrustConfiguration()
         var patterns: [String]?
         let sections: [Pair] = pairs(root, "the file", names: Self.sectionNames, allowsExtensions: true)
-        hasImpliedGrants = sections.contains {
+        let hasImpliedGrants: Bool = sections.contains {
             $0.name == "version" && $0.value.text == String(TrustConfiguration.versionWithImpliedGrants)
         }
         for section in sections {
@@ -92,6 +92,9 @@ struct ConfigurationReader {
             } else if node.text != String(TrustConfiguration.formatVersion), !hasImpliedGrants {
                 report(node, "version must be \(TrustConfiguration.formatVersion); a newer file needs a newer credence")
             }
+        }
+        for kind in result.entries.keys where hasImpliedGrants && !(kind == .clients && requiresClientAudiences) {
+            for position in result[kind].indices { result.entries[kind]?[position].hasImpliedGrants = true }
         }
         if let patterns { limit(&result, to: patterns) }
         problems += templateValues.map(\.problem)
@@ -112,7 +115,10 @@ struct ConfigurationReader {
             let name = setting.name
             let node = setting.value
             // Exports of version 1 have this setting.
-            guard name != ClusterSetting.clientAudiences.rawValue else { continue }
+            guard name != ClusterSetting.clientAudiences.rawValue else {
+                requiresClientAudiences = node.text == ClusterSettings.audienceRequired
+                continue
+            }
             guard !node.isBlank else {
                 report(node, "\(name) has no value; set it, or remove the line to keep the current value")
                 continue
@@ -138,7 +144,6 @@ struct ConfigurationReader {
         var entry = ConfigurationEntry(kind, object.json)
         entry.place = place(of: node)
         entry.fieldPlaces = object.fieldPlaces
-        entry.hasImpliedGrants = hasImpliedGrants
         entry.templateValues = Array(templateValues[valuesBefore...])
         return entry
     }
