@@ -166,6 +166,8 @@ struct ValidityTests {
                 return results
             }
             #expect(try await activity() == [true, true, true])
+            _ = try await served.operate("PATCH", "/1.0/roles/resource", ["audiences": ["**"]])
+            #expect(try await activity() == [true, true, true])
             _ = try await served.operate("PATCH", "/1.0/roles/resource", ["audiences": ["reports.*"]])
             #expect(try await status("PATCH", "/1.0/roles/resource", ["audiences": []]) == 400)
             #expect(try await activity() == [true, false, false])

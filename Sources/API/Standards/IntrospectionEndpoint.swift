@@ -86,7 +86,8 @@ struct IntrospectionEndpoint {
         guard let roles: [RoleRecord] = RoleAccess(exchange: exchange).limitingRoles(.introspect) else { return true }
         return roles.contains { role in
             let patterns: [String] = role.limits.audiences
-            return patterns.isEmpty || (token.audiences ?? []).contains { RolePattern.matches($0, anyOf: patterns) }
+            let allowsAny: Bool = patterns.contains(Audiences.any) && exchange.state.supports(.namedAccess)
+            return patterns.isEmpty || allowsAny || (token.audiences ?? []).contains { RolePattern.matches($0, anyOf: patterns) }
         }
     }
 

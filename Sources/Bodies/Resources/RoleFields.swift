@@ -30,7 +30,7 @@ package struct RoleLimitFields: Fields {
     )
     package let audiences = OptionalField(
         "audiences", .patterns,
-        "Patterns for the audiences of the tokens that the role issues or introspects. Required for those permissions, and for clients."
+        "Patterns for the audiences of the tokens that the role issues or introspects. Required if allow contains tokens, clients or introspect."
     )
     package let projects = OptionalField("projects", .patterns, "Patterns for the projects of certificates.")
     package let expiresInMax = OptionalField(
