@@ -10,7 +10,7 @@ package enum PlainText {
         package init() {}
     }
 
-    /// Japanese in UTF-16 can have shorter runs of bytes that are all ASCII.
+    /// Japanese in UTF-16 can have shorter runs of bytes that are all ASCII, but they have no field of YAML or JSON.
     private static let insertedBytesMin: Int = 64
     private static let asciiText: ByteClass = ByteClass { (0x20...0x7E).contains($0) || "\t\r\n".utf8.contains($0) }
 
@@ -32,8 +32,9 @@ package enum PlainText {
     private static func isOnlyUTF16(_ bytes: [UInt8]) -> Bool {
         let hasAppendedLine: Bool = bytes.last == UInt8(ascii: "\n") && bytes.dropLast().last != 0
         // In UTF-16, a line break has a zero beside it, so it is at one end of a run.
-        let hasInsertedText: Bool = asciiText.runs(in: bytes[...], lengthMin: insertedBytesMin).contains {
-            $0.dropFirst().dropLast().contains(UInt8(ascii: "\n"))
+        let hasInsertedText: Bool = asciiText.runs(in: bytes[...], lengthMin: "a: b".utf8.count).contains { run in
+            let hasLineBreak: Bool = run.dropFirst().dropLast().contains(UInt8(ascii: "\n"))
+            return (hasLineBreak && run.count >= insertedBytesMin) || !run.positions(of: ": ").isEmpty
         }
         return bytes.count.isMultiple(of: 2) && !hasAppendedLine && !hasInsertedText
     }

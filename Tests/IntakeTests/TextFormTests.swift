@@ -28,7 +28,7 @@ struct PlainTextTests {
         "Windows-1252, UTF-32, and unmarked, truncated or extended UTF-16 are errors",
         arguments: [
             [0xFC, 0x62], [0xFF, 0xFE, 0, 0, 0x61, 0, 0, 0], [0x61, 0], [0xFF, 0xFE, 0x61, 0, 0x62],
-            [0xFF, 0xFE, 0x61, 0, 0x62, 0x0A],
+            [0xFF, 0xFE, 0x61, 0, 0x62, 0x0A], [0xFF, 0xFE, 0x23, 0] + Array("- a: b\r\n".utf8) + [0x0A, 0],
         ]
             as [[UInt8]])
     func otherEncodings(bytes: [UInt8]) {
