@@ -193,7 +193,8 @@ struct PeopleTests {
             let member = kit.served.member
             let trace = member.view.tokens.trace(ofCaller: "corp:pat", at: WallClock.nowSeconds())
             let actor = Actor(id: "corp:pat", method: "token", address: nil, trace: trace)
-            var requests = (0...(exceedsLimit ? SuspensionRecord.aliasesMax : 1)).map {
+            // The token of the session has an alias too.
+            var requests = (0..<(exceedsLimit ? SuspensionRecord.aliasesMax : 2)).map {
                 MintRequest(subject: "a\($0)", scopes: ["admin"])
             }
             if !exceedsLimit {

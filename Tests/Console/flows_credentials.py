@@ -351,7 +351,7 @@ def renewable(desk, cluster):
     assert certificates_named(cluster, "meter")[0]["renewable"]
     desk.go(page, "certificates?about=meter")
     page.sees("Automatic")
-    page.sees("None since")
+    page.sees("None recorded")
 
 
 @flow("the suggested renewal command grants no more than the expiring certificate has")

@@ -12,6 +12,7 @@ export function lastUse({ last_used_on: current, previous_secret_last_used_on: p
   if (day) return usedOn(day);
   // Uses are reported with a delay, and a JWT may have been verified offline.
   if (since && created?.startsWith(since)) return none(isKey && now() - Date.parse(created) > dayMs ? 'Never used' : 'None recorded');
+  if (since === new Date(now()).toISOString().slice(0, 10)) return none('None recorded');
   return since ? h('span.muted.unbroken', 'None since ', usedOn(since)) : none('Not tracked');
 }
 
