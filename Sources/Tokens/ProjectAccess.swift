@@ -37,7 +37,7 @@ extension TokenView {
 
     /// Whether the token only proves a restricted certificate, so that a service must require one of its projects. That
     /// is not so if the cluster has issued it for a service, which a role or an exchanging client has then named.
-    func isOnlyForProjects(_ token: VerifiedToken, at now: Int64) -> Bool {
+    package func isOnlyForProjects(_ token: VerifiedToken, at now: Int64) -> Bool {
         guard !token.certificates.isEmpty, state.supports(.namedAccess) else { return false }
         guard token.method != .certificate else { return projectAccess(of: token, at: now) != .all }
         guard (token.audiences ?? []).allSatisfy(isOwnAudience) else { return false }

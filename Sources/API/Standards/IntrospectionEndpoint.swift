@@ -47,7 +47,7 @@ struct IntrospectionEndpoint {
         )
         switch verdict {
         case .accepted(let token):
-            guard isVisible(token) else { return Self.inactive }
+            guard isVisible(token), !lacksProject(token) else { return Self.inactive }
             let validity: Validity = exchange.validity(of: token)
             var body: Body<IntrospectionFields> = describe(token, claims: claims)
             // RFC 7662 §4 forbids caching a response beyond its `exp`.
@@ -72,22 +72,29 @@ struct IntrospectionEndpoint {
         return true
     }
 
+    /// No service may accept such a token, and a response without projects would look unrestricted.
+    private func lacksProject(_ token: VerifiedToken) -> Bool {
+        exchange.view.tokens.isOnlyForProjects(token, at: exchange.member.time.roughSeconds)
+            && CallerDetails.projects(of: token, exchange) == nil
+    }
+
     /// A role that lists audiences can introspect only the tokens that have one of them (RFC 7662 §2.2).
     private func isVisible(_ token: VerifiedToken) -> Bool {
+        let audiences: [String] = exchange.view.tokens.trustedAudiences(of: token)
         // The read scope of a client that is only for services does not reach the tokens of other services.
         if case .client(let client) = exchange.caller, exchange.caller.holds(.read), !exchange.caller.holds(.admin),
             exchange.state.supports(.namedAccess),
             let limit = AudienceLimit(listed: client.audiences, in: exchange.state)
         {
             let view: TokenView = exchange.view.tokens
-            return limit.allows([], in: view) || (token.audiences ?? []).contains { limit.allows([$0], in: view) }
+            return limit.allows([], in: view) || audiences.contains { limit.allows([$0], in: view) }
         }
         // No roles limit a caller with the read scope.
         guard let roles: [RoleRecord] = RoleAccess(exchange: exchange).limitingRoles(.introspect) else { return true }
         return roles.contains { role in
             let patterns: [String] = role.limits.audiences
             let allowsAny: Bool = patterns.contains(Audiences.any) && exchange.state.supports(.namedAccess)
-            return patterns.isEmpty || allowsAny || (token.audiences ?? []).contains { RolePattern.matches($0, anyOf: patterns) }
+            return patterns.isEmpty || allowsAny || audiences.contains { RolePattern.matches($0, anyOf: patterns) }
         }
     }
 
@@ -103,7 +110,8 @@ struct IntrospectionEndpoint {
         body.iss = token.issuer
         body.iat = token.issuedAt
         body.nbf = token.notBeforeAt
-        body.aud = token.claims["aud"]
+        let trusted: [String] = exchange.view.tokens.trustedAudiences(of: token)
+        body.aud = trusted.count == token.audiences?.count ?? 0 ? token.claims["aud"] : .strings(trusted)
         body.projects = CallerDetails.projects(of: token, exchange)
         body.claims = claims?.values(in: token).objectValue
         body.cnf = token.claims["cnf"]

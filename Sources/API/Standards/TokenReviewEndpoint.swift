@@ -30,7 +30,8 @@ enum TokenReviewEndpoint {
         case .rejected(let reason, _) where reason.isOfMember: throw Problem(ofMember: reason)
         case .rejected(let reason, _): return refusal(review, reason)
         case .accepted(let token):
-            let audiences = review.spec.audiences.filter { wanted in token.audiences?.contains { $0.hasSameBytes(as: wanted) } ?? false }
+            let trusted: [String] = exchange.view.tokens.trustedAudiences(of: token)
+            let audiences = review.spec.audiences.filter { wanted in trusted.contains { $0.hasSameBytes(as: wanted) } }
             guard review.spec.audiences.isEmpty || !audiences.isEmpty else {
                 guard token.hasFixedAudiences || exchange.member.freshness(of: exchange.view).isFresh else { throw .memberStale }
                 return refusal(review, .audienceMismatch)

@@ -46,7 +46,7 @@ package struct NewTokenFields: Fields {
         "not_before", .integer, "Unix time in seconds before which the token is not valid.")
     package let algorithm = OptionalField(
         "algorithm", .values(JWSAlgorithm.self),
-        "Signing algorithm: \(SigningKeyAlgorithm.namesText). Default: the algorithm of the newest key.")
+        "Signing algorithm: \(SigningKeyAlgorithm.namesText). Default: the setting token_algorithm.")
     package let type = OptionalField(
         "type", .values(MintRequest.TokenType.allCases.map(\.rawValue), "must be JWT or at+jwt"),
         "The token's typ header: JWT (default), or at+jwt (RFC 9068) for applications that require it.")

@@ -52,7 +52,7 @@ extension IssuerCommand {
                 if !projects.isEmpty { body.projects = ClientCommand.names(projects) }
                 guard projects.isEmpty || !body.projects.isEmpty else {
                     throw .usage(
-                        "--project is empty; name a project, or omit the option for a rule that applies to all projects"
+                        "--project is empty; name a project, or omit the option for a rule without projects"
                     )
                 }
                 let exists = try await existing.skips("the rule", connection.format) {

@@ -75,7 +75,7 @@ extension TokenView {
             guard let role: RoleRecord = state.roles[item.id] else { return false }
             let issues: Bool = [.tokens, .certificates, .clients].contains(where: role.allows)
             return issues && RolePattern.matches(audience, anyOf: role.limits.audiences)
-        case .importedKey: return !isOwnAudience(audience)
+        case .importedKey: return !isOwnAudience(audience) && state.importedKeys[item.id].map(signsForServices) == true
         case .certificate, .token, .issuer, .joinToken, .member: return false
         }
     }

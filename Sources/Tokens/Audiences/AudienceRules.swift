@@ -10,7 +10,7 @@ extension TokenView {
         case .unasked, .any:
             return true
         case .named(let wanted):
-            return has(audience: wanted, among: token.audiences ?? [])
+            return has(audience: wanted, among: trustedAudiences(of: token))
         case .unnamed:
             return !state.supports(.namedAccess) || isForCluster(token)
         case .api:
@@ -18,6 +18,23 @@ extension TokenView {
             return isForCluster(token) && verifyingKeyID(of: token) == nil
         }
     }
+
+    /// The token's audiences for which its signer is trusted. An external issuer or a Filecoin node can write any others.
+    package func trustedAudiences(of token: VerifiedToken) -> [String] {
+        let audiences: [String] = token.audiences ?? []
+        switch token.method {
+        case .issuer where state.supports(.namedAccess):
+            guard let name: String = token.foreign?.issuer, let issuer: IssuerRecord = state.issuers[name] else { return [] }
+            return audiences.filter { accepts(audiences: [$0], from: issuer) }
+        case .imported:
+            return state.importedKeys[token.keyID].map(signsForServices) == true ? audiences : []
+        case .issuer, .cluster, .certificate:
+            return audiences
+        }
+    }
+
+    /// The tokens of Forest and Lotus have no audience.
+    func signsForServices(_ key: ImportedKeyRecord) -> Bool { key.administers || key.origin == .jwk }
 
     /// - Parameter wanted: one audience, or `Audiences.cluster`.
     package func has(audience wanted: String, among audiences: [String]) -> Bool {
@@ -42,7 +59,7 @@ extension TokenView {
         switch token.method {
         // A client may know the cluster only by the address that it calls.
         case .certificate: return audiences.contains(where: isOwnAudience)
-        case .issuer: return token.foreign?.isForSignIn == true || audiences.contains(where: isIssuerURL)
+        case .issuer: return token.foreign?.isForSignIn == true || trustedAudiences(of: token).contains(where: isIssuerURL)
         case .cluster, .imported: return !token.isAPIKey && audiences.contains(where: isIssuerURL)
         }
     }

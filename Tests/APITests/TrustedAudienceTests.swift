@@ -1,0 +1,66 @@
+import JOSE
+import Testing
+
+@Suite("The audiences for which a token's signer is trusted", .timeLimit(.minutes(10)))
+struct TrustedAudienceTests {
+    private func introspect(_ token: String, _ served: ServedMember) async throws -> JSON {
+        try await served.send(
+            "POST", "/oauth2/introspect", body: "token=\(token)", token: served.adminToken,
+            fields: ["Content-Type: application/x-www-form-urlencoded"]
+        ).json
+    }
+
+    /// The verdicts of `/auth/verify`, TokenReview and introspection.
+    private func accepts(_ token: String, for audience: String, _ served: ServedMember) async throws -> [Bool] {
+        let review: JSON = [
+            "apiVersion": "authentication.k8s.io/v1", "kind": "TokenReview",
+            "spec": ["token": .string(token), "audiences": [.string(audience)]],
+        ]
+        return [
+            try await served.send("GET", "/auth/verify?audience=\(audience)", token: token).status == 200,
+            try await served.send("POST", "/kubernetes/tokenreview", review).json["status"]?["authenticated"] == true,
+            try await introspect(token, served)["aud"]?.texts.contains(audience) == true,
+        ]
+    }
+
+    @Test("an external token passes only for the audiences of its issuer")
+    func external() async throws {
+        try await ServedMember.with { served in
+            let provider = try MockTokenIssuer()
+            try await provider.add(to: served, ["audiences": ["a.example"]], match: ["sub": "app"], scopes: ["admin"])
+            let cluster = try #require(served.member.view.state.cluster?.issuer)
+            let token = try provider.token(["aud": ["a.example", "b.example", .string(cluster)]])
+            #expect(try await accepts(token, for: "a.example", served) == [true, true, true])
+            #expect(try await accepts(token, for: "b.example", served) == [false, false, false])
+            #expect(try await served.send("GET", "/1.0/tokens", token: token).status == 403)
+            _ = try await served.operate("PATCH", "/1.0/issuers/corp", ["audiences": ["a.example", .string(cluster)]])
+            #expect(try await served.send("GET", "/1.0/tokens", token: token).status == 200)
+        }
+    }
+
+    @Test("the secret of a Filecoin node cannot sign for a service", arguments: ["forest", "lotus"])
+    func nodeSecret(kind: String) async throws {
+        try await ServedMember.with { served in
+            let node = Node(1)
+            _ = try await served.operate("POST", "/1.0/keys/import", node.importing(kind))
+            let token = node.token(#"{"Allow":["billing:write"],"aud":["b.example"]}"#)
+            #expect(try await accepts(token, for: "b.example", served) == [false, false, false])
+            #expect(try await served.send("GET", "/auth/verify", token: node.readToken).status == 200)
+        }
+    }
+
+    @Test("introspection reports a restricted certificate's token as active only if it has a project")
+    func projects() async throws {
+        try await ServedMember.with { served in
+            for projects in [[], ["orders"]] {
+                let key = try TestClient()
+                let entry: JSON = [
+                    "type": "client", "certificate": .string(key.certificate.pem), "projects": .strings(projects),
+                ]
+                _ = try await served.operate("POST", "/1.0/certificates", entry)
+                let token = try await AudienceKit(served: served).token(.init(channel: .tlsWith(key.certificate)))
+                #expect(try await introspect(token, served)["active"] == .bool(!projects.isEmpty))
+            }
+        }
+    }
+}
