@@ -78,6 +78,10 @@ package struct UndoRemainder {
 
     private mutating func addRevocationOfDescendants(of name: String) {
         guard let record = view.state.descendantRevocations(of: Principal.digest(of: name)).last else { return }
+        // Such a revocation narrows an earlier one, and covers what a thief issued.
+        if let since: Int64 = record.periods.first?.since, since > 0 {
+            return warnings.append("The credentials that it issued since \(RFC3339.text(since)) stay revoked.")
+        }
         let undoID: String? = record.group.flatMap { view.state.descendantRevocations(inGroup: $0.id).first?.id }
         let advice: String = Self.advice(undoID: undoID)
         warnings.append("A revocation of the credentials that it issued still applies. " + advice)
