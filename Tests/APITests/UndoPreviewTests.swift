@@ -35,6 +35,20 @@ struct UndoPreviewTests {
         }
     }
 
+    @Test("an undo does not advise undoing the revocation that narrowed it")
+    func narrowed() async throws {
+        try await ServedMember.with { served async throws in
+            _ = try await served.mint("team", ["admin"])
+            var body: JSONObject = ["text": "team", "kind": "owner", "with_descendants": true]
+            let first = try await served.operate("POST", "/1.0/revoke", .object(body))
+            body["since"] = "2020-01-01T00:00:00Z"
+            _ = try await served.operate("POST", "/1.0/revoke", .object(body))
+            let id = try #require(first["descendant_undo_ids"]?.texts.first)
+            let undone = try await served.operate("DELETE", "/1.0/revocations/\(id)")
+            #expect(undone["warnings"] == ["The credentials that it issued since 2020-01-01T00:00:00Z stay revoked."])
+        }
+    }
+
     @Test("a trusted CA is listed")
     func authority() async throws {
         try await ServedMember.with { served async throws in

@@ -24,7 +24,9 @@ extension OAuthGrant {
         // A certificate that passes on another principal's token gains no audience, so its own limit does not apply.
         let limit: AudienceLimit? = client.certificate == nil ? client.limit(in: view.state) : nil
         // The token was issued for this client, according to its `exchange_from`.
-        let isReceiver: Bool = view.trustedAudiences(of: token).contains { RolePattern.matches($0, anyOf: client.exchangeFrom) }
+        let isReceiver: Bool = view.trustedAudiences(of: token).contains {
+            RolePattern.matches($0, anyOf: client.exchangeFrom)
+        }
         guard isReceiver || client.mayRequest(requested, inExchangeFor: token, cluster: view.state.cluster) else {
             throw OAuthError(
                 .invalidTarget,

@@ -24,7 +24,9 @@ extension TokenView {
         let audiences: [String] = token.audiences ?? []
         switch token.method {
         case .issuer where state.supports(.namedAccess):
-            guard let name: String = token.foreign?.issuer, let issuer: IssuerRecord = state.issuers[name] else { return [] }
+            guard let name: String = token.foreign?.issuer, let issuer: IssuerRecord = state.issuers[name] else {
+                return []
+            }
             return audiences.filter { accepts(audiences: [$0], from: issuer) }
         case .imported:
             return state.importedKeys[token.keyID].map(signsForServices) == true ? audiences : []
@@ -59,7 +61,8 @@ extension TokenView {
         switch token.method {
         // A client may know the cluster only by the address that it calls.
         case .certificate: return audiences.contains(where: isOwnAudience)
-        case .issuer: return token.foreign?.isForSignIn == true || trustedAudiences(of: token).contains(where: isIssuerURL)
+        case .issuer:
+            return token.foreign?.isForSignIn == true || trustedAudiences(of: token).contains(where: isIssuerURL)
         case .cluster, .imported: return !token.isAPIKey && audiences.contains(where: isIssuerURL)
         }
     }

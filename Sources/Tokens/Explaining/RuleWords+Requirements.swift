@@ -40,7 +40,8 @@ extension RuleWords {
         case .any:
             walk.pass(.audience, "any audience is accepted; the token has \(names)")
         case .named(let wanted) where fault != nil && view.has(audience: wanted, among: token.audiences ?? []):
-            tellAudience(fault, "the token has the audience \(QuotedText.quoted(wanted)), but its signer is not trusted for it")
+            tellAudience(
+                fault, "the token has the audience \(QuotedText.quoted(wanted)), but its signer is not trusted for it")
         case .named(let wanted):
             tellAudience(fault, "required audience \(QuotedText.quoted(wanted)); the token has \(names)")
         case .unnamed, .api:

@@ -87,7 +87,8 @@ extension TokenView {
     func omittedAliases(of suspension: SuspensionRecord) -> [String] {
         guard let person: String = suspension.person else { return [] }
         let subjects: [String] = state.administratorTokens.filter {
-            $0.trace.steps.first?.principal == person && Self.isUnnamed($0) && state.revocation(covering: $0.trace) == nil
+            $0.trace.steps.first?.principal == person && Self.isUnnamed($0)
+                && state.revocation(covering: $0.trace) == nil
                 && $0.trace.steps.dropFirst().allSatisfy { suspension.aliases.contains($0.principal) }
         }.map(\.subject)
         return Set(subjects).filter { !suspension.aliases.contains(Principal.digest(of: $0)) }.sorted()

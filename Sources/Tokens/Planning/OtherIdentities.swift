@@ -39,7 +39,8 @@ struct OtherIdentities {
         let followsTheft: Bool = revocation.extent != .own
         if state.authorities.values.contains(where: { followsTheft || $0.access == .administrator }) {
             warnings.append(
-                "Not covered: certificates from trusted CAs. If this owner has one, revoke it by its file or at its CA.")
+                "Not covered: certificates from trusted CAs. If this owner has one, revoke it by its file or at its CA."
+            )
         }
     }
 

@@ -120,7 +120,9 @@ struct BackupFiles {
 
     private mutating func add(packed path: String, format: String) {
         let problem: String = "skipped \(path), which is \(format); unpack any backups and exports, and move it away"
-        guard let kind: BackupFileName.Kind = BackupFileName(path).kind ?? Self.kind(ofUnpacked: path) else { return skipped.append(problem) }
+        guard let kind: BackupFileName.Kind = BackupFileName(path).kind ?? Self.kind(ofUnpacked: path) else {
+            return skipped.append(problem)
+        }
         let unpackedPath: String = path.lastIndex(of: ".").map { String(path[..<$0]) } ?? path
         guard kind != .archive, let unpacked = try? FileFacts(of: unpackedPath) else {
             return unusable.append(DamagedFile(path: path, kind: kind, problem: problem))
