@@ -41,7 +41,7 @@ struct UndoPreviewTests {
             _ = try await served.mint("team", ["admin"])
             var body: JSONObject = ["text": "team", "kind": "owner", "with_descendants": true]
             let first = try await served.operate("POST", "/1.0/revoke", .object(body))
-            body["since"] = "2020-01-01T00:00:00Z"
+            body["since"] = 1_577_836_800
             _ = try await served.operate("POST", "/1.0/revoke", .object(body))
             let id = try #require(first["descendant_undo_ids"]?.texts.first)
             let undone = try await served.operate("DELETE", "/1.0/revocations/\(id)")
