@@ -81,7 +81,7 @@ struct LeakRemainderTests {
             for isTheft in [false, true] {
                 let plan = try await served.operate(
                     "POST", "/1.0/revoke", ["text": "shop", "with_descendants": .bool(isTheft), "dry_run": true])
-                #expect((plan["warnings"]?.texts.count ?? 0) == (isTheft || !isRestricted ? 1 : 0))
+                #expect((plan["warnings"]?.arrayValue?.count ?? 0) == (isTheft || !isRestricted ? 1 : 0))
             }
         }
     }

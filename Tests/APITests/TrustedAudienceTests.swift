@@ -1,5 +1,8 @@
+import Cluster
+import Crypto
 import JOSE
 import Testing
+import TrustStore
 
 @Suite("The audiences for which a token's signer is trusted", .timeLimit(.minutes(10)))
 struct TrustedAudienceTests {
@@ -19,7 +22,7 @@ struct TrustedAudienceTests {
         return [
             try await served.send("GET", "/auth/verify?audience=\(audience)", token: token).status == 200,
             try await served.send("POST", "/kubernetes/tokenreview", review).json["status"]?["authenticated"] == true,
-            try await introspect(token, served)["aud"]?.texts.contains(audience) == true,
+            try await introspect(token, served)["aud"]?.arrayValue?.contains(.string(audience)) == true,
         ]
     }
 

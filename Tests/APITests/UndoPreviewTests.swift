@@ -43,7 +43,7 @@ struct UndoPreviewTests {
             let first = try await served.operate("POST", "/1.0/revoke", .object(body))
             body["since"] = 1_577_836_800
             _ = try await served.operate("POST", "/1.0/revoke", .object(body))
-            let id = try #require(first["descendant_undo_ids"]?.texts.first)
+            let id = try #require(first["descendant_undo_ids"]?.arrayValue?.first?.stringValue)
             let undone = try await served.operate("DELETE", "/1.0/revocations/\(id)")
             #expect(undone["warnings"] == ["The credentials that it issued since 2020-01-01T00:00:00Z stay revoked."])
         }
