@@ -436,7 +436,7 @@ paths:
                   type:
                     - string
                     - "null"
-                  description: "Signing algorithm: ES256, ES384, ES512, EdDSA, RS256, RS384, RS512, PS256, PS384, PS512, HS256, HS384, HS512. Default: the algorithm of the newest key."
+                  description: "Signing algorithm: ES256, ES384, ES512, EdDSA, RS256, RS384, RS512, PS256, PS384, PS512, HS256, HS384, HS512. Default: the setting token_algorithm."
                 type:
                   type:
                     - string
@@ -11076,7 +11076,7 @@ paths:
                     - "null"
                   items:
                     type: string
-                  description: "Patterns for the audiences of the tokens that the role issues or introspects. Required if allow contains tokens."
+                  description: "Patterns for the audiences of the tokens that the role issues or introspects. Required if allow contains tokens, clients or introspect."
                 projects:
                   type:
                     - array
@@ -11290,7 +11290,7 @@ paths:
                     - "null"
                   items:
                     type: string
-                  description: "Patterns for the audiences of the tokens that the role issues or introspects. Required if allow contains tokens."
+                  description: "Patterns for the audiences of the tokens that the role issues or introspects. Required if allow contains tokens, clients or introspect."
                 projects:
                   type:
                     - array
@@ -11529,7 +11529,7 @@ paths:
                     - "null"
                   items:
                     type: string
-                  description: "Patterns for the audiences of the tokens that the role issues or introspects. Required if allow contains tokens."
+                  description: "Patterns for the audiences of the tokens that the role issues or introspects. Required if allow contains tokens, clients or introspect."
                 projects:
                   type:
                     - array
