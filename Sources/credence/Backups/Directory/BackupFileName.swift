@@ -10,8 +10,9 @@ struct BackupFileName {
     }
 
     private static let archiveSuffixes: Set<String> = [".tar", ".tgz", ".tbz", ".tbz2", ".txz", ".tzst", ".zip"]
+    private static let checksumSuffixes: Set<String> = [".md5", ".sha1", ".sha256", ".sha256sum", ".sha512", ".sig"]
 
-    /// Also set if another suffix follows, as in `a.audit.gz`.
+    /// Also set if another suffix follows, as in `a.audit.gz`, unless that is the suffix of a checksum.
     let kind: Kind?
     /// `PREFIX-TIME`, which a scheduled backup shares with its export.
     private(set) var stem: String?
@@ -23,7 +24,9 @@ struct BackupFileName {
     init(_ path: String) {
         let name: String = path.split(separator: "/").last.map(String.init) ?? ""
         let suffixes: [String] = name.split(separator: ".").dropFirst().map { ".\($0)" }
-        if suffixes.contains(where: Self.archiveSuffixes.contains) {
+        if suffixes.last.map(Self.checksumSuffixes.contains) == true {
+            kind = nil
+        } else if suffixes.contains(where: Self.archiveSuffixes.contains) {
             kind = .archive
         } else if suffixes.contains(LogExport.suffix) {
             kind = .export

@@ -93,6 +93,7 @@ struct BackupFiles {
     private mutating func add(_ path: String) throws(CommandFailure) {
         let isNamedAsBackup: Bool = path.hasSuffix(BackupDirectory.backupSuffix)
         let isNamedAsExport: Bool = path.hasSuffix(LogExport.suffix)
+        let isNamedAsArchive: Bool = BackupFileName(path).kind == .archive && !isNamedAsBackup && !isNamedAsExport
         var start: [UInt8] = []
         do throws(FileError) {
             start = try PrivateFile.read(path, from: 0, countMax: Self.magicBytes)
@@ -104,8 +105,8 @@ struct BackupFiles {
         }
         if let compression = BinaryInput.compression(of: start[...]) {
             add(packed: path, format: compression.description)
-        } else if path.hasSuffix(".tar") || Self.kind(ofStart: start) == .archive {
-            add(packed: path, format: "a tar archive")
+        } else if isNamedAsArchive || Self.kind(ofStart: start) == .archive {
+            add(packed: path, format: "an archive")
         } else if isNamedAsBackup || Backup.isOne(path) {
             do throws(BackupFault) { backups.append(ListedBackup(path: path, backup: try Backup.describe(path))) } catch
             {

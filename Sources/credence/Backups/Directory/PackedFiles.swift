@@ -78,7 +78,7 @@ private struct ArchivedFile {
 
     /// A shell command that prints the line for its standard input.
     static func script(size: String, name: String) -> String {
-        let start: String = #"$(head -c 64 | od -An -v -tx1 | tr -d ' \n')"#
+        let start: String = #"$(head -c \#(BackupFiles.magicBytes) | od -An -v -tx1 | tr -d ' \n')"#
         return #"{ printf '%s %s %s %s\n' "\#(size)" "\#(start)" "$(sha256sum | cut -c 1-64)" "\#(name)"; }"#
     }
 
