@@ -32,7 +32,8 @@ package struct SuspensionRemainder: Sendable {
         return view.omittedAliases(of: suspension).map { alias in
             PlanEntry(
                 kind: "descendant_tokens", id: alias,
-                summary: "Any unnamed tokens that this person issued as \(alias) before feature level 9",
+                summary: "Any unnamed tokens that this person issued as \(alias) before feature level 9. "
+                    + "Revoking them also revokes all that this person created for others",
                 remedy: .revoke(subject, kind: .owner, options: ["--with-descendants"]))
         }
     }

@@ -77,9 +77,10 @@ package struct UndoRemainder {
     }
 
     private mutating func addRevocationOfDescendants(of name: String) {
-        guard let record = view.state.descendantRevocations(of: Principal.digest(of: name)).last else { return }
-        // Such a revocation narrows an earlier one, and covers what a thief issued.
-        if let since: Int64 = record.periods.first?.since, since > 0 {
+        let records: [DescendantRevocationRecord] = view.state.descendantRevocations(of: Principal.digest(of: name))
+        guard let record = records.last(where: { $0.periods.contains { $0.since == 0 } }) else {
+            // A revocation with a start time covers what a thief issued, so its undo is no advice.
+            guard let since: Int64 = records.flatMap(\.periods).map(\.since).min() else { return }
             return warnings.append("The credentials that it issued since \(RFC3339.text(since)) stay revoked.")
         }
         let undoID: String? = record.group.flatMap { view.state.descendantRevocations(inGroup: $0.id).first?.id }
