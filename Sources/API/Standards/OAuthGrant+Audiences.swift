@@ -27,7 +27,7 @@ extension OAuthGrant {
         let isReceiver: Bool = view.trustedAudiences(of: token).contains {
             RolePattern.matches($0, anyOf: client.exchangeFrom)
         }
-        guard isReceiver || client.mayRequest(requested, inExchangeFor: token, cluster: view.state.cluster) else {
+        guard isReceiver || client.mayRequest(requested, inExchangeFor: token, in: view) else {
             throw OAuthError(
                 .invalidTarget,
                 "subject_token does not have this audience; to change it, a client needs the token's audience in exchange_from, or the admin scope"
@@ -61,7 +61,7 @@ extension OAuthGrant {
     /// The audience of an external token stands for the cluster, so it is not passed on.
     private func inheritedAudiences(from token: VerifiedToken) -> [String] {
         guard token.foreign == nil else { return view.defaultAudiences(ofExternal: token) }
-        return token.audiences ?? []
+        return view.trustedAudiences(of: token)
     }
 
     /// The scopes of `token` that an exchange for these audiences can keep.
