@@ -317,6 +317,14 @@ struct ConfigurationPlanTests {
         #expect(Self.problem { try Self.plan(file("claims: {role: }"), on: full) }.contains("must have a value"))
     }
 
+    @Test("a client without audiences is refused where a member of 0.8.0 would give it every audience")
+    func optionalAudiences() throws {
+        var cluster = ClusterConfiguration()
+        cluster.configuration.settings["client_audiences"] = "optional"
+        let file = try ConfigurationReader.read("clients: [{name: c, scopes: [a]}]")
+        #expect(Self.problem { try ConfigurationPlan(file, for: cluster, prunes: false, now: Self.now) }.contains("every"))
+    }
+
     @Test("audiences keep their order, and an empty list removes a client's")
     func audiences() throws {
         func bodies(_ file: String, on cluster: String = "version: 1") throws -> [JSONObject] {

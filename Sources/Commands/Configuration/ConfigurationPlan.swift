@@ -311,11 +311,13 @@ struct ConfigurationPlan {
 
     private mutating func checkOmittedAudiences(in entry: ConfigurationEntry, of old: ConfigurationEntry?) {
         guard entry.kind == .clients, entry.fieldPlaces["audiences"] == nil else { return }
-        let meansAny: Bool = entry.hasImpliedGrants
+        // Only a member of 0.8.0 reports this setting.
+        let setting: JSON? = cluster.configuration.settings[ClusterSetting.clientAudiences.rawValue]
+        let meansAny: Bool = entry.hasImpliedGrants || setting == .string(ClusterSettings.audienceOptional)
         let implied: String = meansAny ? Audiences.any : Audiences.cluster
         let cause: String
         if meansAny, old?.texts("audiences").allSatisfy({ $0 == implied }) != true {
-            cause = "would get every audience, because a file of version 1 omits them"
+            cause = "would get every audience, because the file omits them"
         } else if let old, old.texts("audiences").contains(where: { $0 != implied }) {
             let audiences: String = ConfigurationText.inline(old.values["audiences"] ?? .null)
             cause = "has the audiences \(audiences), and the file does not say so"
