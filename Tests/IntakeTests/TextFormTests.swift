@@ -4,7 +4,7 @@ import Testing
 @Suite("Text file encodings")
 struct PlainTextTests {
     private static let text =
-        "name: m1\r\n# สิทธิ์สำหรับผู้ใช้งานทั่วไปสิทธิ์สำหรับผู้ใช้งานทั่วไป\r\n#\(String(repeating: "═", count: 40))\n# そのうえにあるものとこのうえにある上のもの\r\nüber: 1\r\n"
+        "name: m1\r\n# สิทธิ์สำหรับผู้ใช้งานทั่วไปสิทธิ์สำหรับผู้ใช้งานทั่วไป\r\n#\(String(repeating: "═", count: 40))\n# そのうえにあるものとこのうえにある上のもの\r\n# 设置为“只读” 设置›用户\r\nüber: 1\r\n"
 
     private static func utf16(_ text: String, _ isLittleEndian: Bool) -> [UInt8] {
         text.utf16.flatMap {

@@ -30,7 +30,8 @@ package struct APIKeyFragment {
     package func hasPrefix(among prefixes: Set<String>) -> Bool {
         head.suffix(APIKeyText.prefixBytesMax).indices.contains { start in
             let beginsWord: Bool = start == head.startIndex || !ByteClass.alphanumeric.contains(head[start - 1])
-            return beginsWord && prefixes.contains(String(decoding: head[start...], as: UTF8.self))
+            let hasRandomPart: Bool = digits.count >= APIKeyText.randomCount
+            return (beginsWord || hasRandomPart) && prefixes.contains(String(decoding: head[start...], as: UTF8.self))
         }
     }
 
