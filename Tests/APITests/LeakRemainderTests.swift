@@ -56,7 +56,8 @@ struct LeakRemainderTests {
                 return plan["unrevoked_count"]
             }
             let split = #""\#(key.dropLast(19))".concat("\#(key.suffix(19))")"#
-            for text in [split, "mysql -p\(key.dropLast(6))", "API_KEY_\(key.dropLast(3))", "x-\(key.dropLast(19))..."] {
+            for text in [split, "mysql -p\(key.dropLast(6))", "API_KEY_\(key.dropLast(3))", "x-\(key.dropLast(19))..."]
+            {
                 #expect(try await remaining(in: text) == 1, "\(text)")
             }
             let harmless = [

@@ -322,7 +322,8 @@ struct ConfigurationPlanTests {
         var cluster = ClusterConfiguration()
         cluster.configuration.settings["client_audiences"] = "optional"
         let file = try ConfigurationReader.read("clients: [{name: c, scopes: [a]}]")
-        #expect(Self.problem { try ConfigurationPlan(file, for: cluster, prunes: false, now: Self.now) }.contains("every"))
+        #expect(
+            Self.problem { try ConfigurationPlan(file, for: cluster, prunes: false, now: Self.now) }.contains("every"))
     }
 
     @Test("audiences keep their order, and an empty list removes a client's")

@@ -86,7 +86,8 @@ struct OAuthClient {
     /// A token without an audience is rejected by every service that checks for its own, so an exchange must not add one. The exception
     /// is the cluster's own, which such an exchange gets by default.
     func mayRequest(_ audiences: [String], inExchangeFor token: VerifiedToken, in view: TokenView) -> Bool {
-        let allowed = token.audiences == nil ? [view.state.cluster?.issuer].compactMap(\.self) : view.trustedAudiences(of: token)
+        let allowed =
+            token.audiences == nil ? [view.state.cluster?.issuer].compactMap(\.self) : view.trustedAudiences(of: token)
         return choosesAudience || audiences.allSatisfy { wanted in allowed.contains { $0.hasSameBytes(as: wanted) } }
     }
 
