@@ -48,6 +48,11 @@ struct TrustedAudienceTests {
             _ = try await served.operate("POST", "/1.0/keys/import", node.importing(kind))
             let token = node.token(#"{"Allow":["billing:write"],"aud":["b.example"]}"#)
             #expect(try await accepts(token, for: "b.example", served) == [false, false, false])
+            let kit = AudienceKit(served: served)
+            let client = try await kit.client("c", ["scopes": ["billing:write"]])
+            for audiences in [[], ["b.example"]] {
+                #expect(try await kit.error(client, for: audiences, exchanging: token) == "invalid_target")
+            }
             #expect(try await served.send("GET", "/auth/verify", token: node.readToken).status == 200)
         }
     }

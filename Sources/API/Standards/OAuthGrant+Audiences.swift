@@ -21,6 +21,10 @@ extension OAuthGrant {
     func audiences(requested: [String], by client: OAuthClient, exchanging token: VerifiedToken) throws(OAuthError)
         -> [String]
     {
+        // An empty list would stand for the cluster.
+        guard token.audiences?.isEmpty != false || !view.trustedAudiences(of: token).isEmpty else {
+            throw OAuthError(.invalidTarget, "the signer of subject_token is not trusted for its audience")
+        }
         // A certificate that passes on another principal's token gains no audience, so its own limit does not apply.
         let limit: AudienceLimit? = client.certificate == nil ? client.limit(in: view.state) : nil
         // The token was issued for this client, according to its `exchange_from`.
