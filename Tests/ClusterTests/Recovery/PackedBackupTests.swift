@@ -43,7 +43,7 @@ extension ClusterTests {
                 gzip b/a.tar; fails a.tar.gz
                 reset; mv $export b/$'M\\xe4rz.audit'; fails rz.audit
                 reset; mkdir b/$'M\\xe4rz'; mv $export b/M*; fails 'not UTF-8'
-                reset; tar -czf b/a.tar good; sha256sum b/a.tar > b/a.tar.sha256; gzip < ca.crt > b/ca.gz; passes
+                reset; tar -czf b/a.tar good; sha256sum b/a.tar | tee b/a.tar.SHA256 > b/a.tar.sha256sum; gzip < ca.crt > b/ca.gz; passes
                 reset; tar -cz good | openssl enc -aes256 -pbkdf2 -k x > b/a.tar.gz.enc; fails a.tar.gz.enc
                 reset; tar -cf n.bak good; tar -czf b/a.tgz n.bak; fails a.tgz
                 reset; tar -czf b/a.gz good; passes; cp earlier/*.audit b; fails a.gz

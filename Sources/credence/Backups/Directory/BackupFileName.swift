@@ -10,7 +10,6 @@ struct BackupFileName {
     }
 
     private static let archiveSuffixes: Set<String> = [".tar", ".tgz", ".tbz", ".tbz2", ".txz", ".tzst", ".zip"]
-    private static let checksumSuffixes: Set<String> = [".md5", ".sha1", ".sha256", ".sha256sum", ".sha512", ".sig"]
 
     /// Also set if another suffix follows, as in `a.audit.gz`, unless that is the suffix of a checksum.
     let kind: Kind?
@@ -24,7 +23,7 @@ struct BackupFileName {
     init(_ path: String) {
         let name: String = path.split(separator: "/").last.map(String.init) ?? ""
         let suffixes: [String] = name.split(separator: ".").dropFirst().map { ".\($0)" }
-        if suffixes.last.map(Self.checksumSuffixes.contains) == true {
+        if name.contains(/(?i)\.((md5|sha\d+)(sum|\.txt)?|sig|minisig)$/) {
             kind = nil
         } else if suffixes.contains(where: Self.archiveSuffixes.contains) {
             kind = .archive
