@@ -34,7 +34,8 @@ package enum PlainText {
         // In UTF-16, a line break has a zero beside it, so it is at one end of a run.
         let hasInsertedText: Bool = asciiText.runs(in: bytes[...], lengthMin: "a: b".utf8.count).contains { run in
             let hasLineBreak: Bool = run.dropFirst().dropLast().contains(UInt8(ascii: "\n"))
-            return hasLineBreak && (run.count >= insertedBytesMin || !run.positions(of: ": ").isEmpty)
+            let hasField: Bool = run.dropLast().contains(UInt8(ascii: "\n")) && !run.positions(of: ": ").isEmpty
+            return (hasLineBreak && run.count >= insertedBytesMin) || hasField
         }
         return bytes.count.isMultiple(of: 2) && !hasAppendedLine && !hasInsertedText
     }
