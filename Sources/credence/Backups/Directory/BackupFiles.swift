@@ -105,7 +105,9 @@ struct BackupFiles {
         }
         if let compression = BinaryInput.compression(of: start[...]) {
             add(packed: path, format: compression.description)
-        } else if isNamedAsArchive || Self.kind(ofStart: start) == .archive {
+        } else if Self.kind(ofStart: start) == .archive {
+            add(packed: path, format: "a tar archive")
+        } else if isNamedAsArchive {
             add(packed: path, format: "an archive")
         } else if isNamedAsBackup || Backup.isOne(path) {
             do throws(BackupFault) { backups.append(ListedBackup(path: path, backup: try Backup.describe(path))) } catch
