@@ -89,7 +89,8 @@ struct IssuerTokenTests {
         ofCaller.audience = .api
         try expect(try issuer.token(), world, .audienceMismatch, asking: ofCaller)
         try expect(
-            try issuer.token(claims: ["aud": ["credence.example", .string(world.issuer)]]), world, nil, asking: ofCaller
+            try issuer.token(claims: ["aud": ["credence.example", .string(world.issuer)]]), world, .audienceMismatch,
+            asking: ofCaller
         )
         try expect(try issuer.token(claims: ["aud": .string(world.issuer)]), world, .audienceMismatch, asking: ofCaller)
     }
