@@ -9,7 +9,7 @@ package enum APIKeyText {
     static let randomCount: Int = 43
     private static let checksumCount: Int = 6
     /// The number of characters after the underscore that ends the prefix.
-    private static let tailCount: Int = randomCount + checksumCount
+    static let tailCount: Int = randomCount + checksumCount
     private static let digits = [UInt8]("0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz".utf8)
     private static let underscore = UInt8(ascii: "_")
     /// The largest multiple of 62 in a byte. Random bytes from this value on are discarded, because they would make
@@ -61,6 +61,27 @@ package enum APIKeyText {
             let starts: Range<Int> = max(word.startIndex, position - prefixBytesMax)..<position
             return starts.reversed().lazy.map { word[$0..<end] }.first(where: isWellFormed)
         }
+    }
+
+    /// The parts of a word that have the form of a key without its prefix and underscore.
+    static func tails(in word: ArraySlice<UInt8>) -> [ArraySlice<UInt8>] {
+        ByteClass.alphanumeric.runs(in: word, lengthMin: tailCount).filter { $0.count == tailCount }
+    }
+
+    /// The keys that these words contain, or that they become with one of the prefixes. Each has a correct checksum.
+    package static func completed(from words: [String], prefixes: @autoclosure () -> Set<String>) -> [String] {
+        let contained: [String] = words.flatMap { word in
+            APIKeyFragment.all(in: word).compactMap(\.wholeKey).filter { $0 != word }
+        }
+        let tails: [ArraySlice<UInt8>] = words.filter { $0.utf8.count >= tailCount }.flatMap { word in
+            let bytes = ArraySlice<UInt8>(word.utf8)
+            return isWellFormed(bytes) ? [] : Self.tails(in: bytes)
+        }
+        guard !tails.isEmpty else { return contained }
+        let joined: [ArraySlice<UInt8>] = prefixes().sorted().flatMap { prefix in
+            tails.lazy.map { ArraySlice(prefix.utf8) + [underscore] + $0 }.filter(isWellFormed)
+        }
+        return contained + joined.map { String(decoding: $0, as: UTF8.self) }
     }
 
     private static func isValid(prefix: ArraySlice<UInt8>) -> Bool {

@@ -56,8 +56,11 @@ struct LeakRemainderTests {
                 return plan["unrevoked_count"]
             }
             let split = #""\#(key.dropLast(19))".concat("\#(key.suffix(19))")"#
-            for text in [split, "mysql -p\(key.dropLast(6))", "API_KEY_\(key.dropLast(3))", "x-\(key.dropLast(19))..."]
-            {
+            let partial = [
+                split, "mysql -p\(key.dropLast(6))", "API_KEY_\(key.dropLast(3))", "x-\(key.dropLast(19))...",
+                String(repeating: "long-", count: 120) + key.dropLast(19),
+            ]
+            for text in partial {
                 #expect(try await remaining(in: text) == 1, "\(text)")
             }
             let harmless = [
@@ -66,6 +69,25 @@ struct LeakRemainderTests {
                 "ghp_" + key.suffix(36), "un\(prefix)_" + key.suffix(20),
             ]
             for text in harmless { #expect(try await remaining(in: text) == nil, "\(text)") }
+        }
+    }
+
+    @Test("an API key is found without its prefix, and inside a longer secret", arguments: ["crd", "acme_live"])
+    func completedKey(prefix: String) async throws {
+        try await ServedMember.with { served in
+            let body: JSON = [
+                "subject": "shop", "scopes": ["app"], "audience": "api", "api_key": true, "prefix": .string(prefix),
+            ]
+            let key = try #require(try await served.operate("POST", "/1.0/tokens", body)["token"]?.stringValue)
+            let inputs = [
+                LeakedText(#"x("\#(prefix)_").concat("\#(key.suffix(49))")"#).all, ["API_KEY_\(key)"],
+                LeakedText(String(repeating: "long-", count: 120) + key.suffix(49)).all,
+            ]
+            for secrets in inputs {
+                let plan = try await served.operate(
+                    "POST", "/1.0/revoke", ["secrets": .strings(secrets), "dry_run": true])
+                #expect(plan["matches"]?.arrayValue?.count == 1 && plan["unrevoked_count"] == nil)
+            }
         }
     }
 

@@ -7,9 +7,11 @@ package struct APIKeyFragment {
     private let digits: ArraySlice<UInt8>
 
     package static func all(in word: String) -> [APIKeyFragment] {
-        guard word.utf8.contains(UInt8(ascii: "_")) else { return [] }
-        let bytes = ArraySlice<UInt8>(word.utf8)
-        return bytes.positions(of: "_").compactMap { position in
+        word.utf8.contains(UInt8(ascii: "_")) ? all(in: ArraySlice<UInt8>(word.utf8)) : []
+    }
+
+    static func all(in bytes: ArraySlice<UInt8>) -> [APIKeyFragment] {
+        bytes.positions(of: "_").compactMap { position in
             let digits: ArraySlice<UInt8> = bytes[(position + 1)...].prefix(while: ByteClass.alphanumeric.contains)
             guard digits.count >= digitsMin else { return nil }
             let fragment = APIKeyFragment(head: bytes[..<position], digits: digits)
@@ -19,20 +21,24 @@ package struct APIKeyFragment {
 
     /// Equal for all fragments of one key.
     package var start: ArraySlice<UInt8> { digits.prefix(Self.digitsMin) }
-    package var lastFour: String { String(decoding: digits.suffix(4), as: UTF8.self) }
+    package var digitCount: Int { digits.count }
+
+    /// The fragment, with as much of the word as a key and the byte before it can take up.
+    var text: ArraySlice<UInt8> {
+        head.suffix(APIKeyText.prefixBytesMax + 1) + "_".utf8 + digits.prefix(APIKeyText.tailCount)
+    }
 
     /// The key, if it is complete and has a correct checksum.
     package var wholeKey: String? {
-        let text: ArraySlice<UInt8> = head.suffix(APIKeyText.prefixBytesMax) + "_".utf8 + digits
-        return APIKeyText.embedded(in: text).last.map { String(decoding: $0, as: UTF8.self) }
+        APIKeyText.embedded(in: text).last.map { String(decoding: $0, as: UTF8.self) }
     }
 
-    package func hasPrefix(among prefixes: Set<String>) -> Bool {
-        head.suffix(APIKeyText.prefixBytesMax).indices.contains { start in
+    package func prefix(among prefixes: Set<String>) -> String? {
+        let starts: [Int] = head.suffix(APIKeyText.prefixBytesMax).indices.filter { start in
             let beginsWord: Bool = start == head.startIndex || !ByteClass.alphanumeric.contains(head[start - 1])
-            let hasRandomPart: Bool = digits.count >= APIKeyText.randomCount
-            return (beginsWord || hasRandomPart) && prefixes.contains(String(decoding: head[start...], as: UTF8.self))
+            return beginsWord || digits.count >= APIKeyText.randomCount
         }
+        return starts.map { String(decoding: head[$0...], as: UTF8.self) }.first(where: prefixes.contains)
     }
 
     private var isRandom: Bool {

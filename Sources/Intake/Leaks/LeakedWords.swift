@@ -2,7 +2,7 @@ import JOSE
 
 /// Divides a word into the parts that could be imported API keys.
 enum LeakedWords {
-    /// A longer part is a candidate only if it is a JWT.
+    /// A longer part is a candidate only if it is a JWT. Otherwise it is searched for parts of generated API keys.
     private static let keyBytesMax: Int = 512
     /// Each of these can also be part of a secret, so a word is divided in stages, and each stage gives candidates.
     private static let separators: [String] = ["\"'`<>\\", ",;&()[]{}", "?@#*!$%^~", "=:", "/|+", "."]
@@ -42,7 +42,11 @@ enum LeakedWords {
             if let first = candidate.first, signs.contains(first) { add(candidate.dropFirst(), to: &found) }
         }
         let stage: Int? = joining[nextStage...].firstIndex { !word.allSatisfy($0.contains) }
-        if let stage { divide(word, atStage: stage, into: &found) }
+        if let stage {
+            divide(word, atStage: stage, into: &found)
+        } else if word.count > keyBytesMax {
+            found.formUnion(APIKeyFragment.all(in: word).map(\.text) + APIKeyText.tails(in: word))
+        }
     }
 
     private static func add(_ candidate: ArraySlice<UInt8>, to found: inout Set<ArraySlice<UInt8>>) {

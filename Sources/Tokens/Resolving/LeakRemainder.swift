@@ -27,7 +27,7 @@ package struct LeakRemainder: Sendable {
         self.now = now
         matchedIDs = Set(matches.map(\.id))
         descriptions += privateKeys(LeakedKeys(among: candidates), isAdministrator: isAdministrator)
-        descriptions += apiKeys(among: candidates)
+        descriptions += apiKeys(among: view.completing(candidates))
         descriptions += jwts(among: candidates)
         descriptions += admissionTokens(among: candidates)
     }
@@ -54,27 +54,29 @@ package struct LeakRemainder: Sendable {
 
     /// A key without a correct checksum is recognized by its prefix.
     private func apiKeys(among candidates: [String]) -> [String] {
-        func isStored(_ key: String) -> Bool { view.apiKey(withSecret: key) != nil }
         // A wrapped key is also a candidate without its last line.
         var byStart: [ArraySlice<UInt8>: [APIKeyFragment]] = [:]
         var knownStarts: Set<ArraySlice<UInt8>> = []
         for candidate in candidates {
-            for fragment in APIKeyFragment.all(in: candidate) {
-                byStart[fragment.start, default: []].append(fragment)
-                if isStored(candidate) || fragment.wholeKey.map(isStored) == true { knownStarts.insert(fragment.start) }
+            let fragments: [APIKeyFragment] = APIKeyFragment.all(in: candidate)
+            for fragment in fragments { byStart[fragment.start, default: []].append(fragment) }
+            if !fragments.isEmpty, view.apiKey(withSecret: candidate) != nil {
+                knownStarts.formUnion(fragments.map(\.start))
             }
         }
         let unknown: [[APIKeyFragment]] = byStart.filter { !knownStarts.contains($0.key) }.map(\.value)
         guard !unknown.isEmpty else { return [] }
-        let prefixes: Set<String> = view.state.namedTokens.apiKeyPrefixes.union([APIKeyText.defaultPrefix])
+        let prefixes: Set<String> = view.knownAPIKeyPrefixes
         return unknown.compactMap { (fragments) -> String? in
             if let key: String = fragments.compactMap(\.wholeKey).first {
                 return "The API key that ends in \(key.suffix(4)) \(Self.unknownHere)"
             }
-            return fragments.first { $0.hasPrefix(among: prefixes) }.map {
-                "The text that ends in \($0.lastFour) looks like an API key that is cut short, split or mistyped. "
-                    + "Pass the whole key, or revoke it by its name."
+            for fragment in fragments {
+                guard let prefix: String = fragment.prefix(among: prefixes) else { continue }
+                return "The text with \(fragment.digitCount) characters after \(prefix)_ looks like an API key that is "
+                    + "cut short, split or mistyped. Pass the whole key, or revoke it by its name."
             }
+            return nil
         }.sorted()
     }
 

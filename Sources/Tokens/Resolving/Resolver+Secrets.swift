@@ -15,7 +15,7 @@ extension Resolver {
     package func secrets(among candidates: [String]) -> [Match] {
         let itemsByHash: [[UInt8]: StoredItem] = itemsBySecretHash()
         let found: [Match] =
-            candidates.flatMap { matches(ofSecret: $0, among: itemsByHash) }
+            view.completing(candidates).flatMap { matches(ofSecret: $0, among: itemsByHash) }
             + matches(of: LeakedKeys(among: candidates))
         var seenIDs: Set<String> = []
         return found.filter { seenIDs.insert($0.id).inserted }
@@ -86,5 +86,15 @@ extension Resolver {
             if found[position].way == .format { found[position].name = certificate.subjectCommonName ?? "" }
         }
         return found
+    }
+}
+
+extension TokenView {
+    /// The prefixes by which a part of an API key is recognized.
+    var knownAPIKeyPrefixes: Set<String> { state.namedTokens.apiKeyPrefixes.union([APIKeyText.defaultPrefix]) }
+
+    /// Adds each API key that is inside a candidate, or whose prefix the candidate lacks.
+    func completing(_ candidates: [String]) -> [String] {
+        candidates + APIKeyText.completed(from: candidates, prefixes: knownAPIKeyPrefixes)
     }
 }
