@@ -10,7 +10,7 @@ package enum PlainText {
         package init() {}
     }
 
-    /// Japanese in UTF-16 can have shorter runs of bytes that are all ASCII, but they have no field of YAML or JSON.
+    /// Japanese in UTF-16 can have shorter runs of bytes that are all ASCII, but they have no field or item of YAML.
     private static let insertedBytesMin: Int = 64
     private static let asciiText: ByteClass = ByteClass { (0x20...0x7E).contains($0) || "\t\r\n".utf8.contains($0) }
 
@@ -35,7 +35,8 @@ package enum PlainText {
         let hasInsertedText: Bool = asciiText.runs(in: bytes[...], lengthMin: "a: b".utf8.count).contains { run in
             let hasLineBreak: Bool = run.dropFirst().dropLast().contains(UInt8(ascii: "\n"))
             let hasField: Bool = run.dropLast().contains(UInt8(ascii: "\n")) && !run.positions(of: ": ").isEmpty
-            return (hasLineBreak && run.count >= insertedBytesMin) || hasField
+            let hasItem: Bool = ["\n  ", "\n- "].contains { !run.positions(of: $0).isEmpty }
+            return (hasLineBreak && run.count >= insertedBytesMin) || hasField || hasItem
         }
         return bytes.count.isMultiple(of: 2) && !hasAppendedLine && !hasInsertedText
     }
