@@ -126,7 +126,8 @@ extension MemberDriver {
             let successor = try await transferLeadership(to: nil, timeout: timeout)
             shared.logger.notice("transferred leadership before stopping", metadata: ["to": "\(successor)"])
         } catch {
-            shared.logger.warning("failed to transfer leadership before stopping", metadata: ["reason": "\(error)"])
+            // This is expected when all members stop together.
+            shared.logger.notice("stopping without a transfer of leadership", metadata: ["reason": "\(error)"])
         }
     }
 
