@@ -44,8 +44,10 @@ def main():
                 assert not complaints, "\n".join(complaints)
                 print(f"passed  {claim} ({time.monotonic() - begun:.1f} s)", flush=True)
             except Exception as error:
-                failed.append((claim, str(error).partition("\n")[0]))
-                print(f"FAILED  {claim}\n{error}", flush=True)
+                # An assertion without a message is identified by its line.
+                reason = str(error) or traceback.extract_tb(error.__traceback__)[-1].line
+                failed.append((claim, reason.partition("\n")[0]))
+                print(f"FAILED  {claim}\n{reason}", flush=True)
                 if not isinstance(error, AssertionError):
                     traceback.print_exc()
                 if folder := os.environ.get("CREDENCE_PICTURES"):

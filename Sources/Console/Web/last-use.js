@@ -2,7 +2,8 @@
 
 import { h } from './dom.js';
 import { date, dayMs, now } from './text.js';
-import { none } from './widgets.js';
+
+const noUse = (...text) => h('span.muted.unbroken', ...text);
 
 export const usedOn = day => day && h('time.unbroken', { datetime: day }, date(day));
 
@@ -11,9 +12,9 @@ export function lastUse({ last_used_on: current, previous_secret_last_used_on: p
   const day = [current, previous].filter(Boolean).sort().at(-1);
   if (day) return usedOn(day);
   // Uses are reported with a delay, and a JWT may have been verified offline.
-  if (since && created?.startsWith(since)) return none(isKey && now() - Date.parse(created) > dayMs ? 'Never used' : 'None recorded');
-  if (since === new Date(now()).toISOString().slice(0, 10)) return none('None recorded');
-  return since ? h('span.muted.unbroken', 'None since ', usedOn(since)) : none('Not tracked');
+  if (since && created?.startsWith(since)) return noUse(isKey && now() - Date.parse(created) > dayMs ? 'Never used' : 'None recorded');
+  if (since === new Date(now()).toISOString().slice(0, 10)) return noUse('None recorded');
+  return since ? noUse('None since ', usedOn(since)) : noUse('Not tracked');
 }
 
 export const unusedField = {
