@@ -73,9 +73,9 @@ package enum APIKeyText {
         let contained: [String] = words.flatMap { word in
             APIKeyFragment.all(in: word).compactMap(\.wholeKey).filter { $0 != word }
         }
-        let tails: [ArraySlice<UInt8>] = words.filter { $0.utf8.count >= tailCount }.flatMap { word in
-            let bytes = ArraySlice<UInt8>(word.utf8)
-            return isWellFormed(bytes) ? [] : Self.tails(in: bytes)
+        let tails: [ArraySlice<UInt8>] = words.filter { $0.utf8.count == tailCount && $0.utf8.allSatisfy(isBase62) }.map
+        {
+            ArraySlice($0.utf8)
         }
         guard !tails.isEmpty else { return contained }
         let joined: [ArraySlice<UInt8>] = prefixes().sorted().flatMap { prefix in

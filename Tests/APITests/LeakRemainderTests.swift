@@ -67,6 +67,7 @@ struct LeakRemainderTests {
                 split + "\n" + key, "API_KEY_\(key)x", "\(key.prefix(prefix.count + 8))...",
                 "\(prefix)_" + String(repeating: "x", count: 49), "\(prefix)_YourApiKeyGoesHere",
                 "ghp_" + key.suffix(36), "un\(prefix)_" + key.suffix(20),
+                "cookie=Qx7\(key.dropLast(4))-aB3dE6gH9jK2mN5p",
             ]
             for text in harmless { #expect(try await remaining(in: text) == nil, "\(text)") }
         }

@@ -65,6 +65,13 @@ struct LeakedTextTests {
         #expect(LeakedText("2030-01-01T00:00:00.123Z alice signed in").candidates == [])
     }
 
+    @Test("a whole API key is in only one candidate, however often the text has it")
+    func repeatedKey() {
+        let key = APIKeyText.make(prefix: "crd") { count in (0..<count).map { UInt8(truncatingIfNeeded: 37 * $0) } }
+        let text = "GET /cus_Ab1Cd2Ef3Gh4Ij5/x?key=\(key) 200\nrejected token=\(key.prefix(24))... \(key.suffix(49))"
+        #expect(LeakedText(text).candidates.filter { $0.contains(key.dropFirst(4).prefix(12)) } == [key])
+    }
+
     @Test("a single key or JWT is the only candidate")
     func single() {
         let claims = Base64URL.encode(Array(#"{"jti":"0123456789abcdefghijkl"}"#.utf8))

@@ -2,6 +2,8 @@
 package struct APIKeyFragment {
     /// Fewer characters cannot be told from an identifier.
     private static let digitsMin: Int = 12
+    /// Enough to find the fragment in a text, and of no use for guessing the key.
+    private static let shownDigitCount: Int = 4
 
     private let head: ArraySlice<UInt8>
     private let digits: ArraySlice<UInt8>
@@ -15,13 +17,20 @@ package struct APIKeyFragment {
             let digits: ArraySlice<UInt8> = bytes[(position + 1)...].prefix(while: ByteClass.alphanumeric.contains)
             guard digits.count >= digitsMin else { return nil }
             let fragment = APIKeyFragment(head: bytes[..<position], digits: digits)
-            return fragment.isRandom || fragment.wholeKey != nil ? fragment : nil
+            let mayBeKey: Bool = fragment.isRandom && !beginsWithBase64URL(bytes[digits.endIndex...])
+            return mayBeKey || fragment.wholeKey != nil ? fragment : nil
         }
+    }
+
+    /// Random text in base64url, such as a cookie, has many underscores. Unlike a key that is cut short, it continues.
+    private static func beginsWithBase64URL(_ bytes: ArraySlice<UInt8>) -> Bool {
+        let start: ArraySlice<UInt8> = bytes.prefix(digitsMin).prefix(while: ByteClass.base64URL.contains)
+        return start.count == digitsMin && !SecretFormats.isPlaceholder(start)
     }
 
     /// Equal for all fragments of one key.
     package var start: ArraySlice<UInt8> { digits.prefix(Self.digitsMin) }
-    package var digitCount: Int { digits.count }
+    package var shownDigits: String { String(decoding: digits.prefix(Self.shownDigitCount), as: UTF8.self) }
 
     /// The fragment, with as much of the word as a key and the byte before it can take up.
     var text: ArraySlice<UInt8> {
@@ -33,6 +42,8 @@ package struct APIKeyFragment {
         APIKeyText.embedded(in: text).last.map { String(decoding: $0, as: UTF8.self) }
     }
 
+    /// The longest one that precedes the underscore. It may be the end of a longer word, as in `-pcrd_`, only if enough
+    /// follows to compute the key.
     package func prefix(among prefixes: Set<String>) -> String? {
         let starts: [Int] = head.suffix(APIKeyText.prefixBytesMax).indices.filter { start in
             let beginsWord: Bool = start == head.startIndex || !ByteClass.alphanumeric.contains(head[start - 1])

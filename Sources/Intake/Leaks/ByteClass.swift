@@ -15,6 +15,7 @@ struct ByteClass: Sendable {
     static let alphanumeric = ByteClass(lettersAndDigits)
     static let lowercaseHex = ByteClass("0123456789abcdef")
     static let standardBase64 = ByteClass(lettersAndDigits + "+/")
+    static let base64URL = ByteClass(lettersAndDigits + "-_")
     /// The digits of both alphabets, without the padding.
     static let base64 = ByteClass(lettersAndDigits + "+/-_")
     static let compactJWS = ByteClass(lettersAndDigits + "-_.")

@@ -105,6 +105,7 @@ struct LeakSearch {
             guard seenWords.insert(word).inserted else { continue }
             searchFormats(in: word, depth: depth)
             LeakedWords.collect(from: word, into: &words)
+            words.formUnion(APIKeyText.tails(in: word))
         }
     }
 

@@ -47,7 +47,9 @@ package struct LeakedText: Sendable {
         }
         var search = LeakSearch(inputs)
         search.run()
-        let words: [ArraySlice<UInt8>] = search.words.filter { !search.pem.isPartOfPrivateKey($0) }
+        let words: [ArraySlice<UInt8>] = Self.words(search.words, besides: search.secrets).filter {
+            !search.pem.isPartOfPrivateKey($0)
+        }
         candidates = search.secrets.union(words).map { String(decoding: $0, as: UTF8.self) }.sorted()
         certificates = search.pem.compromisedCertificates(isPEMFile: Self.isCertificateFile(text))
         skippedCertificatesWarning = Self.warning(about: search.pem.certificates(besides: Set(certificates)))
@@ -58,6 +60,21 @@ package struct LeakedText: Sendable {
             return (try? JSON(parsing: EmbeddedBase64.decode(payload))) ?? .null
         }
         isComplete = search.isComplete
+    }
+
+    /// Removes the other occurrences of each whole API key. Candidates are sent in batches, and another batch would match
+    /// the key again, or report it as cut short.
+    private static func words(_ words: Set<ArraySlice<UInt8>>, besides secrets: Set<ArraySlice<UInt8>>)
+        -> [ArraySlice<UInt8>]
+    {
+        let keys: [ArraySlice<UInt8>] = secrets.filter(APIKeyText.isWellFormed)
+        let tails = Set<ArraySlice<UInt8>>(keys.map { $0.suffix(APIKeyText.tailCount) })
+        let starts = Set<ArraySlice<UInt8>>(keys.compactMap { APIKeyFragment.all(in: $0).last?.start })
+        return words.subtracting(tails).flatMap { (word) -> [ArraySlice<UInt8>] in
+            let fragments: [APIKeyFragment] = keys.isEmpty ? [] : APIKeyFragment.all(in: word)
+            let others: [APIKeyFragment] = fragments.filter { !starts.contains($0.start) }
+            return others.count == fragments.count ? [word] : others.map(\.text)
+        }
     }
 
     private static func warning(about skipped: [Certificate]) -> String? {

@@ -45,7 +45,7 @@ enum LeakedWords {
         if let stage {
             divide(word, atStage: stage, into: &found)
         } else if word.count > keyBytesMax {
-            found.formUnion(APIKeyFragment.all(in: word).map(\.text) + APIKeyText.tails(in: word))
+            found.formUnion(APIKeyFragment.all(in: word).map(\.text))
         }
     }
 

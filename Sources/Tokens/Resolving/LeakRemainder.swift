@@ -73,7 +73,7 @@ package struct LeakRemainder: Sendable {
             }
             for fragment in fragments {
                 guard let prefix: String = fragment.prefix(among: prefixes) else { continue }
-                return "The text with \(fragment.digitCount) characters after \(prefix)_ looks like an API key that is "
+                return "The text that begins with \(prefix)_\(fragment.shownDigits) looks like an API key that is "
                     + "cut short, split or mistyped. Pass the whole key, or revoke it by its name."
             }
             return nil
