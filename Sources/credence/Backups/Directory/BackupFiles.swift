@@ -107,7 +107,7 @@ struct BackupFiles {
             add(packed: path, format: compression.description)
         } else if Self.kind(ofStart: start) == .archive {
             add(packed: path, format: "a tar archive")
-        } else if isNamedAsArchive {
+        } else if isNamedAsArchive, !Self.describesArchive(path, start: start) {
             add(packed: path, format: "an archive")
         } else if isNamedAsBackup || Backup.isOne(path) {
             do throws(BackupFault) { backups.append(ListedBackup(path: path, backup: try Backup.describe(path))) } catch
@@ -119,6 +119,15 @@ struct BackupFiles {
         } else {
             unrelatedPaths.append(path)
         }
+    }
+
+    /// Whether this is a text that is named after an archive beside it, such as the signature `a.tar.gz.asc`.
+    private static func describesArchive(_ path: String, start: [UInt8]) -> Bool {
+        let shorterPaths: [String] = path.indices.filter { path[$0] == "." }.map { String(path[..<$0]) }
+        let hasArchive: Bool = shorterPaths.contains {
+            BackupFileName($0).kind == .archive && (try? FileFacts(of: $0))?.isDirectory == false
+        }
+        return hasArchive && String(validating: start, as: UTF8.self) != nil
     }
 
     private mutating func add(packed path: String, format: String) {
