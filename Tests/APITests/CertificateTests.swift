@@ -289,6 +289,22 @@ struct CertificateTests {
         }
     }
 
+    @Test("a restricted client sees no other entry of the trust store")
+    func restrictedListing() async throws {
+        try await ServedMember.with { served async throws in
+            let client = try TestClient()
+            let other = try TestClient()
+            try await add(client, served, ["name": "own", "restricted": true])
+            try await add(other, served, ["name": "other", "restricted": true])
+            for (token, channel) in [(nil, .tlsWith(client.certificate)), (try client.token(), .tls)] as [(String?, ServedMember.Channel)] {
+                let listed = try await served.send("GET", "/1.0/certificates?recursion=1&filter=type+eq+client", token: token, over: channel)
+                #expect(listed.metadata.arrayValue?.map { $0["name"] } == ["own"])
+                #expect(try await served.send("GET", path(client), token: token, over: channel).status == 200)
+                #expect(try await served.send("GET", path(other), token: token, over: channel).status == 404)
+            }
+        }
+    }
+
     @Test("a restricted client sees certificates, cluster and members; every other guarded route says that it is restricted")
     func restrictedRoutes() async throws {
         try await ServedMember.with { served async throws in

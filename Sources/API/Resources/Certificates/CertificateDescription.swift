@@ -119,9 +119,18 @@ struct CertificateLookup {
 
     private var now: Int64 { exchange.member.time.roughSeconds }
 
-    /// A restricted certificate sees every entry, as in Incus.
-    var visibleRoles: VisibleRoles {
-        exchange.caller.isRestricted ? .all : RoleAccess(exchange: exchange).visibleRoles(.certificates, unless: .read)
+    /// Whether the caller may see a certificate. Of the trust store, a restricted one sees only its own entry.
+    var visibility: @Sendable (CertificateDescription) -> Bool {
+        guard case .certificate(let own, _) = exchange.caller, own.isRestricted else {
+            let roles: VisibleRoles = RoleAccess(exchange: exchange).visibleRoles(.certificates, unless: .read)
+            return { roles.includes($0.roleID) }
+        }
+        let seesAll: Bool = !exchange.state.supports(.namedAccess)
+        let ownFingerprint: String = own.fingerprint
+        return { certificate in
+            guard case .entry = certificate.owner else { return true }
+            return seesAll || certificate.fingerprint == ownFingerprint
+        }
     }
 
     /// The entries and member certificates that pass the filter, sorted by fingerprint. The sequence is lazy.

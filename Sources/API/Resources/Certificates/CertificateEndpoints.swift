@@ -17,17 +17,17 @@ enum CertificateEndpoints {
                 exchange.query, supporting: CredentialFilter.Parameter.ofCertificates, state: exchange.state, now: exchange.member.time.roughSeconds)
             // Incus clients expect the whole list.
             let limit = exchange.query.isGiven("limit") ? page.limit : .max
-            let visible: VisibleRoles = CertificateLookup(exchange: exchange).visibleRoles
+            let isVisible = CertificateLookup(exchange: exchange).visibility
             return try await exchange.list(
                 limit: limit, of: { CertificateLookup(exchange: exchange).candidates(filter, after: page.after) },
-                where: { visible.includes($0.roleID) && filter.admits($0) && narrowing.admits($0) }, as: { isRecursive ? $0.json : .string($0.url) })
+                where: { isVisible($0) && filter.admits($0) && narrowing.admits($0) }, as: { isRecursive ? $0.json : .string($0.url) })
         },
         .getWaiting("/1.0/certificates/{fingerprint}", EndpointDocument(
             id: "getCertificate", tag: .certificates, access: .scopeOrRestricted(.read), role: .certificates, result: CertificateFields.schema,
             summary: "Get a trusted certificate by fingerprint or fingerprint prefix")) {
             (exchange) async throws(Problem) in
             let certificate = try await CertificateLookup(exchange: exchange).certificateOfPath()
-            guard CertificateLookup(exchange: exchange).visibleRoles.includes(certificate.roleID) else { throw .notFound("Certificate", nil) }
+            guard CertificateLookup(exchange: exchange).visibility(certificate) else { throw .notFound("Certificate", nil) }
             return Answer.sync(certificate.detailedJSON).with(.eTag, certificate.entityTag)
         },
         .post("/1.0/certificates", creation, reading: NewCertificateFields.self) { (exchange, request) async throws in
