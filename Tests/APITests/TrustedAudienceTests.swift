@@ -57,6 +57,32 @@ struct TrustedAudienceTests {
         }
     }
 
+    @Test("an exchange gives the token of a Filecoin node no audience")
+    func exchangedNodeToken() async throws {
+        try await ServedMember.with { served in
+            let node = Node(1)
+            _ = try await served.operate("POST", "/1.0/keys/import", node.importing())
+            let kit = AudienceKit(served: served)
+            let client = try await kit.client("c", ["scopes": ["read"], "audiences": ["@cluster"]])
+            let token = try await kit.token(client, exchanging: node.readToken)
+            let cluster = try #require(served.member.view.state.cluster?.issuer)
+            #expect(try await accepts(token, for: cluster, served) == [false, false, false])
+            #expect(try await served.send("GET", "/auth/verify", token: token).status == 200)
+        }
+    }
+
+    @Test("an admin token for one service is not listed as reaching another")
+    func serviceAdministrator() async throws {
+        try await ServedMember.with { served in
+            let body: JSON = ["name": "shop", "subject": "shop", "scopes": ["admin"], "audience": "a.example"]
+            _ = try await served.operate("POST", "/1.0/tokens", body)
+            for audience in ["a.example", "b.example"] {
+                let items = try await served.operate("GET", "/1.0/access?audience=\(audience)")["items"]?.arrayValue
+                #expect(items?.contains { $0["name"] == "shop" } == (audience == "a.example"))
+            }
+        }
+    }
+
     @Test("introspection reports a restricted certificate's token as active only if it has a project")
     func projects() async throws {
         try await ServedMember.with { served in

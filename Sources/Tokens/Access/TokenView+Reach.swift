@@ -17,7 +17,16 @@ extension TokenView {
 
         let direct: [AccessItem] = stored.map { judged($0, at: now) }.filter(\.standing.isCurrent)
         let listedIDs: Set<String> = Set(direct.map(\.id))
-        return (direct + administrators(at: now).filter { !listedIDs.contains($0.id) }).sortedByKindAndName
+        let indirect: [AccessItem] = administrators(at: now).filter { !listedIDs.contains($0.id) && reachesAPI($0) }
+        return (direct + indirect).sortedByKindAndName
+    }
+
+    /// False for a token that has the admin scope only for another service.
+    private func reachesAPI(_ administrator: AccessItem) -> Bool {
+        guard administrator.kind == .token, let token: NamedTokenRecord = state.namedTokens[administrator.id] else {
+            return true
+        }
+        return reaches(token, state.cluster?.issuer ?? "")
     }
 
     /// Whether a token that matches the rule can administer the cluster.

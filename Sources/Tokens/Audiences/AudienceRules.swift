@@ -30,7 +30,11 @@ extension TokenView {
             return audiences.filter { accepts(audiences: [$0], from: issuer) }
         case .imported:
             return state.importedKeys[token.keyID].map(signsForServices) == true ? audiences : []
-        case .issuer, .cluster, .certificate:
+        case .cluster:
+            // An exchange must not give a node's token an audience.
+            let origin: ImportedKeyRecord? = verifyingKeyID(of: token).flatMap { state.importedKeys[$0] }
+            return origin.map(signsForServices) == false ? [] : audiences
+        case .issuer, .certificate:
             return audiences
         }
     }
