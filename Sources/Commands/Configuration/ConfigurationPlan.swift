@@ -324,7 +324,8 @@ struct ConfigurationPlan {
         } else {
             return
         }
-        report(entry.place, "\(entry.label) \(cause); set audiences", isDrift: true)
+        let hint: String = setting == nil ? "" : ", and on 0.8.0 write the issuer URL instead of \(Audiences.cluster)"
+        report(entry.place, "\(entry.label) \(cause); set audiences\(hint)", isDrift: true)
     }
 
     /// For an entry of the cluster that `apply` does not change.

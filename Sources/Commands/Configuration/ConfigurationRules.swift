@@ -88,7 +88,7 @@ enum ConfigurationRules {
             random: String(repeating: "0", count: 2 * OAuthClientID.randomByteCount))
         // An omitted list has a meaning of its own, and a request cannot tell the two apart.
         let hasEmptyList: Bool = entry.fieldPlaces["audiences"] != nil && entry.texts("audiences").isEmpty
-        try require(!hasEmptyList, "audiences", "must not be empty; list the audiences, or omit the field")
+        try require(!hasEmptyList, "audiences", "must not be empty; list the services that the client may call")
         try checkCreation(of: entry.withoutRandomID, as: NewOAuthClientFields.self)
         try check(ChangeOAuthClient(id: placeholderID, name: entry.name, scopes: entry.texts("scopes")))
     }
