@@ -65,7 +65,9 @@ package enum APIKeyText {
 
     /// The parts of a word that have the form of a key without its prefix and underscore.
     static func tails(in word: ArraySlice<UInt8>) -> [ArraySlice<UInt8>] {
-        ByteClass.alphanumeric.runs(in: word, lengthMin: tailCount).filter { $0.count == tailCount }
+        ByteClass.alphanumeric.runs(in: word, lengthMin: tailCount).filter {
+            $0.count == tailCount && !SecretFormats.isPlaceholder($0)
+        }
     }
 
     /// The keys that these words contain, or that they become with one of the prefixes. Each has a correct checksum.
