@@ -45,8 +45,8 @@ extension ClusterTests {
                 reset; mkdir b/$'M\\xe4rz'; mv $export b/M*; fails 'not UTF-8'
                 reset; tar -czf b/a.tar good; sha256sum b/a.tar | tee b/a.tar.SHA256 > b/a.tar.sha256sum; gzip < ca.crt > b/ca.gz; passes
                 reset; tar -cz good | openssl enc -aes256 -pbkdf2 -k x > b/a.tar.gz.enc; fails a.tar.gz.enc
-                reset; tar -cz good | base64 > b/a.tar.gz.asc; fails a.tar.gz.asc
-                reset; tar -czf b/a.tar.gz good; cp ca.crt b/a.tar.gz.asc; touch b/a.tar.gz.done; passes
+                reset; tar -czf b/a.tar.gz earlier; tar -cz good | base64 > b/a.tar.gz.asc; fails a.tar.gz.asc
+                reset; sed 's/CERTIFICATE/PGP SIGNATURE/' ca.crt > b/a.tar.gz.asc; passes
                 reset; tar -cf n.bak good; tar -czf b/a.tgz n.bak; fails a.tgz
                 reset; tar -czf b/a.gz good; passes; cp earlier/*.audit b; fails a.gz
                 reset; gzip < $export > b/audit.jsonl.gz; cp earlier/*.audit b; fails audit.jsonl.gz

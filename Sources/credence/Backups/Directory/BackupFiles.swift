@@ -11,6 +11,8 @@ struct BackupFiles {
     static let directoriesMax: Int = 1_000
     private static let unrelatedNamesShownMax: Int = 10
     static let magicBytes: Int = 512
+    /// The suffix `.asc` is used both for a signature and for an encrypted archive.
+    private static let signatureHeader: String = "-----BEGIN PGP SIGNATURE-----"
 
     let directory: String
     var backups: [ListedBackup] = []
@@ -107,7 +109,7 @@ struct BackupFiles {
             add(packed: path, format: compression.description)
         } else if Self.kind(ofStart: start) == .archive {
             add(packed: path, format: "a tar archive")
-        } else if isNamedAsArchive, !Self.describesArchive(path, start: start) {
+        } else if isNamedAsArchive, !start.starts(with: Self.signatureHeader.utf8) {
             add(packed: path, format: "an archive")
         } else if isNamedAsBackup || Backup.isOne(path) {
             do throws(BackupFault) { backups.append(ListedBackup(path: path, backup: try Backup.describe(path))) } catch
@@ -119,15 +121,6 @@ struct BackupFiles {
         } else {
             unrelatedPaths.append(path)
         }
-    }
-
-    /// Whether this is a text that is named after an archive beside it, such as the signature `a.tar.gz.asc`.
-    private static func describesArchive(_ path: String, start: [UInt8]) -> Bool {
-        let shorterPaths: [String] = path.indices.filter { path[$0] == "." }.map { String(path[..<$0]) }
-        let hasArchive: Bool = shorterPaths.contains {
-            BackupFileName($0).kind == .archive && (try? FileFacts(of: $0))?.isDirectory == false
-        }
-        return hasArchive && String(validating: start, as: UTF8.self) != nil
     }
 
     private mutating func add(packed path: String, format: String) {
