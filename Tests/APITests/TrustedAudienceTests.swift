@@ -68,17 +68,21 @@ struct TrustedAudienceTests {
             let cluster = try #require(served.member.view.state.cluster?.issuer)
             #expect(try await accepts(token, for: cluster, served) == [false, false, false])
             #expect(try await served.send("GET", "/auth/verify", token: token).status == 200)
+            let admin = try await kit.client("a", ["scopes": ["admin"], "audiences": ["@cluster", "a.example"]])
+            #expect(try await kit.error(admin, for: ["a.example"], exchanging: node.readToken) == "invalid_target")
         }
     }
 
-    @Test("an admin token for one service is not listed as reaching another")
+    @Test("an admin token or client for one service is not listed as reaching another")
     func serviceAdministrator() async throws {
         try await ServedMember.with { served in
             let body: JSON = ["name": "shop", "subject": "shop", "scopes": ["admin"], "audience": "a.example"]
             _ = try await served.operate("POST", "/1.0/tokens", body)
+            _ = try await AudienceKit(served: served).client("till", ["scopes": ["admin"], "audiences": ["a.example"]])
             for audience in ["a.example", "b.example"] {
                 let items = try await served.operate("GET", "/1.0/access?audience=\(audience)")["items"]?.arrayValue
-                #expect(items?.contains { $0["name"] == "shop" } == (audience == "a.example"))
+                let listed = items?.filter { $0["name"] == "shop" || $0["name"] == "till" }
+                #expect(listed?.count == (audience == "a.example" ? 2 : 0))
             }
         }
     }

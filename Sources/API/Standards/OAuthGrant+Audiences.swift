@@ -46,6 +46,9 @@ extension OAuthGrant {
             }
         }
         if let limit { try require(audiences, within: limit, of: "the client") }
+        if view.comesFromNode(token), !audiences.allSatisfy(view.isOwnAudience) {
+            throw OAuthError(.invalidTarget, "the signer of subject_token is not trusted for any service")
+        }
         if let origin = view.limitingCertificate(of: token)?.limit {
             if origin.isOfRole { try require(audiences, within: origin, of: "the role behind subject_token") }
             // The certificate's owner may sign a JWT for any service, but cannot get a cluster token for it.

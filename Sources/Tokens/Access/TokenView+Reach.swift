@@ -21,12 +21,14 @@ extension TokenView {
         return (direct + indirect).sortedByKindAndName
     }
 
-    /// False for a token that has the admin scope only for another service.
+    /// False for a token or a client that has the admin scope only for another service.
     private func reachesAPI(_ administrator: AccessItem) -> Bool {
-        guard administrator.kind == .token, let token: NamedTokenRecord = state.namedTokens[administrator.id] else {
-            return true
+        let cluster: String = state.cluster?.issuer ?? ""
+        switch administrator.kind {
+        case .token: return state.namedTokens[administrator.id].map { reaches($0, cluster) } ?? true
+        case .oauthClient: return reaches(administrator.stored, cluster)
+        default: return true
         }
-        return reaches(token, state.cluster?.issuer ?? "")
     }
 
     /// Whether a token that matches the rule can administer the cluster.

@@ -31,9 +31,7 @@ extension TokenView {
         case .imported:
             return state.importedKeys[token.keyID].map(signsForServices) == true ? audiences : []
         case .cluster:
-            // An exchange must not give a node's token an audience.
-            let origin: ImportedKeyRecord? = verifyingKeyID(of: token).flatMap { state.importedKeys[$0] }
-            return origin.map(signsForServices) == false ? [] : audiences
+            return comesFromNode(token) ? [] : audiences
         case .issuer, .certificate:
             return audiences
         }
@@ -41,6 +39,11 @@ extension TokenView {
 
     /// The tokens of Forest and Lotus have no audience.
     func signsForServices(_ key: ImportedKeyRecord) -> Bool { key.administers || key.origin == .jwk }
+
+    /// Whether the token or its first parent is signed with a secret that cannot sign for services.
+    package func comesFromNode(_ token: VerifiedToken) -> Bool {
+        verifyingKeyID(of: token).flatMap { state.importedKeys[$0] }.map(signsForServices) == false
+    }
 
     /// - Parameter wanted: one audience, or `Audiences.cluster`.
     package func has(audience wanted: String, among audiences: [String]) -> Bool {
@@ -72,7 +75,7 @@ extension TokenView {
     }
 
     /// The current issuer URL, a previous one, or the address of a member.
-    func isOwnAudience(_ audience: String) -> Bool { isIssuerURL(audience) || isOwnAddress(audience) }
+    package func isOwnAudience(_ audience: String) -> Bool { isIssuerURL(audience) || isOwnAddress(audience) }
 
     private func isIssuerURL(_ audience: String) -> Bool { TokenRules.isIssued(by: state.cluster, audience) }
 
