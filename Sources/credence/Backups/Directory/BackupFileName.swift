@@ -11,7 +11,7 @@ struct BackupFileName {
 
     private static let archiveSuffixes: Set<String> = [".tar", ".tgz", ".tbz", ".tbz2", ".txz", ".tzst", ".zip"]
 
-    /// Also set if another suffix follows, as in `a.audit.gz`, unless that is the suffix of a checksum.
+    /// Also set if another suffix follows, as in `a.audit.gz`, unless that is the suffix of a checksum, a marker or a log.
     let kind: Kind?
     /// `PREFIX-TIME`, which a scheduled backup shares with its export.
     private(set) var stem: String?
@@ -23,7 +23,7 @@ struct BackupFileName {
     init(_ path: String) {
         let name: String = path.split(separator: "/").last.map(String.init) ?? ""
         let suffixes: [String] = name.split(separator: ".").dropFirst().map { ".\($0)" }
-        if name.contains(/(?i)\.((md5|sha\d+)(sum|\.txt)?|sig|minisig)$/) {
+        if name.contains(/(?i)\.((md5|sha\d+)(sum|\.txt)?|(check)?sum|sig|minisig|done|log|lst)$/) {
             kind = nil
         } else if suffixes.contains(where: Self.archiveSuffixes.contains) {
             kind = .archive

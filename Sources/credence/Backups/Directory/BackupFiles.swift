@@ -11,8 +11,8 @@ struct BackupFiles {
     static let directoriesMax: Int = 1_000
     private static let unrelatedNamesShownMax: Int = 10
     static let magicBytes: Int = 512
-    /// The suffix `.asc` is used both for a signature and for an encrypted archive.
-    private static let signatureHeader: String = "-----BEGIN PGP SIGNATURE-----"
+    /// The suffix `.asc` is used for a signature, a signed text and an encrypted archive. This begins the first two.
+    private static let signatureHeader: String = "-----BEGIN PGP SIGN"
 
     let directory: String
     var backups: [ListedBackup] = []
