@@ -175,6 +175,9 @@ private struct Run {
             !text.contains("CA:TRUE") && !text.contains("evil.example") && !text.contains("Server Authentication"),
             "\(text)")
         #expect(try await statuses(["curl", "old-curl"]) == [200, 200])
+        let entries: Answer = try await members[2].call(
+            "GET", "/1.0/certificates?recursion=1&filter=type+eq+client", options: holder)
+        #expect(entries.metadata.arrayValue?.map { $0["name"] } == ["curl"])
 
         #expect(try await shell.run("\(request("other.csr")) --output /dev/null --write-out '%{http_code}'") == "409")
         try await shell.run(ClusterShell.settle)

@@ -126,7 +126,7 @@ struct CertificateLookup {
             return { roles.includes($0.roleID) }
         }
         let seesAll: Bool = !exchange.state.supports(.namedAccess)
-        let ownFingerprint: String = exchange.state.certificateEntry(presented: own.fingerprint)?.fingerprint ?? own.fingerprint
+        let ownFingerprint: String = own.successor ?? own.fingerprint
         return { certificate in
             guard case .entry = certificate.owner else { return true }
             return seesAll || certificate.fingerprint == ownFingerprint
