@@ -182,7 +182,8 @@ private struct Run {
         #expect(try await shell.run("\(request("other.csr")) --output /dev/null --write-out '%{http_code}'") == "409")
         try await shell.run(ClusterShell.settle)
         let doctor = try await shell.attempt("credence doctor --brief --format json")
-        #expect(doctor.output.contains("requested with another: curl"), "\(doctor.transcript)")
+        #expect(doctor.output.contains("two keys claimed the renewal: curl"), "\(doctor.transcript)")
+        #expect(try await statuses(["curl", "old-curl"]) == [401, 401])
     }
 
     func resumeAfterCrashes() async throws {
@@ -215,7 +216,8 @@ private struct Run {
         let commands = [
             ("fingerprint", "revoke --kind certificate --unseen"), ("access", "revoke"), ("remove", "trust remove"),
         ]
-        var serials: [String] = []
+        // The conflict in `renewByCurl` has revoked the first entry.
+        var revokedNames: [String] = ["curl"]
         for (name, command) in commands {
             try await shell.run(renew(name))
             #expect(try await statuses([name, "old-\(name)"]) == [200, 200])
@@ -225,10 +227,12 @@ private struct Run {
                 // Both certificates must stay in the CRL when the revoked entry gets another one.
                 try await shell.run("credence trust edit fingerprint --certificate server.crt")
             }
-            for file in [name, "old-\(name)"] {
-                serials.append(try await shell.run("openssl x509 -in \(file).crt -noout -serial | cut -d = -f 2"))
-            }
+            revokedNames.append(name)
         }
+        let files: String = revokedNames.map { "\($0).crt old-\($0).crt" }.joined(separator: " ")
+        let serials: [Substring] = try await shell.run(
+            "for file in \(files); do openssl x509 -in $file -noout -serial | cut -d = -f 2; done"
+        ).split(separator: "\n")
         let list = try await eventually("the CRL has both certificates of each entry") {
             let list = try await shell.run(
                 "curl --silent --cacert ca.crt https://\(members[0].address)/crl/cluster.crl | openssl crl -inform DER -noout -text"

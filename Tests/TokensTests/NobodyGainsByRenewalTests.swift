@@ -164,7 +164,10 @@ private struct RenewalRun {
         if item.order != place { ways.insert("copy") }
         if device.current != place, device.current >= model.restore?.count ?? .max {
             ways.insert("takeover")
-            guard world.entry(of: next)?.history?.conflictAt != nil else { return "a conflict is not recorded" }
+            let record: TrustedCertificateRecord? = world.history.state.certificates[next.fingerprint]
+            guard record?.history?.conflictAt != nil else { return "a conflict is not recorded" }
+            // Neither party may keep its access.
+            device.isOut = true
         }
         device.known += [place, signed.count]
         device.overlapping = isForced ? nil : place
