@@ -192,7 +192,7 @@ struct RoleCommandTests {
     func revocationQuota() throws {
         var (log, holder) = try withRole()
         for number in 1..<StateLimits.broadRevocationsMax / 2 {
-            let record = BroadRevocationRecord(target: .subject("shop/\(number)", before: 1))
+            let record = BroadRevocationRecord(target: .subject("shop/\(number)", before: 1), roleID: holder.role?.id)
             log.insert(record)
         }
         func revocation(_ subject: String) -> Revoke { Revoke(.subject(subject, before: nil), reason: nil) }

@@ -76,7 +76,7 @@ struct RoleShareTests {
             case "issued certificates": issued
             default: Revoke(.subject("new", before: nil), reason: nil)
             }
-        for number in 0..<(table == "tokens" ? 500_000 : 50_000) {
+        for number in 0..<(table == "issued certificates" ? 50_000 : 500_000) {
             switch table {
             case "tokens": log.insert(NamedTokenRecord(token: token("t\(number)"), roleID: "a"))
             case "issued certificates": log.insert(IssuedCertificateRecord(fingerprint: "f\(number)", roleID: "a"))
