@@ -11,10 +11,11 @@ extension ClusterTests {
         private static let requestTimeoutSeconds = "90"
 
         /// Writes a copy of the document for the fuzzer, and returns its path. The copy lacks the headers that control
-        /// waiting, because the correct response to a future index or to a timeout of zero is 503.
+        /// waiting, because the correct response to a future index or to a timeout of zero is 503. It also lacks the
+        /// header that names a cluster, because no request with a generated ID would reach its endpoint.
         private static func fuzzedDescription(in directory: String) throws -> String {
-            let waiting = /\ +-\n +"\$ref": "#\/components\/parameters\/Credence-(?:Min-Index|Timeout)"\n/
-            try Files.write(Files.text(description).replacing(waiting, with: ""), to: "\(directory)/openapi.yaml")
+            let headers = /\ +-\n +"\$ref": "#\/components\/parameters\/Credence-(?:Min-Index|Timeout|Cluster)"\n/
+            try Files.write(Files.text(description).replacing(headers, with: ""), to: "\(directory)/openapi.yaml")
             return "\(directory)/openapi.yaml"
         }
 

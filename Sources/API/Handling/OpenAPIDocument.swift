@@ -171,6 +171,6 @@ package enum OpenAPIDocument {
     private static let meanings = [
         101: "Switched to the WebSocket protocol", 200: "Done", 201: "Created", 202: "Operation created", 204: "No content", 304: "Not modified", 308: "Permanent redirect; see Location", 400: "Invalid request; the error gives the reason", 401: "Missing or invalid token",
         403: "Permission denied", 404: "Not found", 409: "Conflict with the current state; the error gives the reason", 412: "The resource has changed since it was read",
-        413: "Request body too large", 415: "Unsupported Content-Type", 426: "Protocol upgrade required", 429: "Too many requests; see Retry-After", 503: "Temporarily unavailable; see Retry-After",
+        413: "Request body too large", 415: "Unsupported Content-Type", 421: "This member cannot serve the request; the error gives the reason", 426: "Protocol upgrade required", 429: "Too many requests; see Retry-After", 503: "Temporarily unavailable; see Retry-After",
     ]
 }

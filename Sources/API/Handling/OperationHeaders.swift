@@ -38,8 +38,11 @@ struct OperationHeaders {
 
     /// Whether the request can wait for a newer state. Envoy's routes ignore such conditions, which its client chose.
     var takesConditions: Bool {
-        endpoint.isUnderAPI || endpoint.isOAuth || (isForwardAuth && !path.hasPrefix("/auth/envoy"))
+        takesCluster || (isForwardAuth && !path.hasPrefix("/auth/envoy"))
     }
+
+    /// Whether the request can name the cluster that must serve it.
+    var takesCluster: Bool { endpoint.isUnderAPI || endpoint.isOAuth }
 
     private var path: String { endpoint.path.template }
 
@@ -55,7 +58,7 @@ struct OperationHeaders {
         if path == ForwardAuth.envoyPath { headers += [.scope, .audience, .claims, .from] }
         if path == ForwardAuth.envoyProjectPath { headers += [.project, .scope, .audience, .claims, .from] }
         if path == CertificateAuth.envoyPath { headers += [.clientCert, .project] }
-        if endpoint.isUnderAPI || endpoint.isOAuth { headers.append(.cluster) }
+        if takesCluster { headers.append(.cluster) }
         if takesConditions { headers += [.minIndex, .timeout, .requestID] }
         return headers
     }

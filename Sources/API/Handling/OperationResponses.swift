@@ -26,6 +26,7 @@ struct OperationResponses {
             statuses.insert(409)
         }
         if endpoint.document.body != nil { statuses.formUnion([413, 415]) }
+        if OperationHeaders(endpoint: endpoint).takesCluster { statuses.insert(421) }
         // The console can be turned off.
         if endpoint.document.tag == .console { statuses.insert(404) }
         return statuses
